@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Pin, Platform } from '../../shared/domain/environment.ts';
 import { runTool } from '../../src-main/adapters/process/local-tool.ts';
-import { programPath } from '../../src-main/adapters/system/executable-search.ts';
+import { programPath } from '../../src-main/adapters/process/executable-search.ts';
 import { Channel } from '../../src-main/services/environments/channel.ts';
 import { downloadRelease, installerFiles } from '../../src-main/services/environments/micromamba-release.ts';
 import { matchesPin } from '../../src-main/services/environments/package-cache.ts';

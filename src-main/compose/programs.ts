@@ -1,6 +1,6 @@
 import { queryVersion } from '../adapters/process/executable-version.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
-import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
+import { hasProgram, programPath } from '../adapters/process/executable-search.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';

@@ -70,12 +70,23 @@ export function cmdCommandIndex(argv: readonly string[]): number {
 export function joinCmdCommand(argv: readonly string[], substitute: Substitute = (word) => word): readonly string[] {
   const at = cmdCommandIndex(argv);
   const values: string[] = [];
-  const words = argv.slice(at).map((word) => substitute(word, (value) => `\0${values.push(value) - 1}\0`));
+  const given = argv.slice(at);
+  const isOneLine = given.length === 1;
+  const words = (isOneLine ? given.map(singleLineOf) : given).map((word) =>
+    substitute(word, (value) => `\0${values.push(value) - 1}\0`),
+  );
   const switches = argv.slice(0, at);
-  refuseLineBreaks(words.length === 1 ? values : [...values, ...words]);
+  refuseLineBreaks([...values, ...words]);
   refuseExpansions(switches.join(' '), words.join(' '), values);
   const line = new CmdLine(values, words.join(' '));
-  return [...switches, words.length === 1 ? line.fromText(words.join('')) : line.fromWords(words)];
+  return [...switches, isOneLine ? line.fromText(words.join('')) : line.fromWords(words)];
+}
+
+/** Removes the line breaks around a command line. Refuses several lines, of which cmd would silently run only the first. */
+function singleLineOf(script: string): string {
+  const line = script.replace(/^\s*\n|[\r\n]\s*$/g, '');
+  if (line.includes('\n')) refuseWindowsCommand(msg('run.cmdRunsOneLine'));
+  return line;
 }
 
 /** Pipes and `call` expand variables a second time, `/v:on` adds `!NAME!`, and `/e:off` disables the escape for `%`. */

@@ -1,10 +1,16 @@
 /** How a command is started on Windows, where Node itself finds and starts only `.exe` and `.com` files. */
-import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
-import { delimiter, extname, join, normalize, resolve } from 'node:path';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { delimiter, join, normalize, resolve } from 'node:path';
 import { batchCommandLine, cmdCommandIndex, joinCmdCommand, refuseWindowsCommand } from './cmd-quoting.ts';
+import {
+  batchExtensions,
+  extensionOf,
+  findCommand,
+  nativeExtensions,
+  variable,
+  type Environment,
+} from './find-program.ts';
 import { msg } from '../../shared/language/msg.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** What to pass to `spawn`. */
 export interface SpawnArguments {
@@ -13,37 +19,15 @@ export interface SpawnArguments {
   readonly windowsVerbatimArguments: boolean;
 }
 
-const nativeExtensions = ['.com', '.exe'];
-const batchExtensions = ['.bat', '.cmd'];
-/** The extensions that run without a file association, unlike the others in PATHEXT. */
-const directExtensions = [...nativeExtensions, ...batchExtensions];
-/** What interpreters are called on Windows. `python3` there is often only a link to the Microsoft Store. */
-const interpreterNames: Readonly<Record<string, readonly string[]>> = {
-  python3: ['py', 'python', 'python3'],
-  python: ['python', 'py'],
-  sh: ['sh', 'bash'],
-  nodejs: ['node'],
-};
+/** What the interpreters of `#!` lines may be called on Windows, best first. */
+const interpreterNames = new Map([
+  ['python3', ['py', 'python', 'python3']],
+  ['sh', ['sh', 'bash']],
+  ['nodejs', ['node']],
+]);
 const shebangBytesMax = 256;
 /** No AutoRun commands, extensions on (the escape for `%` needs them), and no `!NAME!`. */
 const cmdSwitches = ['/d', '/e:on', '/v:off'];
-
-/** Names of environment variables are case-insensitive. */
-const variable = (env: Environment, name: string): string | undefined =>
-  env[name] ?? Object.entries(env).find(([key]) => key.toUpperCase() === name.toUpperCase())?.[1];
-
-/** The file names that a program name can stand for, best first. */
-export function programFileNames(program: string, pathExt = directExtensions.join(';')): readonly string[] {
-  const listed = pathExt.toLowerCase().split(';');
-  const extensions = new Set([
-    ...listed.filter((each) => directExtensions.includes(each)),
-    ...nativeExtensions,
-    '.ps1',
-  ]);
-  const extended = [...extensions].map((extension) => program + extension);
-  // npm installs a shell script `npm` beside `npm.cmd`.
-  return extname(program) === '' ? [...extended, program] : [program, ...extended];
-}
 
 /**
  * Resolves a command for `spawn`; on other systems it is returned unchanged. Throws an error with a `code`: ENOENT for
@@ -79,47 +63,6 @@ function pathFolders(env: Environment, cwd: string): readonly string[] {
   return folders.filter((folder) => folder !== '').map((folder) => resolve(cwd, folder.replaceAll('"', '')));
 }
 
-export const hasOtherNameOnWindows = (program: string): boolean => program === 'convert' || program === 'python3';
-
-/**
- * Finds the file that the first word of a command refers to. `convert` means ImageMagick, as on other systems; on
- * Windows that is called `magick`, because Windows has its own `convert` for file systems, which can still be run as
- * `convert.exe`. Python's installer and conda provide no `python3`, and the one in WindowsApps may only open the Microsoft Store.
- */
-export function findCommand(program: string, folders: readonly string[], env: Environment): string | null {
-  if (program === 'python3') {
-    const installed = folders.filter((folder) => !/WindowsApps[\\/]?$/i.test(folder));
-    const found = installed.map(
-      (folder) => findProgram(program, [folder], env) ?? findProgram('python', [folder], env),
-    );
-    return found.find((file) => file !== null && extensionOf(file) !== '') ?? findProgram(program, folders, env);
-  }
-  if (program !== 'convert') return findProgram(program, folders, env);
-  const system = resolve(variable(env, 'SystemRoot') ?? 'C:\\Windows', 'System32').toLowerCase();
-  const others = folders.filter((folder) => folder.toLowerCase() !== system);
-  return findProgram(program, others, env) ?? findProgram('magick', others, env);
-}
-
-function findProgram(program: string, folders: readonly string[], env: Environment): string | null {
-  const names = programFileNames(program, variable(env, 'PATHEXT'));
-  const files = folders.flatMap((folder) => names.map((name) => resolve(folder, name)));
-  // A script or a data file called `sort` must not hide a `sort.exe` that comes later in PATH.
-  return (
-    files.find((file) => directExtensions.includes(extensionOf(file)) && isFile(file)) ?? files.find(isFile) ?? null
-  );
-}
-
-const extensionOf = (file: string): string => extname(file).toLowerCase();
-
-function isFile(path: string): boolean {
-  try {
-    // `stat` fails for the aliases of apps from the Microsoft Store.
-    return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === false;
-  } catch {
-    return false;
-  }
-}
-
 /** Returns the spawn arguments for a directly runnable file; null if it needs an interpreter. */
 function directLaunch(file: string, args: readonly string[]): SpawnArguments | null {
   const extension = extensionOf(file);
@@ -147,17 +90,16 @@ function interpretedLaunch(
     ? ['PowerShell', '-NoProfile', '-ExecutionPolicy', 'Bypass', '-File']
     : shebangCommand(line);
   if (name === undefined) refuseWindowsCommand(msg('run.notExecutableOnWindows'));
-  const names = isPowerShell
-    ? ['pwsh', 'powershell']
-    : Object.hasOwn(interpreterNames, name)
-      ? interpreterNames[name]
-      : [name];
-  for (const each of names ?? []) {
-    const interpreter = findProgram(each, folders, env);
+  for (const candidate of isPowerShell ? ['pwsh', 'powershell'] : namesOfInterpreter(name)) {
+    const interpreter = findCommand(candidate, folders, env);
     const launch = interpreter === null ? null : directLaunch(interpreter, [...options, file, ...args]);
     if (launch !== null) return launch;
   }
   refuseWindowsCommand(msg('run.interpreterMissing', { name }));
+}
+
+function namesOfInterpreter(name: string): readonly string[] {
+  return interpreterNames.get(name) ?? [name];
 }
 
 /** The interpreter of a `#!` line, without its POSIX folder and without `env`, and its options. Empty for other lines. */

@@ -1,4 +1,5 @@
 /** Installers such as winget extend the Path in the registry, which only processes started afterwards by Explorer get. */
+import { isStoreAliasFolder } from './find-program.ts';
 import { readRegistry } from './registry.ts';
 
 /** Windows announces the change only to processes with a window. */
@@ -6,19 +7,36 @@ const pollMs = 2_000;
 
 const comparable = (folder: string): string => folder.toLowerCase().replace(/\\$/, '');
 
-function appendStoredPath(): void {
-  const own = (process.env['PATH'] ?? '').split(';').filter((folder) => folder !== '');
+/**
+ * Adds the stored folders that a PATH lacks, at its end. But those that are stored before the Store's aliases go before
+ * them here too, or the alias `python.exe` would hide a Python that has just been installed.
+ */
+export function mergePaths(current: readonly string[], stored: readonly string[]): readonly string[] {
+  const known = new Set(['', ...current.map(comparable)]);
+  const isNew = (folder: string): boolean => !known.has(comparable(folder));
+  const aliasesAt = current.findIndex(isStoreAliasFolder);
+  const storedAliasesAt = stored.findIndex(isStoreAliasFolder);
+  if (aliasesAt < 0 || storedAliasesAt < 0) return [...current, ...stored.filter(isNew)];
+  return [
+    ...current.slice(0, aliasesAt),
+    ...stored.slice(0, storedAliasesAt).filter(isNew),
+    ...current.slice(aliasesAt),
+    ...stored.slice(storedAliasesAt).filter(isNew),
+  ];
+}
+
+function addStoredPath(): void {
+  const current = (process.env['PATH'] ?? '').split(';').filter((folder) => folder !== '');
   const stored = [
     readRegistry('machine', 'SYSTEM\\CurrentControlSet\\Control\\Session Manager\\Environment', 'Path'),
     readRegistry('user', 'Environment', 'Path'),
   ].flatMap((path) => path?.split(';') ?? []);
-  const known = new Set(['', ...own.map(comparable)]);
-  const added = stored.filter((folder) => !known.has(comparable(folder)));
-  if (added.length > 0) process.env['PATH'] = [...own, ...added].join(';');
+  const merged = mergePaths(current, stored);
+  if (merged.length > current.length) process.env['PATH'] = merged.join(';');
 }
 
-/** Keeps appending the registry's new folders to this process's PATH, which its tasks inherit. */
+/** Keeps adding the registry's new folders to this process's PATH, which its tasks inherit. */
 export function followStoredPath(): void {
-  appendStoredPath();
-  setInterval(appendStoredPath, pollMs).unref();
+  addStoredPath();
+  setInterval(addStoredPath, pollMs).unref();
 }

@@ -38,6 +38,13 @@ const dialects = {
 /** These take the rest of the line as their script, also where no shell starts them. */
 const windowsScript = /^(?:cmd(?:\.exe)? \/c|(?:powershell|pwsh)(?:\.exe)?(?: -\w+)* -c(?:ommand)?) /i;
 
+/**
+ * Whether a line has an apostrophe that Windows passes on to the program, as in `print('hi')` or `O'Brien.txt`. Those
+ * around a whole argument are taken as quotes, as in PowerShell.
+ */
+const hasLiteralApostrophe = (line: string): boolean =>
+  line.replace(/"[^"]*"|(?<=^|[\s=])'[^']*'(?=\s|$)/g, '').includes("'");
+
 const backslashesIn = (text: string): number => text.split('\\').length;
 
 /**
@@ -50,14 +57,34 @@ export function shellOf(line: string, isWindows: boolean): Shell {
   const { quoted, inQuotes, syntax } = dialects[shell];
   const bare = line.trim().replace(quoted, (text) => (inQuotes.test(text) ? '|' : '-'));
   if (isWindows && windowsScript.test(bare)) return 'none';
-  const words = splitCommandLine(line);
-  // Windows has no escape with a backslash, so the line is plain only if splitting it loses none.
-  const losesBackslash = line.includes('\\') && (!words.ok || backslashesIn(words.argv.join()) < backslashesIn(line));
-  return syntax.some((pattern) => pattern.test(bare)) || (isWindows && losesBackslash) ? shell : 'none';
+  const needsShell = syntax.some((pattern) => pattern.test(bare));
+  return needsShell || (isWindows && losesTextWhenSplit(line)) ? shell : 'none';
 }
 
-export const argvOf = (line: string, shell: Shell): ArgvResult =>
-  shell === 'none' || line.trim() === '' ? splitCommandLine(line) : { ok: true, argv: [...shells[shell], line.trim()] };
+/** Splitting follows POSIX, where backslashes and apostrophes quote. On Windows they are ordinary characters. */
+function losesTextWhenSplit(line: string): boolean {
+  if (hasLiteralApostrophe(line)) return true;
+  if (!line.includes('\\')) return false;
+  const words = splitCommandLine(line);
+  return !words.ok || backslashesIn(words.argv.join()) < backslashesIn(line);
+}
+
+export function argvOf(line: string, shell: Shell): ArgvResult {
+  const text = line.trim();
+  if (shell !== 'none' && text !== '') return { ok: true, argv: [...shells[shell], text] };
+  const start = windowsScript.exec(text)?.[0];
+  if (start === undefined || !needsItsApostrophes(start, text.slice(start.length))) return splitCommandLine(line);
+  return { ok: true, argv: [...start.trim().split(' '), text.slice(start.length)] };
+}
+
+/** Whether the script after `cmd /c` or `powershell -c` must be passed on as it was typed. */
+function needsItsApostrophes(start: string, script: string): boolean {
+  const words = splitCommandLine(script);
+  const isQuotedAsWhole = /^\s*['"]/.test(script) && words.ok && words.argv.length === 1;
+  if (isQuotedAsWhole) return false;
+  // PowerShell joins its arguments and parses them again, so it needs every apostrophe.
+  return /^cmd/i.test(start) ? hasLiteralApostrophe(script) : script.includes("'");
+}
 
 /** Whether a line starts a process with `&` and does not wait for it. A task's processes end with the task. */
 export const startsBackground = (line: string, shell: Shell): boolean =>

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import type { VersionQuery } from '../../ports/executable-version.ts';
 import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 import { lowerToolPriority } from './low-priority.ts';
+import { skipShims } from './mac-tool-shims.ts';
 
 /** The flags tried to get an executable's version. None of them can be mistaken for a file name. */
 const versionFlags = ['--version', '-version', '-V'];
@@ -31,9 +32,11 @@ const runWithArgument = (program: string, argument: string, isKnown: boolean, is
     // Keep Windows from searching the working folder, which other users may be able to write to.
     const env = { ...process.env, NoDefaultCurrentDirectoryInExePath: '1' };
     const { file, args, ...quoting } = resolveSpawnArguments([program, argument], tmpdir(), env);
+    const executable = skipShims(file, process.env['PATH']);
+    if (executable === null) return resolve('');
     const timeout = timeoutMs[isKnown ? 'known' : 'guessed'];
     const options = { cwd: tmpdir(), timeout, maxBuffer: outputBytesMax, windowsHide: true };
-    const child = execFile(file, args, { ...options, ...quoting, env }, (error, stdout, stderr) =>
+    const child = execFile(executable, args, { ...options, ...quoting, env }, (error, stdout, stderr) =>
       // The number in an error may be that of a missing library.
       resolve(isKnown && error !== null ? '' : stdout || stderr),
     );

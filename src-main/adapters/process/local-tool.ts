@@ -4,6 +4,7 @@ import { fail, ok, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
 import { lowerToolPriority } from './low-priority.ts';
+import { skipShims } from './mac-tool-shims.ts';
 
 /** Enough for ffprobe's list of the packets of a video that lasts several days. */
 const maxBuffer = 256 * 1_024 * 1_024;
@@ -24,7 +25,7 @@ export const runTool: RunTool = (
   { cwd, env, input, signal, onLog, onLine, isBackground, reportsFailure = false },
 ) =>
   new Promise((resolve) => {
-    const [program = '', ...args] = [command].flat();
+    const [program = '', ...args] = typeof command === 'string' ? [command] : command;
     const options = {
       cwd,
       env: { ...process.env, ...env },
@@ -33,10 +34,13 @@ export const runTool: RunTool = (
       shell: typeof command === 'string',
       windowsHide: true,
     };
-    const child = execFile(program, args, options, (error, stdout, stderr) => {
+    const missing = () => resolve(fail('not-found', msg('run.programMissing', { program })));
+    const executable = options.shell ? program : skipShims(program, options.env['PATH']);
+    if (executable === null) return missing();
+    const child = execFile(executable, args, options, (error, stdout, stderr) => {
       onLog?.(stderr);
       if (error === null || (reportsFailure && stdout !== '')) return resolve(ok(stdout));
-      if (error.code === 'ENOENT') return resolve(fail('not-found', msg('run.programMissing', { program })));
+      if (error.code === 'ENOENT') return missing();
       const reason = stderr.trim().split('\n').at(-1) || String(error.code ?? error.signal);
       resolve(fail(failureCodeOf(error, stderr), msg('run.toolFailed', { program, reason: reason.slice(0, 300) })));
     });

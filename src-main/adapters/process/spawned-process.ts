@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 import { containTree } from '../../windows/job-object.ts';
+import { skipShims, withoutInstallerDialog } from './mac-tool-shims.ts';
 import { treeVariable } from './process-tree.ts';
 
 export interface SpawnSpec {
@@ -37,10 +38,12 @@ export interface SpawnedProcess {
 export function spawnWithNode({ argv, cwd, env, stdin, processors }: SpawnSpec): Promise<SpawnedProcess> {
   return new Promise((resolve, reject) => {
     const { file, args, ...quoting } = resolveSpawnArguments(argv, cwd, env);
-    const child = spawn(file, args, {
+    const program = skipShims(file, env['PATH']);
+    if (program === null) throw Object.assign(new Error(`there is no program ${file}`), { code: 'ENOENT' });
+    const child = spawn(program, args, {
       ...quoting,
       cwd,
-      env,
+      env: withoutInstallerDialog(env),
       stdio: [stdin, 'pipe', 'pipe'],
       detached: process.platform !== 'win32',
       windowsHide: true,

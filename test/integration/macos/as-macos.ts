@@ -11,6 +11,8 @@ const tools = new Set([
     '/bin/cp',
     '/usr/bin/chflags',
     '/usr/bin/xattr',
+    '/usr/bin/xcode-select',
+    '/usr/libexec/java_home',
     '/usr/bin/vm_stat',
     '/usr/sbin/sysctl',
     '/usr/sbin/ioreg',

@@ -139,6 +139,47 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
     await sh('for call in "open -R sent.app" "open page.html"; do eventually grep -qx "$call" ~/tool-calls; done');
   });
 
+  it('takes a shim for its tool only if that is installed, and never makes it open the installer', async () => {
+    const shim = (marker: string) =>
+      `#!/bin/sh\n# ${marker}\n[ -n "$DEVELOPER_DIR" ] && exit 1\ntouch ~/shim-ran; echo 2.50\n`;
+    const disk = await shell.folderWith({
+      'usr/bin/git': shim('com.apple.dt.xcode_select.tool-shim-public'),
+      'usr/bin/java': shim('/System/Library/PrivateFrameworks/JavaLaunching.framework'),
+      'later/git': '#!/bin/sh\necho 2.51\n',
+      'developer/usr/bin/git': '',
+    });
+    await sh(
+      `chmod +x ${disk}/usr/bin/* ${disk}/later/*; mkdir ${disk}/bin; ln -s /bin/cat /bin/sh /bin/touch ${disk}/bin`,
+    );
+    const ask = async (program: string, ...folders: string[]): Promise<unknown> =>
+      JSON.parse(
+        await evaluate(`
+          const PATH = (process.env.PATH = '${['usr/bin', 'bin', ...folders].map((name) => join(disk, name)).join(':')}');
+          delete process.env.JAVA_HOME;
+          const { spawnWithNode } = await load('adapters/process/spawned-process.ts');
+          const task = (...argv) => spawnWithNode({ argv, cwd: '.', env: { PATH, HOME: process.env.HOME }, stdin: 'ignore' })
+            .then(async ({ exit }) => (await exit).exitCode, ({ code }) => code);
+          console.log(JSON.stringify({
+            has: await (await load('adapters/process/executable-search.ts')).hasProgram('${program}', PATH),
+            version: await (await load('adapters/process/executable-version.ts')).queryVersion('${program}'),
+            tool: (await (await load('adapters/process/local-tool.ts')).runTool(['${program}'], {})).failure?.code ?? 'ok',
+            task: await task('${program}'),
+            script: await task('sh', '-c', '${program}'),
+          }));`),
+      );
+    const absent = { has: false, version: null, tool: 'not-found', task: 'ENOENT', script: 1 };
+    expect(await ask('git')).toEqual(absent);
+    expect(await ask('java')).toEqual(absent);
+    expect(await ask('git', 'later')).toEqual({ has: true, version: '2.51', tool: 'ok', task: 0, script: 1 });
+    // An update of macOS leaves the folder without its tools.
+    await sh(`echo ${disk}/later >~/developer-folder`);
+    expect(await ask('git')).toEqual(absent);
+    await sh('[ ! -e ~/shim-ran ]');
+
+    await sh(`echo ${disk}/developer >~/developer-folder`);
+    expect(await ask('git')).toEqual({ has: true, version: '2.50', tool: 'ok', task: 0, script: 0 });
+  });
+
   it('is found in its default home by the Python package', async () => {
     const script = 'import sys, skein.client as c; sys.platform = "darwin"; print(c.home_folder())';
     expect(await sh(`env -u SKEIN_HOME PYTHONPATH='${root}python' python3 -B -c '${script}'`)).toBe(

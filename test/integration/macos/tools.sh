@@ -8,6 +8,8 @@ case "$*" in
   'chflags nouchg,nouappnd,nohidden /'* | 'xattr -c /'*) [ -f "$3" ] && [ ! -e "$HOME/$1-fails" ] ;;
   'caffeinate -i cat') exec cat ;;
   'open '*) ;;
+  'xcode-select --print-path') cat "$HOME/developer-folder" 2>/dev/null || exit 2 ;;
+  java_home) exit 1 ;;
   vm_stat) echo 'Mach Virtual Memory Statistics: (page size of 16384 bytes)
 Pages free:                               10000.
 Pages active:                            180000.

@@ -42,6 +42,19 @@ test.each([
   'powershell -NoProfile -Command ls | sort',
 ])('%s needs no shell on Windows', (line) => expect(shellOf(line, true)).toBe('none'));
 
+test.each([
+  ["python -c print('hi')", ['cmd', '/c', "python -c print('hi')"]],
+  ["tool O'Brien.txt", ['cmd', '/c', "tool O'Brien.txt"]],
+  [`python -c "print('hi')"`, ['python', '-c', "print('hi')"]],
+  ["python -c 'print(1)' --name='a b'", ['python', '-c', 'print(1)', '--name=a b']],
+  ["cmd /c python -c print('hi')", ['cmd', '/c', "python -c print('hi')"]],
+  ["cmd /c type 'a b.txt'", ['cmd', '/c', 'type', 'a b.txt']],
+  ["powershell -c Get-Item 'a b.txt' | sort", ['powershell', '-c', "Get-Item 'a b.txt' | sort"]],
+  ["powershell -c 'ls | sort'", ['powershell', '-c', 'ls | sort']],
+])('on Windows, %s keeps the apostrophes that its program needs', (line, argv) => {
+  expect(argvOf(line, shellOf(line, true))).toEqual({ ok: true, argv });
+});
+
 test('a process that nothing waits for is pointed out', () => {
   const lines = ['nohup a >log 2>&1 &', 'a & b', 'a & b & wait', 'a && b 2>&1 |& c &>d', 'echo "a & b"'];
   expect(lines.map((line) => startsBackground(line, 'bash'))).toEqual([true, true, false, false, false]);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import { usualFoldersOf } from '../../../src-main/adapters/system/usual-folders.ts';
+import { usualFoldersOf } from '../../../src-main/adapters/process/usual-folders.ts';
 import { Exclusions } from '../../../src-main/services/files/inputs/exclusions.ts';
 import { chooseVersion, savedVersionOf } from '../../../src-main/services/programs/blender/blender-version.ts';
 import { findColourConfig } from '../../../src-main/services/programs/blender/colour-config.ts';

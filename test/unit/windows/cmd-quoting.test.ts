@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { taskCommand } from '../../../src-main/services/jobs/run/attempt/task-command.ts';
-import { batchCommandLine } from '../../../src-main/windows/cmd-quoting.ts';
-import { programFileNames, shebangCommand } from '../../../src-main/windows/resolve-command.ts';
+import { batchCommandLine, joinCmdCommand } from '../../../src-main/windows/cmd-quoting.ts';
+import { programFileNames } from '../../../src-main/windows/find-program.ts';
+import { shebangCommand } from '../../../src-main/windows/resolve-command.ts';
 import fc from '../../seeded-check.ts';
 import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/parse/results-placeholder.ts';
 
@@ -139,4 +140,10 @@ test.each([
   ['echo', []],
 ])('the interpreter of %j is %j', (line, command) => {
   expect(shebangCommand(line)).toEqual(command);
+});
+
+test('refuses a cmd /c string of several lines, but not one line with line breaks around it', () => {
+  for (const script of ['echo one\necho two', 'echo one\r\necho two\r\n'])
+    expect(() => joinCmdCommand(['cmd', '/c', script])).toThrow('only the first line');
+  expect(joinCmdCommand(['cmd', '/c', '\r\necho one\r\n\r\n'])).toEqual(['cmd', '/c', 'echo one']);
 });

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { isOnBattery } from '../../../src-main/adapters/process/battery.ts';
 import { inhibitIdleSleep } from '../../../src-main/adapters/process/sleep-inhibitor.ts';
-import { programPath } from '../../../src-main/adapters/system/executable-search.ts';
+import { programPath } from '../../../src-main/adapters/process/executable-search.ts';
 import { win32 } from '../../../src-main/windows/win32.ts';
 import { testPrograms } from '../../programs-registry.ts';
 

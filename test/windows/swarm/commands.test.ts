@@ -80,6 +80,14 @@ describe('scripts', () => {
     expect(await succeed(swarm.onWin('--input', 'go', '--', './go', 'a&b'))).toBe('a&b');
   });
 
+  it('get the sh of Git, which is not in the Path', async () => {
+    await writeFiles(swarm.winFolder, { 'Git/cmd/git.cmd': '', 'Git/bin/sh.cmd': '@echo sh of Git\r\n' });
+    await writeFiles(swarm.linFolder, { 'go.sh': '#!/bin/sh\n' });
+    const path = `PATH=${windowsPath(`${swarm.winFolder}/Git/cmd`)}`;
+    for (const command of [['./go.sh'], ['sh', 'go.sh']])
+      expect(await succeed(swarm.onWin('--env', path, '--input', 'go.sh', '--', ...command))).toBe('sh of Git');
+  });
+
   it('get PowerShell if they end in .ps1', async () => {
     // Wine's own powershell.exe does nothing, so a fake that prints its arguments is put earlier in the PATH.
     await writeFiles(swarm.winFolder, { ...tool, 'tools/pwsh.cmd': tool['tools/tool.cmd'] });
@@ -118,6 +126,16 @@ describe('cmd /c', () => {
     const values = [...awkward.filter((value) => /^[ -~]+$/.test(value)), '&&'];
     await writeFiles(swarm.linFolder, { list: values.join('\n') });
     expect(await forEach(['--each-line', 'list'], 'echo', '{line}', '>', 'a', '&&', 'type', 'a')).toEqual(values);
+  });
+
+  it('refuses several lines, of which cmd would run only the first', async () => {
+    const { code, output } = await swarm.onWin('--', 'cmd', '/c', 'echo one\necho two');
+    expect([code, output]).toEqual([126, expect.stringContaining('only the first line')]);
+    expect(await succeed(swarm.onWin('--', 'cmd', '/c', 'echo one\n'))).toBe('one');
+  });
+
+  it('passes apostrophes on', async () => {
+    expect(await succeed(swarm.onWin('--', 'cmd', '/c', "node -p 'hi'.toUpperCase()"))).toBe('HI');
   });
 
   it('runs a line with its variables and quotes', async () => {

@@ -57,6 +57,8 @@ export const run: Record<keyof typeof english, string> = {
   'run.scriptWithBom':
     '{path} beginnt mit einer Byte-Order-Mark (BOM); speichere es als UTF-8 ohne sie, mit LF-Zeilenenden',
   'run.cmdLineBreak': 'cmd.exe und Batchdateien nehmen kein Argument mit Zeilenumbruch an',
+  'run.cmdRunsOneLine':
+    'cmd /c würde nur die erste Zeile ausführen; verbinde die Zeilen mit &&, oder schreibe sie in eine Batchdatei',
   'run.cmdExpandsVariables': 'cmd.exe würde in „{text}“ Variablen ersetzen; übergib den Wert stattdessen mit --env',
   'run.notExecutableOnWindows':
     'Windows führt nur .exe-, .cmd-, .bat- und .ps1-Dateien sowie Skripte aus, die ihren Interpreter nennen',

@@ -15,7 +15,9 @@ export async function usualFoldersOf(
   const found: string[] = [];
   for (const pattern of patterns?.[platform] ?? []) {
     const [first = '', ...names] = pattern.split('/');
-    let folders = [first.startsWith('$') ? (env[first.slice(1)] ?? []) : '/'].flat();
+    const root = first.startsWith('$') ? env[first.slice(1)] : '/';
+    if (root === undefined) continue;
+    let folders = [root];
     for (const name of names) folders = (await Promise.all(folders.map((folder) => matching(folder, name)))).flat();
     found.push(...folders);
   }

@@ -2,7 +2,7 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { hasProgram } from '../../../../src-main/adapters/system/executable-search.ts';
+import { hasProgram } from '../../../../src-main/adapters/process/executable-search.ts';
 
 let root: string;
 beforeAll(async () => {

@@ -1,8 +1,10 @@
+/** Finds out whether and where a program is installed, without starting it. */
 import { constants } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import type { ExecutableCheck, ExecutableResolver } from '../../ports/executable-lookup.ts';
-import { findCommand, hasOtherNameOnWindows, programFileNames } from '../../windows/resolve-command.ts';
+import { findCommand, needsSpecialSearch, programFileNames } from '../../windows/find-program.ts';
+import { isShimWithoutTool } from './mac-tool-shims.ts';
 import { usualFoldersOf, type UsualFolders } from './usual-folders.ts';
 
 const fileNamesOf = (program: string): readonly string[] =>
@@ -15,9 +17,11 @@ export const hasProgram = async (
 ): ReturnType<ExecutableCheck> => {
   // See `resolveSpawnArguments`.
   if (process.platform === 'win32' && program === 'cat') return true;
-  const folders = isAbsolute(program) ? [''] : path === undefined ? path : await foldersFor(program, path, usual);
+  if (isAbsolute(program)) return (await find(program, [''], mayBeFile)) !== null;
+  if (path === undefined) return true;
+  const folders = await foldersFor(program, path, usual);
   // An empty or relative PATH entry is resolved against the task's folder, so assume that the executable exists.
-  if (folders === undefined || !folders.every((folder) => isAbsolute(join(folder, program)))) return true;
+  if (!folders.every((folder) => isAbsolute(folder))) return true;
   return (await find(program, folders, mayBeFile)) !== null;
 };
 
@@ -45,11 +49,11 @@ async function find(
   folders: readonly string[],
   matches: (path: string) => Promise<boolean>,
 ): Promise<string | null> {
-  if (process.platform === 'win32' && hasOtherNameOnWindows(program)) return findCommand(program, folders, process.env);
+  if (process.platform === 'win32' && needsSpecialSearch(program)) return findCommand(program, folders, process.env);
   for (const folder of folders)
     for (const name of fileNamesOf(program)) {
       const path = join(folder, name);
-      if (await matches(path)) return path;
+      if ((await matches(path)) && !isShimWithoutTool(path)) return path;
     }
   return null;
 }

@@ -2,6 +2,7 @@
 import { Command, Help } from 'commander';
 import type { CliEnvironment } from '../../src-main/hosts/cli/cli-context.ts';
 import { addCommands } from '../../src-main/hosts/cli/command-registry.ts';
+import { useCompleteHelp } from '../../src-main/hosts/cli/help/complete-help.ts';
 import { runCli } from '../../src-main/hosts/cli/run-cli.ts';
 import { blocks, code, plain, table, textBlock } from './markdown.ts';
 
@@ -11,6 +12,7 @@ const help = new Help();
 export async function loadProgram(): Promise<Command> {
   const program = new Command('skein');
   await addCommands(program, () => async () => undefined, undefined);
+  useCompleteHelp(program);
   return program;
 }
 
@@ -27,7 +29,7 @@ export async function commandsPage(program: Command): Promise<string> {
     ...help.groupItems([...program.commands], subcommandsOf(program), (each) => each.helpGroup() || 'All commands'),
   ].map(([heading, commands]) => ({ title: plain(heading.replace(/:$/, '')), commands }));
   return blocks(
-    'To see the same text in a terminal, run `skein help` followed by a command.',
+    'To see the same text in a terminal, run `skein COMMAND --help`. `skein COMMAND -h` shows only examples and the common flags.',
     table(
       ['group', 'commands'],
       groups.map(({ title, commands }) => [title, commands.map((each) => linkTo(each)).join(', ')]),
@@ -63,7 +65,7 @@ function section(command: Command): string {
       .replace(/(?<=[^.])$/, '.'),
     textBlock(`${path} ${options.length === 0 ? command.usage().replace(/\[options] ?/, '') : command.usage()}`.trim()),
     aliases === '' ? '' : `Alias: ${aliases}`,
-    helpBlock(details.join('\n\n')),
+    ...details.map(helpBlock),
     table(
       ['argument', 'description'],
       help.visibleArguments(command).map((each) => [code(each.name()), plain(help.argumentDescription(each))]),

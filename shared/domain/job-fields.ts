@@ -37,7 +37,7 @@ export const jobFields = {
   },
   project: {
     flag: '--project',
-    help: 'send this folder to every task, or the repository that it is in, without ignored files and secrets; edits come back',
+    help: 'send the whole project (the git repository, or else this folder) to every task, without ignored files and secrets. Files that a task edits replace yours; skein undo restores them',
     kind: { type: 'switch' },
   },
   exclude: {
@@ -52,21 +52,25 @@ export const jobFields = {
     kind: { type: 'texts' },
   },
   noOutput: { flag: '--no-output', help: 'do not return any files', kind: { type: 'switch' } },
-  outputFolder: { flag: '--into <dir>', help: 'folder on this machine to save outputs in', kind: { type: 'folder' } },
+  outputFolder: {
+    flag: '--into <dir>',
+    help: 'folder on this machine to save the results in (default: the current folder)',
+    kind: { type: 'folder' },
+  },
   overwrite: {
     flag: '--overwrite',
-    help: 'let outputs replace existing files',
+    help: 'let results replace existing files of the same name, instead of keeping both; skein undo restores them',
     kind: { type: 'switch' },
   },
   apply: {
     flag: '--apply',
-    help: 'carry out the tasks’ edits, renames and deletions here too; skein undo takes them back',
+    help: 'replace, rename and delete your own files as the tasks did with their copies; skein undo restores them for seven days',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   noCopy: {
     flag: '--no-copy',
-    help: 'read the input files where they are; they must stay unchanged until the job has ended',
+    help: 'do not take a snapshot of the input files, to save disk space; you must not change them until the job has ended',
     kind: { type: 'switch' },
     copied: 'submission',
   },
@@ -82,7 +86,7 @@ export const jobFields = {
   },
   resultsTo: {
     flag: '--results-to <queue>',
-    help: 'send a JSON message to this queue for each finished task, with its element, exit code and result location',
+    help: 'send a JSON message to this queue for each finished task, with its input (file, line or number), exit code and result location',
     kind: { type: 'text' },
   },
   after: {
@@ -139,7 +143,7 @@ export const jobFields = {
   },
   assign: {
     flag: '--assign <way>',
-    help: 'who assigns tasks to machines: the coordinator (or this machine while there is none), each machine for itself (decentralized), or this machine (balanced)',
+    help: 'who assigns tasks to machines: by default the coordinator, which is the swarm’s elected leader; with “decentralized” each machine picks its own, and with “balanced” this machine assigns them',
     kind: { type: 'choice', words: ['coordinator', 'decentralized', 'balanced'], usual: 'coordinator' },
   },
   timeoutUsual: {
@@ -173,13 +177,13 @@ export const jobFields = {
   },
   cores: {
     flag: '--cores <n>',
-    help: 'CPU cores to reserve for each task; the number is passed on to the program',
+    help: 'CPU cores to reserve for each task; the program gets the number in SKEIN_CORES, OMP_NUM_THREADS and similar variables',
     kind: { type: 'count', least: 1, most: 1_024 },
     copied: 'spec',
   },
   slots: {
     flag: '--slots <n>',
-    help: 'number of a machine’s task slots that each task occupies',
+    help: 'count each task as n tasks towards a machine’s limit of tasks at the same time',
     kind: { type: 'count', least: 1, most: 256, usual: 1 },
   },
   priority: {
@@ -201,13 +205,13 @@ export const jobFields = {
   },
   solveAgain: {
     flag: '--solve-again',
-    help: 'get the newest versions that --with or --download allows, instead of those of earlier jobs',
+    help: 'look up the newest package versions for --with or --download, instead of reusing the versions of earlier jobs',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   uses: {
     flag: '--uses <program>',
-    help: 'program that the command needs, with its features, such as ffmpeg[libx264]; machines that have no suitable one are left out, or get it with --download; repeatable',
+    help: 'run only on machines that have this program, optionally with features, such as ffmpeg[libx264]; with --download, the others download it; repeatable',
     kind: { type: 'texts' },
     copied: 'submission',
   },
@@ -219,25 +223,25 @@ export const jobFields = {
   },
   setup: {
     flag: '--setup <command>',
-    help: 'shell command that installs dependencies; runs once per machine, and again when a lock file changes',
+    help: 'shell command that installs dependencies; runs once per machine, and again when a lock file such as package-lock.json changes',
     kind: { type: 'text' },
     copied: 'spec',
   },
   setupFiles: {
     flag: '--setup-files <glob>',
-    help: 'files that --setup depends on, instead of lock files and those that it names (repeatable)',
+    help: 'run --setup again when these files change (default: lock files, and files that its command names); repeatable',
     kind: { type: 'texts' },
     copied: 'submission',
   },
   gpus: {
     flag: '--gpus <n>',
-    help: 'graphics cards that each task gets for itself, through CUDA_VISIBLE_DEVICES and its relatives',
+    help: 'number of GPUs to reserve for each task; they are named in CUDA_VISIBLE_DEVICES and similar variables',
     kind: { type: 'count', least: 1, most: 16 },
     copied: 'spec',
   },
   state: {
     flag: '--state <dir>',
-    help: 'folder, relative to the task’s folder, that is copied to other machines as it changes and restored when the task restarts anywhere',
+    help: 'checkpoint folder, relative to the task’s folder. It is copied to other machines as it changes, and restored when the task restarts on any machine',
     kind: { type: 'text' },
     copied: 'spec',
   },
@@ -273,31 +277,31 @@ export const jobFields = {
   },
   listSkipped: {
     flag: '--list-skipped',
-    help: 'with --each-file: name the files that are left out: hidden, in linked folders or with another extension',
+    help: 'with --each-file: list the files that are skipped because they are hidden, are in a linked folder or have another extension',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   expectSmaller: {
     flag: '--expect-smaller',
-    help: 'with --each-file: name the results that are larger than their input',
+    help: 'with --each-file: report results that are larger than their input',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   verify: {
     flag: '--verify',
-    help: 'with --each-file and the program of a recipe: fail a file that is damaged or whose result is short',
+    help: 'with --each-file and a program that a built-in recipe uses, such as ffmpeg: fail a task if its input is damaged or its result is incomplete',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   allowDamaged: {
     flag: '--allow-damaged',
-    help: 'with a recipe or --verify: convert what is left of a damaged file, and name it; no file is split',
+    help: 'with a built-in recipe or --verify: convert the readable part of a damaged file and report it, instead of failing; turns off splitting',
     kind: { type: 'switch' },
     copied: 'submission',
   },
   skipResults: {
     flag: '--skip-results <pattern>',
-    help: 'with --each-file: skip files with a name such as *-small.* if this job would write them or they are known results',
+    help: 'with --each-file: do not use earlier results as inputs. Skips a file that matches the pattern, such as *-small.*, if its original is among the inputs or an earlier job produced it',
     kind: { type: 'text' },
     copied: 'submission',
   },

@@ -78,7 +78,7 @@ export const planFlags = {
     flag: '--missed <what>',
     help: 'if this machine was off or asleep at the scheduled time: “run” once when it returns (default), or “skip”',
   },
-  overlap: { flag: '--overlap', help: 'start even if the previous run has not finished' },
+  overlap: { flag: '--overlap', help: 'start a scheduled run even if the previous one has not finished' },
 } as const;
 
 /** Whether the steps form a workflow: they are named, or gather the results of an existing job. */

@@ -7,7 +7,7 @@ import { collect } from './option-values.ts';
 import { selectMachines } from './select-machines.ts';
 
 export const machineOption = (
-  help = 'do this on other machines that allow management (admins only): a name, tag:NAME or “all”; repeatable',
+  help = 'do this on another machine instead: a name, tag:NAME or “all”; repeatable. For admins, on machines where “skein accept management” was run',
 ): Option => new Option('--machine <name>', help).argParser(collect);
 
 /** Wraps a command so that it runs for each machine that `--machine` names, with its calls going there. */

@@ -45,9 +45,10 @@ export async function runCli(world: CliEnvironment): Promise<number> {
       exitCode = await withRequestTimeout(own, owner, act).finally(unwatch);
     };
   try {
-    const { operands } = program.parseOptions([...before]);
+    const { operands, unknown } = program.parseOptions([...before]);
     await addCommands(program, run, operands[0]);
     inheritSettings(program);
+    await prepareHelp(program, operands, unknown);
     const takesCommand = commandNamed(program, operands).usage().includes('-- COMMAND');
     await program.parseAsync([...(takesCommand ? before : world.argv)], { from: 'user' });
     return exitCode;
@@ -61,6 +62,18 @@ export async function runCli(world: CliEnvironment): Promise<number> {
   } finally {
     (context as CliContext | null)?.close();
   }
+}
+
+/**
+ * Chooses between the short and the complete help; commander still decides whether any help is printed. Their texts are
+ * loaded only if the arguments may ask for them.
+ */
+async function prepareHelp(program: Command, operands: readonly string[], rest: readonly string[]): Promise<void> {
+  // `-h` may also end a group of short flags, as in `-th`.
+  const mayBeShort = operands.length === 0 || rest.some((word) => /^-\w*h$/.test(word));
+  if (mayBeShort && !rest.includes('--help')) (await import('./help/short-help.ts')).useShortHelp(program);
+  else if (rest.includes('--help') || operands[0] === 'help')
+    (await import('./help/complete-help.ts')).useCompleteHelp(program);
 }
 
 /** Finds the innermost subcommand that the operands name. */
@@ -83,15 +96,18 @@ function createProgram(world: CliEnvironment): Command {
   program
     .description('Share work across the machines you already own.')
     .usage('COMMAND [options]')
-    .option('--home <dir>', 'the node’s data folder (or set SKEIN_HOME)')
+    .option('--home <dir>', 'Skein’s data folder (or set SKEIN_HOME)')
     .option('--json', 'print JSON (one document per line for streams)')
     .addOption(new Option('-o, --format <format>', 'output format').choices([...outputFormats]))
     .option('--no-headers', 'omit table headers')
     .helpCommand(false)
-    .helpOption('-h, --help', 'show help')
+    .helpOption('-h, --help', 'show help: -h is short, --help is complete')
     .configureHelp({ subcommandTerm })
     .addHelpText('after', '\nWith --timeout 5s, a command gives up even if the node does not answer.')
-    .addHelpText('after', 'Run “skein COMMAND --help” for a command’s arguments and options.')
+    .addHelpText(
+      'after',
+      'Run “skein COMMAND -h” for a command’s examples and common options,\nor “skein COMMAND --help” for all of them.',
+    )
     .showHelpAfterError(false)
     .exitOverride()
     .configureOutput({

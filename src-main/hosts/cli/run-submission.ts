@@ -25,7 +25,7 @@ export const addRunFlags = (command: Command, without: readonly JobFieldName[] =
     'allowDamaged',
     'expectSmaller',
     ...without,
-  ]).option('-t, --tty', 'run in a terminal, for shells, editors and colours; Enter ~ . disconnects');
+  ]).option('-t, --tty', 'run in a terminal, for shells, editors and colours; to disconnect, press Enter and type ~.');
 
 /** Runs a single task as if it were a local command. Returns its exit code. */
 export async function runSubmission(context: CliContext, submission: Submission, flags: RunFlags): Promise<number> {

@@ -40,19 +40,6 @@ interface AnswerFlags {
 type Accepts = Policy['accepts'];
 
 const acceptHelp = `
-Examples:
-  skein accept commands --from everyone        run any command for any member
-  skein accept commands --only ffmpeg,lame     run only these programs
-  skein accept commands --only saved:thumbs    run only this saved job, as it is now
-  skein accept commands --ask                  ask for approval before each job
-  skein accept commands --cores 4 --memory 8G  limit what others can use in total
-  skein accept management                      let admins manage this machine from theirs
-  skein refuse management                      withdraw that; so does skein accept nothing
-  skein accept                                 list jobs waiting for approval
-  skein accept 81                              approve job 81
-  skein accept 81 --always                     also approve future jobs from its machine
-  skein refuse 81 --always-program             always refuse its program
-
 --when takes a comma-separated list of conditions:
   on mains     not on battery
   nobody here  no keyboard, mouse or terminal activity for five minutes
@@ -70,8 +57,11 @@ export function addAcceptCommand(program: Command, run: ActionFactory): void {
   program
     .command('accept')
     .argument('[what]', '“commands”, “management”, “nothing”, or the id of a job waiting for approval')
-    .description('choose what this machine runs for others')
-    .option('--from <who...>', '“everyone”, or machine names')
+    .description(
+      'choose what this machine runs for others; at first it runs nothing. Accepted commands run as your user, with access to your files unless skein sandbox is on',
+    )
+    .summary('choose what this machine runs for others')
+    .option('--from <who...>', 'whose jobs to run: “everyone”, or machine names')
     .option(
       '--only <program...>',
       'allow only these programs or saved jobs (saved:NAME); “any” removes the restriction',

@@ -14,6 +14,7 @@ export function addAutostartCommand(program: Command, run: ActionFactory): void 
   service
     .command('on')
     .description('start Skein now and at every login; after an update, this replaces the running version')
+    .summary('start Skein now and at every login')
     .option('--next-login', 'start at the next login and leave the running node alone')
     .action(run((context, flags: { nextLogin?: boolean }) => on(context, flags.nextLogin === true)));
   service.command('off').description('stop starting Skein at login; a running node keeps running').action(run(off));

@@ -27,6 +27,7 @@ export function addBarrierCommand(lock: Command, run: ActionFactory): void {
     .command('barrier')
     .argument('<name>', 'barrier name')
     .description('wait until --parties participants arrive; with a command, run it and wait until all have finished')
+    .summary('wait until a number of participants have arrived')
     .usage('NAME --parties N [-- COMMAND…]')
     .requiredOption('--parties <n>', 'number of participants; all must use the same number')
     .option('--timeout <duration>', 'stop waiting for the others this long after the start; the command is not stopped')

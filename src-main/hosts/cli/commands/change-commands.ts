@@ -24,12 +24,12 @@ export function addChangeCommands(program: Command, run: ActionFactory): void {
   program
     .command('apply')
     .argument('<job>', 'job id, or “last”')
-    .summary('carry out a job’s edits and deletions here')
+    .summary('replace, rename and delete your files as a job did')
     .description(
-      'carry out the edits, renames and deletions of a finished job here, or take back skein undo (exit code 1 if a file had to stay as it is)',
+      'replace, rename and delete your own files as a finished job did with its copies, without asking; also reverses skein undo. Files that you have changed since are left alone, and the exit code is then 1',
     )
-    .option('--dry-run', 'list what would be done')
-    .option('-y, --yes', 'accepted for symmetry with undo; apply does not ask')
+    .option('--dry-run', 'list the changes without making them')
+    .option('-y, --yes', 'has no effect, since apply never asks')
     .action(
       run((context, flags: ChangeFlags, selector: string) =>
         change(context, 'apply', selector, { ...flags, yes: true }),
@@ -37,12 +37,15 @@ export function addChangeCommands(program: Command, run: ActionFactory): void {
     );
   program
     .command('undo')
-    .argument('[job]', 'job id, or “last”; by default the job that last changed this folder, and then the one before')
-    .summary('put a job’s folder back as it was')
-    .description(
-      'put back what a job replaced or deleted, and remove what it created, within seven days (exit code 1 if a file had to stay as it is)',
+    .argument(
+      '[job]',
+      'job id, or “last” (default: the job that last changed this folder; repeat the command to go further back)',
     )
-    .option('--dry-run', 'list what would be done')
+    .summary('undo a job’s changes to your files')
+    .description(
+      'restore the files that a job replaced or deleted, and delete the files that it created; possible for seven days. Files that you have changed since are left alone, and the exit code is then 1',
+    )
+    .option('--dry-run', 'list the changes without making them')
     .option('-y, --yes', 'do not ask for confirmation')
     .action(
       run((context, flags: ChangeFlags, selector: string | undefined) => change(context, 'undo', selector, flags)),

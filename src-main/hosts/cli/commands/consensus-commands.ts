@@ -17,6 +17,7 @@ export function addConsensusCommands(program: Command, run: ActionFactory): void
   group
     .command('status')
     .description('show the ballot, configuration, fault tolerance and coordinator history')
+    .summary('show the state of the consensus protocol')
     .action(run(status));
   group
     .command('members')

@@ -30,14 +30,17 @@ interface NodeFlags {
 
 /** Adds `skein daemon`, which manages this machine's node process. */
 export function addDaemonCommands(program: Command, run: ActionFactory): void {
-  const daemon = program.command('daemon').description('start, stop or check this machine’s node');
+  const daemon = program
+    .command('daemon')
+    .description('start, stop or check the node, Skein’s background process on this machine')
+    .summary('start, stop or check Skein’s background process');
   addNodeFlags(daemon.command('start').description('start the node in the background')).action(
     run((context, flags: NodeFlags) => start(context, flags)),
   );
   addNodeFlags(daemon.command('run').description('run the node in the foreground until Ctrl+C')).action(
     run((context, flags: NodeFlags) => runNode(context, nodeArguments(context, flags))),
   );
-  daemon.command('stop').description('stop the node').action(run(stop));
+  daemon.command('stop').description('stop the node; tasks that run on this machine are interrupted').action(run(stop));
   const managed = (name: string, description: string): Command =>
     daemon.command(name).description(description).addOption(machineOption());
   addRestartCommand(daemon, run);

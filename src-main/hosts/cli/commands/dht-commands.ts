@@ -9,7 +9,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { readStdin } from '../standard-input.ts';
 import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
-const traceHelp = 'show which machines are queried during the lookup, and their answers';
+const traceHelp = 'show which machines are queried, and their answers';
 
 /** Adds `skein dht`, for small records in the distributed hash table, which needs no majority. */
 export function addDhtCommands(program: Command, run: ActionFactory): void {
@@ -18,12 +18,12 @@ export function addDhtCommands(program: Command, run: ActionFactory): void {
     .command('put')
     .argument('<name>', 'record name')
     .argument('<value>', 'up to 4,096 bytes; “-” reads it from standard input')
-    .description('publish a record from this machine')
+    .description('publish a record, replacing this machine’s record of that name')
     .action(run(put));
   dht
     .command('get')
     .argument('<name>', 'record name')
-    .option('--of <machine>', 'get this machine’s record (default: the newest from any machine)')
+    .option('--of <machine>', 'machine that published it (default: any; the newest wins)')
     .option('--trace', traceHelp)
     .description('print a record')
     .action(run(get));

@@ -25,7 +25,7 @@ export function addDoctorCommand(program: Command, run: ActionFactory): void {
     .command('doctor')
     .description('diagnose why machines cannot find or reach each other (exit code 1 if there is a problem)')
     .summary('diagnose network problems')
-    .option('--new-key', 'give a cloned machine its own identity; it must then join again')
+    .option('--new-key', 'replace a cloned machine’s key; it must then join the swarm again')
     .option('-y, --yes', 'with --new-key: do not ask for confirmation')
     .action(
       run((context, flags: DoctorFlags) => (flags.newKey === true ? renewKey(context, flags) : diagnose(context))),

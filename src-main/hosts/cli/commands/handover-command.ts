@@ -7,9 +7,9 @@ import { ProgressLine } from '../progress-line.ts';
 export function addHandoverCommand(program: Command, run: ActionFactory): void {
   program
     .command('handover')
-    .summary('get this machine ready to be closed')
+    .summary('prepare for turning this machine off while its jobs run')
     .description(
-      'copy inputs and results to other machines ahead of all other transfers, and wait until this machine can be closed; exits with 6 if it is still needed',
+      'copy inputs and results to other machines now, so that jobs can go on while this machine is off or asleep, and wait until that is done (exit code 6 if this machine is still needed)',
     )
     .action(
       run(async (context) => {

@@ -10,7 +10,7 @@ export function addHelpCommands(program: Command, run: ActionFactory): void {
   program
     .command('help')
     .argument('[topic...]', 'a command, or “exit-codes”')
-    .description('show help for a command; skein help exit-codes lists the exit codes')
+    .description('show a command’s complete help; skein help exit-codes lists the exit codes')
     .summary('show help for a command')
     .action(run((context, _flags, topic: string[]) => help(context, program, topic)));
   program.command('version').description('print the version').action(run(version));

@@ -20,20 +20,19 @@ import { submitNew } from '../submit-job.ts';
 import { readListFile } from '../../../os/read-list-file.ts';
 import { hintAtUnsentFiles } from '../unsent-files-hint.ts';
 
-const description = `run a command in a copy of this project on another machine, and bring back what it changes
+const description =
+  'run a command in a copy of this project (the git repository, or else this folder) on another machine. New files are copied back, and files that the command edits replace yours; skein undo restores them';
 
-Examples:
-  skein here -- cargo build --release
-  skein here --on gpu-box --setup 'uv sync' -- uv run train.py
-  skein here --each-file '*.c' --output '{stem}.o' -- gcc -Iinc -c {file}
-  skein here --apply -- ./tidy.sh
-  skein here -t -- bash
-  skein here --shards 6 -- npx vitest run --shard {index}/{count}
+const help = `
+If you edit a file while the command runs, your version stays and the command’s
+is saved beside it. Files that the command deletes or renames are deleted or
+renamed in your folder only with --apply.
 
-Files that git ignores are not sent, and come back only with --output.
-They stay on that machine, so the next build is incremental; --fresh removes them.
-With --apply, files that the command renames or deletes go here too.
-Defaults can stand in skein.yaml, at the top of the project.`;
+Files that git ignores are sent only with --input, and are copied back only with
+--output. The other machine keeps the ones that the command creates, so the next
+build is incremental; --fresh deletes them there.
+
+Default options are read from skein.yaml in the project’s top folder.`;
 
 /** The feature level of `followedFiles`. */
 const freshLevel = 39;
@@ -43,10 +42,14 @@ export function addHereCommand(program: Command, run: ActionFactory): void {
     .command('here')
     .description(description)
     .summary('run a command in this project on another machine')
+    .addHelpText('after', help)
     .usage('[options] -- COMMAND…');
   addEachFlags(addRunFlags(command, ['cwd', 'gitignore', 'overwrite', 'outputFolder', 'gather', 'noCopy']))
     .option('--shards <n>', 'run n copies across the machines; {index} counts from 1 to {count}')
-    .option('--fresh', 'start from an empty workspace, without what earlier runs have left there')
+    .option(
+      '--fresh',
+      'first delete the other machines’ copies of the project, including build results that were never copied back',
+    )
     .action(run(here));
   groupJobFlags(command);
 }

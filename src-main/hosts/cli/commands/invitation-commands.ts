@@ -22,8 +22,11 @@ export function addInvitationCommands(program: Command, run: ActionFactory): voi
     .argument('[machine]', 'name or address of a nearby machine to invite without a link (see skein nearby)')
     .description('create an invitation and print its link, or invite a nearby machine')
     .summary('invite a machine to the swarm')
-    .option('--role <role>', `role of the new machine: ${roles.join(', ')}`)
-    .option('--machines <n>', 'number of machines that can use the invitation (default: 1)')
+    .option(
+      '--role <role>',
+      'role of the new machine: an observer only watches, a submitter also submits jobs, a worker (default) also runs tasks, and an admin also invites and removes machines',
+    )
+    .option('--machines <n>', 'how many machines can use the invitation (default: 1)')
     .option('--ttl <duration>', 'how long the invitation is valid (default: 10m)')
     .option('-y, --yes', 'admit anyone who has the link, without asking')
     .option('--qr', 'also show the link as a QR code')
@@ -42,7 +45,10 @@ export function addInvitationCommands(program: Command, run: ActionFactory): voi
   const answer = (verb: string): Command =>
     program.command(verb).argument('<id>', 'request id, from skein requests').description(`${verb} a join request`);
   answer('approve')
-    .option('--force', 'join although this machine gives up a swarm of its own')
+    .option(
+      '--force',
+      'if the request invites this machine into another swarm: join it, and leave the current swarm with its jobs, values and queues',
+    )
     .action(
       run((context, { force }: { force?: boolean }, id: string) => decideJoinRequest(context, id, true, false, force)),
     );

@@ -12,8 +12,11 @@ export function addKeepCommand(program: Command, run: ActionFactory): void {
   program
     .command('keep')
     .argument('[size...]', 'disk limit, such as 20G, 500 MB or 1.5 GiB, or “auto”')
-    .option('--free', 'delete unused cached files now')
-    .description('show or limit the disk space for cached files')
+    .option('--free', 'delete unused cached files, project copies and packages now')
+    .description(
+      'show or limit the disk space for cached files. A lower limit deletes cached files and, if that is not enough, the oldest backups for skein undo',
+    )
+    .summary('show or limit the disk space for cached files')
     .addHelpText('after', help)
     .addOption(machineOption())
     .action(

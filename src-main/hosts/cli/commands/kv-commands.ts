@@ -21,7 +21,7 @@ const transactionBytesMax = 1_048_576;
 /** Adds `skein kv`, the swarm's replicated key-value store for small values. */
 export function addKvCommands(program: Command, run: ActionFactory): void {
   const kv = program.command('kv').description('use the swarm’s consistent key-value store');
-  const stale = ['--stale-ok', 'read this machine’s local copy, which is fast but may be stale'] as const;
+  const stale = ['--stale-ok', 'read this machine’s copy, which is fast but may be stale'] as const;
   kv.command('get')
     .argument('<key>', 'key to read')
     .description('print a value')
@@ -30,13 +30,14 @@ export function addKvCommands(program: Command, run: ActionFactory): void {
   kv.command('put')
     .argument('<key>', 'key to write')
     .argument('<value>', 'value to store; “-” reads it from standard input')
-    .description('store a value')
+    .description('store a value, overwriting the key’s current one')
     .option('--with-session', 'delete the key when this machine’s node stops or is lost')
     .action(run(put));
   kv.command('cas')
     .argument('<key>', 'key to write')
     .argument('<value>', 'value to store; “-” reads it from standard input')
     .description('compare and swap: store a value only if the key is as expected (otherwise exit code 6)')
+    .summary('store a value only if the key is as expected')
     .option('--revision <n>', 'expect this revision')
     .option('--expect <value>', 'expect this value')
     .option('--absent', 'expect the key not to exist')

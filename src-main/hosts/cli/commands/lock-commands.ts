@@ -40,7 +40,7 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
   const lock = program
     .command('lock')
     .description('run a command while holding a swarm-wide lock')
-    .usage('NAME [options] -- COMMAND… | list | show | history | release | force | latch | barrier')
+    .usage('NAME [options] -- COMMAND… | SUBCOMMAND')
     .addHelpText('after', exitCodeHelp)
     .hook('preAction', warnOfIgnoredFlags);
   addHoldFlags(lock.argument('[name]', 'lock name')).action(hold);
@@ -50,8 +50,9 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
       .alias('hold')
       .argument('<name>', 'lock name')
       .description(
-        'run a command under a lock of any name; with --until-released and no command, hold the lock until “lock release”',
+        'like “skein lock NAME”, but NAME may also be a word such as “list”. With --until-released and no command, hold the lock until “skein lock release”',
       )
+      .summary('run a command under a lock, or hold the lock until released')
       .usage('NAME [options] -- COMMAND…'),
   ).action(hold);
   addHoldFlags(
@@ -59,6 +60,7 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
       .command('try')
       .argument('<name>', 'lock name')
       .description('like acquire, but fail immediately (exit code 6) if the lock is not available')
+      .summary('like acquire, but fail at once if the lock is held')
       .usage('NAME [options] -- COMMAND…'),
   ).action(
     run((context, _flags: object, name: string) => holdLock(context, { ...lock.opts<HoldFlags>(), try: true }, name)),
@@ -68,6 +70,7 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
       .command('latch')
       .argument('<name>', 'latch name')
       .description('keep one copy of a command running in the swarm; a machine that loses the lock waits for it again')
+      .summary('keep one copy of a command running in the swarm')
       .usage('NAME [options] -- COMMAND…'),
   ).action(run((context, _flags: object, name: string) => runUnderLock(context, lock.opts<HoldFlags>(), name, true)));
   addBarrierCommand(lock, run);
@@ -89,15 +92,17 @@ function addReleaseCommands(lock: Command, run: ActionFactory): void {
     .command('release')
     .argument('<names...>', 'lock names')
     .description('release locks that this machine took with “acquire --until-released”')
-    .option('--force', 'release another holder’s lock; requires --token and --reason')
-    .option('--token <n>', 'the current holder’s fencing token')
+    .summary('release locks that were taken with --until-released')
+    .option('--force', 'release another holder’s lock; needs --token and --reason')
+    .option('--token <n>', 'the holder’s fencing token, from skein lock show')
     .option('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: ReleaseFlags, names: string[]) => release(context, flags, names)));
   lock
     .command('force')
     .argument('<name>', 'lock name')
-    .description('forcibly release a lock')
-    .requiredOption('--token <n>', 'the current holder’s fencing token')
+    .description('take a lock away from its holder; a command that runs under it is stopped')
+    .summary('take a lock away from its holder')
+    .requiredOption('--token <n>', 'the holder’s fencing token, from skein lock show')
     .requiredOption('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: ReleaseFlags, name: string) => release(context, { ...flags, force: true }, [name])));
   lock
@@ -111,7 +116,7 @@ function addReleaseCommands(lock: Command, run: ActionFactory): void {
 const addHoldFlags = (command: Command): Command =>
   addRequestFlags(command).option(
     '--until-released',
-    'hold the lock beyond this machine’s session, until it is released or forced',
+    'run no command, and hold the lock until “skein lock release” or “skein lock force”, even while this machine is off',
   );
 
 function addRequestFlags(command: Command): Command {

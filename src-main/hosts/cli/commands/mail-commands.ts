@@ -26,22 +26,13 @@ const sendHelp = `
 Exit code 0 means that the message is stored on the other machine. Exit code 8
 means that it cannot be delivered yet: it stays in the outbox for up to a week
 and is sent automatically.
-
-Examples:
-  skein mail send laptop orders 'two coffees'
-  ./report.sh | skein mail send laptop reports --wait
-  tail -f door.log | skein mail send laptop door --each-line
 `;
 
 const readHelp = `
-Prints each waiting message on one line after its sender’s name, then deletes it.
+Prints each message on one line after its sender’s name, then deletes it.
 With a command, each message is passed on standard input and is deleted only if
 the command exits with 0. The command also gets SKEIN_MAILBOX, SKEIN_FROM and
 SKEIN_MESSAGE.
-
-Examples:
-  skein mail read orders
-  skein mail read orders --follow -- ./brew.sh
 `;
 
 /** Adds `skein mail`, for durable messages addressed to a mailbox on one machine. */
@@ -60,7 +51,7 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
   mail
     .command('read')
     .argument('<box>', 'mailbox name')
-    .description('read the messages in a mailbox on this machine')
+    .description('read and delete the messages in a mailbox on this machine')
     .usage('BOX [options] [-- COMMAND…]')
     .option('--follow', 'keep reading new messages until Ctrl+C')
     .addHelpText('after', readHelp)
@@ -80,7 +71,7 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
   mail
     .command('withdraw')
     .argument('<number>', 'message number, from skein mail outbox')
-    .description('cancel an undelivered message')
+    .description('delete an undelivered message from the outbox')
     .action(run(withdraw));
 }
 

@@ -29,6 +29,7 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
     .command('connect')
     .argument('<host[:port]>', 'such as desk.local, 192.168.1.20 or [fd00::20]:41731')
     .description('connect to a member that is not found automatically, and remember its address')
+    .summary('connect to a member by its address')
     .action(run((context, _flags, address: string) => connect(context, address)));
   addDrainCommand(peer, run);
   addMemberCommands(peer, run);
@@ -37,7 +38,7 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
     .argument('<machine>', 'machine name or id')
     .summary('remove a machine from the swarm')
     .description(
-      'remove a machine from the swarm at once; results and checkpoints that only it has are lost, whereas “skein leave” there passes them on',
+      'remove a machine from the swarm at once. Results and checkpoints that only it has are lost; to keep them, run “skein leave” on that machine instead',
     )
     .requiredOption('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: { reason: string }, machine: string) => revoke(context, machine, flags.reason)));

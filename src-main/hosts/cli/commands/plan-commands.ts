@@ -42,6 +42,7 @@ export function addPlanCommands(program: Command, run: ActionFactory): void {
     run((context, _flags, selector: string) => show(context, selector)),
   );
   add('now', 'submit the plan’s job now and print the job id, or the ids of a workflow’s steps')
+    .summary('submit the plan’s job now')
     .option('--wait', 'wait for the run to finish, as submit --wait does')
     .action(run(runNow));
   add('retry', 'process the failed files of a watched folder again').action(

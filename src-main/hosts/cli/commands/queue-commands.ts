@@ -30,12 +30,7 @@ interface PutFlags {
 }
 
 const takeHelp = `
-With a command, each message is passed on standard input, and exit code 0 marks
-it as done. Without one, the next message is printed and marked as done.
-
-Examples:
-  skein queue take photos -- convert - -resize 800 small.jpg
-  skein queue take mails --jobs 4 --until-empty -- ./send.sh
+The command gets each message on standard input. Exit code 0 means success.
 `;
 
 /** Adds `skein queue`, for work queues whose messages are retained until a consumer has processed them. */
@@ -57,7 +52,10 @@ export function addQueueCommands(program: Command, run: ActionFactory): void {
   queue
     .command('take')
     .argument('<name>', 'queue name')
-    .description('run a command for each message, on any number of machines, until Ctrl+C')
+    .description(
+      'run a command for each message until Ctrl+C, and delete the message if it succeeds. Without a command, print the next message and delete it. Several machines can take from one queue',
+    )
+    .summary('process messages and delete them from the queue')
     .usage('NAME [options] [-- COMMAND…]')
     .option('--jobs <n>', 'number of messages to process at the same time', '1')
     .option('--until-empty', 'exit when the queue is empty')
@@ -84,7 +82,7 @@ export function addQueueCommands(program: Command, run: ActionFactory): void {
   queue
     .command('purge')
     .argument('<name>', 'queue name')
-    .description('delete all messages that are not being processed')
+    .description('delete all of a queue’s messages that are not being processed')
     .option('--failed', 'delete only failed messages')
     .action(run(purge));
 }

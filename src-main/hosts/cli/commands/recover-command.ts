@@ -29,7 +29,9 @@ type RecoveryPlan = Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>>;
 export function addRecoverCommand(program: Command, run: ActionFactory): void {
   const recover = program
     .command('recover')
-    .description('restore a swarm whose voters are permanently lost, by forcing a new quorum (admins only)')
+    .description(
+      'make a swarm work again after it has permanently lost the majority of its voters, the machines that confirm changes (admins only). Changes that only the lost machines had are dropped',
+    )
     .summary('restore a swarm that has lost its majority')
     .option('--abandon <name...>', 'voters to give up on; without this flag, only show what would happen')
     .option('-y, --yes', 'do not ask for confirmation')
@@ -44,8 +46,11 @@ export function addRecoverCommand(program: Command, run: ActionFactory): void {
   recover
     .command('new-swarm')
     .argument('<name>', 'name of the new swarm')
-    .description('if no admin is left: leave, and create a swarm with this machine’s schedules, saved jobs and results')
-    .option('--force', 'give up unfinished jobs and results that have not arrived')
+    .description(
+      'if no admin is left: leave the swarm and create a new one. This machine keeps its schedules, saved jobs and result files, but loses the job list, values, queues and locks',
+    )
+    .summary('leave and create a new swarm, if no admin is left')
+    .option('--force', 'discard unfinished jobs and results that have not been copied back')
     .action(
       run((context, flags: { force?: boolean }, name: string) =>
         startOver(context, name, { ...recover.opts<RecoverFlags>(), ...flags }),

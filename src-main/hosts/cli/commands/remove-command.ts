@@ -7,9 +7,11 @@ export function addRemoveCommand(program: Command, run: ActionFactory): void {
   program
     .command('remove')
     .argument('<job...>', 'job id, or “last”')
-    .summary('remove finished jobs')
-    .description('remove finished jobs of this machine, with what they printed; result files stay in their folders')
-    .option('--force', 'also give up results that are not in their folder yet')
+    .summary('delete finished jobs and their logs')
+    .description(
+      'delete finished jobs of this machine and their logs, on all machines; result files in your folders are kept',
+    )
+    .option('--force', 'also discard results that have not been copied back yet')
     .action(run(remove));
 }
 

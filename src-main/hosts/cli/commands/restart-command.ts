@@ -19,7 +19,9 @@ export function addRestartCommand(daemon: Command, run: ActionFactory): void {
   daemon
     .command('restart')
     .summary('restart the node, or load an update')
-    .description('restart the node; several machines restart one at a time, until one does not return')
+    .description(
+      'restart the node, which interrupts its tasks unless you add --drain. Several machines are restarted one at a time; if one does not come back, the rest are not restarted',
+    )
     .option('--installed', 'load the version that is installed on the machine, after checking that it starts')
     .option('--drain', 'first wait for its tasks and locks (default for several machines)')
     .option('--no-drain', 'interrupt its tasks and lock holders (default for one machine)')

@@ -18,15 +18,9 @@ export function addRunCommand(program: Command, run: ActionFactory): void {
     program
       .command('run')
       .description(
-        `run a command in the swarm, show its output here and exit with its exit code
-
-Examples:
-  skein run -- echo hello
-  skein run --on desk -- uname -a
-  skein run --needs gpu --input data -- python train.py
-  tail -f log | skein run -- grep error`,
+        'run a command on one of the swarm’s machines, show its output and exit with its exit code. Files that the command names are sent along, and files that it creates are copied back',
       )
-      .summary('run a command in the swarm and show its output'),
+      .summary('run a command on one machine and show its output'),
     ['matrix', 'batch'],
   )
     .usage('[options] -- COMMAND…')

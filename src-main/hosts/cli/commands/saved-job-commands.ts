@@ -19,9 +19,12 @@ export function addSavedJobCommands(program: Command, run: ActionFactory): void 
   program
     .command('save')
     .argument('<file>', 'job or workflow file in YAML or JSON; “-” for standard input')
-    .description('save a job under a name for all machines')
+    .description(
+      'save a job file under a name, so that every machine can run it. Overwrites a job that this machine saved under that name',
+    )
+    .summary('save a job under a name for all machines')
     .option('--as <name>', 'name to save it under (default: the file name)')
-    .option('--replace', 'replace a job that another machine saved under this name')
+    .option('--replace', 'overwrite a job that another machine saved under this name')
     .option(
       '--share-secrets',
       'let all members read its webhook and other secrets, which otherwise stay on this machine',

@@ -38,20 +38,9 @@ interface CallFlags extends RoutingFlags {
   readonly stdin?: boolean;
 }
 
-const serveHelp = `
-Examples:
-  skein serve resize -- convert - -resize 800 -  run the command for each call
-  skein serve wiki --http 8080                   share a local web server
-  skein serve db --tcp 5432 --for laptop         share a database with one machine
-`;
-
 const callHelp = `
 If the service is a command (skein serve NAME -- CMD), exits with that command’s
 exit code. Otherwise exits with 0, or with 1 on an HTTP error or a redirect.
-
-Examples:
-  skein call resize < photo.jpg > small.jpg
-  skein call wiki /search?q=boat
 `;
 
 /** Adds the commands that list, register, call and forward services. */
@@ -62,7 +51,7 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
     .argument('<name>', 'service name')
     .description('share a command or a local server with the other machines until Ctrl+C')
     .summary('share a command or local server as a service')
-    .usage('NAME [options] -- COMMAND… | NAME --http PORT | NAME --tcp PORT')
+    .usage('NAME [options] (-- COMMAND… | --http PORT | --tcp PORT)')
     .option('--http <port>', 'share a local web server: PORT, localhost:PORT or a URL')
     .option('--tcp <port>', 'share any local TCP server, such as a database or SSH')
     .option('--check <path>', 'health check: take no calls unless a GET of this path returns 2xx or 3xx')
@@ -71,7 +60,6 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
     .option('--slots <n>', 'maximum concurrent runs of the command; further calls wait (default: number of CPUs)')
     .option('--release <text>', 'version to show in the service list')
     .option('--tag <text>', 'tag to show in the service list; repeatable', collect)
-    .addHelpText('after', serveHelp)
     .action(run(serve));
   addRoutingFlags(program.command('call').argument('<name>', 'service name').argument('[path]', 'request path', '/'))
     .description('send standard input to a service and print the response')

@@ -22,14 +22,7 @@ interface SplitFlags extends SubmissionFlags {
 
 const description = `cut one large file into pieces, process them on all machines, and join the results
 
-Examples:
-  skein split film.mov --by 30s --to film.mp4 -- ffmpeg -i {} -crf 26 {out}
-  skein split scan.pdf --by 20pages --to text.pdf -- ocrmypdf {} {out}
-  skein split orders.csv --by 10000lines --to clean.csv -- python3 clean.py
-  zcat log.gz | skein split --pipe -- sed s/a/b/ > new.log
-
-{} is the piece; without it, the piece is standard input.
-{out} is the piece’s result; without it, the result is standard output.`;
+In COMMAND, {} is the piece and {out} is the file for its result. Without them, the command reads standard input and writes standard output.`;
 
 export function addSplitCommand(program: Command, run: ActionFactory): void {
   const command = program
@@ -42,7 +35,7 @@ export function addSplitCommand(program: Command, run: ActionFactory): void {
       '--by <size>',
       `size of a piece: 30s, 20pages, 10000lines or 100M (with --pipe, ${defaultBlockSize} by default)`,
     )
-    .option('--to <file>', 'file for the joined result')
+    .option('--to <file>', 'file for the joined result; an existing file is replaced only with --overwrite')
     .option('--pipe', 'read lines from standard input and write the results to standard output, in order')
     .option('--header', 'with --pipe: the input is CSV, and every piece gets its first row')
     .option('--no-header', 'the CSV file has no header row');

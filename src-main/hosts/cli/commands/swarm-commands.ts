@@ -14,8 +14,10 @@ export function addSwarmCommands(program: Command, run: ActionFactory): void {
   program
     .command('init')
     .argument('<name>', 'swarm name')
-    .description('create a new swarm with this machine as its first member, starting the node if needed')
-    .summary('create a new swarm')
+    .description(
+      'create a swarm, a group of machines that share work, with this machine as its first member. Starts the node, Skein’s background process, if needed',
+    )
+    .summary('create a swarm: a group of machines that share work')
     .action(run((context, _flags, name: string) => init(context, name)));
   program
     .command('join')
@@ -30,7 +32,7 @@ export function addSwarmCommands(program: Command, run: ActionFactory): void {
     .command('leave')
     .summary('leave the swarm')
     .description(
-      'pass on the results, checkpoints and messages that this machine keeps for others, and leave the swarm',
+      'leave the swarm. This machine’s unfinished jobs end, its schedules are paused, and it needs a new invitation to return. Results, checkpoints and messages that it stores for others are first copied to other machines',
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .option('--force', 'leave even if files are lost because no other machine can take them')

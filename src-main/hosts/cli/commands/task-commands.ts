@@ -51,23 +51,20 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
   const submitCommand = program
     .command('submit')
     .description(
-      `submit a job and print its id
-
-Examples:
-  skein submit --each-file '*.wav' -- lame {} {stem}.mp3
-  skein submit --array 1-100 --wait -- ./render.sh {}
-  skein submit --every 'day at 02:00' -- ./backup.sh
-  skein submit -f job.yaml size=800`,
+      'start a job in the background and print its id. A job runs a command once, or as many tasks that are spread over the machines. Files that the tasks create are copied back',
     )
-    .summary('submit a job and print its id');
+    .summary('start a job, such as one task per file, on all machines');
   addPlanFlags(addEachFlags(addTaskFlags(submitCommand)))
     .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .option(
       '-f, --file <file>',
       'read the job from a YAML or JSON file (“-” for standard input); flags override the file',
     )
-    .option('-k, --keep-order', 'wait, and print the output of each task as a whole, in the order of the tasks')
-    .option('--joblog <file>', 'wait, and write a CSV table of each task’s parameters, exit code, duration and machine')
+    .option('-k, --keep-order', 'wait for the job, and print each task’s output in task order, without interleaving')
+    .option(
+      '--joblog <file>',
+      'wait for the job, and write a CSV table of each task’s parameters, exit code, duration and machine; overwrites the file',
+    )
     .option('--saved <name>', 'run a saved job (see skein saved)')
     .option('-y, --yes', 'run a job saved by another machine without asking for confirmation')
     .argument('[field=value...]', 'values for the fields of a job file or saved job, such as size=800')
@@ -83,7 +80,7 @@ Examples:
     .command('show')
     .argument('<id>', 'job or task id, such as 81, 81.3 or last')
     .description('show a job’s tasks and attempts')
-    .option('--offset <n>', 'first task to show')
+    .option('--offset <n>', 'skip this many tasks')
     .option('--limit <n>', 'number of tasks to show')
     .option('--csv', 'print a table of each task’s parameters, exit code, duration and machine')
     .option('--as-file', 'print the job as a job file for skein submit -f')
@@ -92,21 +89,26 @@ Examples:
   program
     .command('cancel')
     .argument('<id>', 'job or task id')
-    .description('cancel a job or task')
+    .description('cancel a job or task; its running commands are stopped')
+    .summary('cancel a job or task')
     .option('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: { reason?: string }, id: string) => cancel(context, flags, id)));
   program
     .command('again')
     .argument('<job>', 'job id')
-    .description('resubmit a job with the current files')
-    .option('--new-only', 'skip tasks that already succeeded and whose files are unchanged')
+    .description('submit a job again as a new job, with your files as they are now')
+    .summary('resubmit a job with the current files')
+    .option('--new-only', 'skip tasks that succeeded and whose files are unchanged')
     .option(jobFields.memoryBytes.flag, 'memory to reserve for each task this time')
     .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .action(run(again));
   program
     .command('retry')
     .argument('<id>', 'job or task id')
-    .description('retry failed tasks')
+    .description(
+      'run a job’s failed tasks again, with the files as they were submitted; skein again uses the current files',
+    )
+    .summary('retry failed tasks')
     .action(run((context, _flags, id: string) => retry(context, id)));
   program
     .command('explain')

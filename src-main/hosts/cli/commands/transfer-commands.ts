@@ -28,11 +28,6 @@ interface SendFlags {
 const sendHelp = `
 The recipient is asked to accept. Files are saved in their downloads folder, and
 text is shown for them to copy.
-
-Examples:
-  skein send laptop photo.jpg notes/
-  skein send laptop --text 'the code is 4711'
-  pg_dump shop | skein send laptop - --name shop.sql
 `;
 
 const inboxHelp = `

@@ -28,8 +28,10 @@ interface UninstallFlags {
 export function addUninstallCommand(program: Command, run: ActionFactory): void {
   program
     .command('uninstall')
-    .summary('stop Skein for good, before you remove it')
-    .description('stop the node, turn off its start at login, and ask whether to delete its data; result files stay')
+    .summary('stop Skein and optionally delete its data')
+    .description(
+      'stop the node, turn off its start at login, and ask whether to leave the swarm and delete Skein’s data: this machine’s key, settings, schedules and cache. Result files are kept. Then prints how to remove the program',
+    )
     .addOption(new Option('--delete-data', 'leave the swarm and delete the data without asking').conflicts('keepData'))
     .option('--keep-data', 'keep the data without asking, as in a script')
     .option('--force', 'delete the data even if the swarm still needs this machine')

@@ -17,6 +17,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { Replica } from '../replica/replica.ts';
+import { EarlyPosts } from './early-posts.ts';
 import { LastPosts } from './last-posts.ts';
 import { OwnPosts, type OwnPostsOptions } from './own-posts.ts';
 import {
@@ -93,8 +94,7 @@ export class Topics {
   readonly #numbers = { ordered: new PostNumbers(), unordered: new PostNumbers() };
   /** Members that may have posts that no other machine has. */
   readonly #toAsk = new Set<NodeId>();
-  /** Posts received before the first catch-up; null afterwards. */
-  #bufferedPosts: AddressedPost[] | null = [];
+  readonly #earlyPosts = new EarlyPosts();
   /** The posts of this turn of the event loop, which share one signature. */
   #batch: { name: string; order: TopicOrder; bodies: string[]; bytes: number; firstNumber: Promise<number> } | null =
     null;
@@ -300,7 +300,12 @@ export class Topics {
       if (post.source !== unorderedSource(source)) this.#deliverUnordered(name, post);
       return;
     }
-    if (this.#bufferedPosts !== null) return void this.#bufferedPosts.push({ topic: name, post });
+    if (this.#earlyPosts.isBuffering) {
+      this.#earlyPosts.add({ topic: name, post });
+      // A full buffer drops nothing. Each topic's order buffer takes over, and reports older posts that come too late.
+      if (this.#earlyPosts.isFull) this.#releaseEarlyPosts();
+      return;
+    }
     if (post.source === source) return;
     const { feed } = this.#topic(name);
     // The source may have begun while this machine was away, so its earlier posts are fetched first.
@@ -308,6 +313,10 @@ export class Topics {
     const isEarlierRun = (other: string): boolean => post.number === 1 && ownerOf(other) === post.sender;
     this.#deliver(name, feed.accept(post, this.#options.clock.now(), isEarlierRun));
     if (feed.isWaiting && !this.#isPollingFast) this.#schedulePoll(reviewMs);
+  }
+
+  #releaseEarlyPosts(): void {
+    for (const post of this.#earlyPosts.release()) this.#accept(post);
   }
 
   /** The signed post is not retained, because unordered posts are never served in a catch-up. */
@@ -391,12 +400,7 @@ export class Topics {
       void this.#catchUp(
         new Set([...first, ...this.#nextInTurn(nodes, senders.size > 0 ? catchUpPeersMax : Number(isDue))]),
       ).finally(() => {
-        // A live post accepted before the first catch-up would hide the earlier posts of its sender for good.
-        if (!isAlone) {
-          const early = this.#bufferedPosts ?? [];
-          this.#bufferedPosts = null;
-          for (const one of early) this.#accept(one);
-        }
+        if (!isAlone) this.#releaseEarlyPosts();
         for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now), true);
         if (this.#isStopped) return;
         const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);

@@ -330,3 +330,19 @@ test('a post that left its publisher but not its disk never follows a newer one'
   await ada.publish('three');
   await hears({ here, there }, { here: ['one', 'three', 1], there: ['one', 'two', 'three'] });
 });
+
+test.each([
+  ['many posts', numbered(4_001)],
+  ['large posts', numbered(1_400).map((body) => body.padEnd(12_000))],
+])('%s do not pile up until the first catch-up, and earlier ones are fetched or reported', async (_what, bodies) => {
+  for (const topic of ['quiet', 'busy']) await ada.publish('earlier', topic);
+  await ben.boot();
+  const quiet = ben.listen('quiet');
+  const busy = ben.listen('busy');
+  await ada.publish('later', 'quiet');
+  await Promise.all(bodies.map((body) => ada.publish(body, 'busy')));
+  // The clock stands still, so Ben has not begun to catch up.
+  await settled();
+  expect(ben.topics.histories.get('busy')?.totals).toEqual({ received: bodies.length, missed: 1 });
+  await hears({ quiet, busy }, { quiet: ['earlier', 'later'], busy: [1, ...bodies] });
+});

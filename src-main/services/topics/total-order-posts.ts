@@ -1,0 +1,89 @@
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { kvKey, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { revisionOf, type KvChange } from '../../core/kv/records.ts';
+import { prefixRange } from '../../core/kv/sorted-keys.ts';
+import type { NodeEvent } from '../../core/node/messages.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { TopicHistoryItem } from './topic-history.ts';
+
+const keyPrefix = 'skein/topics/';
+
+export interface TotalOrderPostsOptions {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly onPost: (topic: string, item: TopicHistoryItem) => void;
+}
+
+/**
+ * Publishes and receives posts with the order `total`. They are not broadcast: each is a write to the topic's key in the
+ * key-value store, so the consensus log orders them.
+ */
+export class TotalOrderPosts {
+  readonly #options: TotalOrderPostsOptions;
+  #lastReadRevision = 0;
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: TotalOrderPostsOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#readRetainedChanges();
+    this.#unsubscribe = this.#options.replica.onEvent((event) => this.#onEvent(event));
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+  }
+
+  /** Returns the post's number, which is the revision of its write. */
+  async publish(topic: string, body: string, signal: AbortSignal): Promise<number> {
+    const { self, replica } = this.#options;
+    const put = { type: 'put', key: kvKey(keyPrefix + topic), value: body, session: null } as const;
+    const command = {
+      type: 'kv-transacted',
+      by: self,
+      compares: [],
+      thenOperations: [put],
+      elseOperations: [],
+    } as const;
+    const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
+    return answer.type === 'kv-transacted' ? answer.revision : 0;
+  }
+
+  /** The topics that have had such a post, and whose names start with `prefix`. */
+  topicsStartingWith(prefix: string): readonly string[] {
+    const { kv } = this.#options.replica.state();
+    return kv.list(prefixRange(keyPrefix + prefix), kv.size).map(({ key }) => key.slice(keyPrefix.length));
+  }
+
+  /** How many such posts a topic has had. */
+  countOf(topic: string): number {
+    const { kv } = this.#options.replica.state();
+    return kv.get(kvKey(keyPrefix + topic))?.version ?? 0;
+  }
+
+  #onEvent(event: NodeEvent): void {
+    if (event.type === 'state-replaced') this.#readRetainedChanges();
+    if (event.type !== 'applied') return;
+    for (const stateEvent of event.events) if (stateEvent.type === 'kv-changed') this.#read(stateEvent.changes);
+  }
+
+  /** Reads all key changes that the log still has and this machine has not read yet. */
+  #readRetainedChanges(): void {
+    const { kv } = this.#options.replica.state();
+    const from = slot(Math.max(kv.oldestRevision, this.#lastReadRevision + 1));
+    this.#read(kv.changesFrom(from, Number.MAX_SAFE_INTEGER) ?? []);
+  }
+
+  #read(changes: readonly KvChange[]): void {
+    for (const change of changes) {
+      this.#lastReadRevision = Math.max(this.#lastReadRevision, revisionOf(change));
+      if (change.type !== 'put' || !change.entry.key.startsWith(keyPrefix)) continue;
+
+      const { key, by: sender, at, revision: number, value: body, version: totalCount } = change.entry;
+      const topic = key.slice(keyPrefix.length);
+      this.#options.onPost(topic, { type: 'post', order: 'total', post: null, sender, at, number, body, totalCount });
+    }
+  }
+}

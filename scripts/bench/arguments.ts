@@ -8,7 +8,7 @@ import { loadRowNames, type LoadOptions } from './load/run.ts';
 import { coordinationRowNames } from './results.ts';
 import { invitationMachinesMax } from '../../shared/contract/swarm.ts';
 import { contenderNames, workloadNames, type SpeedupOptions } from './speedup/options.ts';
-import type { SizesOptions } from './swarm/run.ts';
+import type { SizesOptions } from './swarm/measure-size.ts';
 import { talkRowNames, type TalkOptions } from './talk/options.ts';
 import { taskRowNames, hereRowNames, splitRowNames, type TasksOptions, type TaskRow } from './tasks/options.ts';
 import { windowRowNames, type WindowOptions } from './window/options.ts';

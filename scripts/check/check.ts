@@ -59,7 +59,7 @@ const steps: readonly Step[] = [
     name: 'imports',
     run: tool(
       'depcruise',
-      ['--config', '.dependency-cruiser.mjs', '--output-type', 'err', 'shared', 'src-main', 'src-renderer'],
+      ['--config', '.dependency-cruiser.mjs', '--output-type', 'err', 'shared', 'src-main', 'src-renderer', 'scripts'],
       'dependency-cruiser',
     ),
   },

@@ -10,8 +10,25 @@ import { logProgress, quantile, round } from '../measure.ts';
 import { builtNode, profilingEnvironment, failoverOf } from '../skein-under-test.ts';
 import { readProcessUsage } from '../resource-usage.ts';
 import { processTreeCpuSeconds } from './cpu-time.ts';
-import type { SizesOptions } from './run.ts';
 import { CpuQuotas } from '../cpu-quotas.ts';
+
+export interface SizesOptions {
+  /** How many machines each swarm has. */
+  readonly sizes: readonly number[];
+  readonly tasks: number;
+  readonly failovers: number;
+  /** How long a swarm is left idle before the idle measurement starts. */
+  readonly idleAfterMs: number;
+  /**
+   * Length of the idle measurement. V8 runs a full garbage collection about every five minutes, which a shorter period
+   * may miss or overweight.
+   */
+  readonly idleMs: number;
+  /** CPU limit of each machine in percent of a core, or null for no limit. */
+  readonly sharePercent: number | null;
+  /** Folder for CPU profiles of the node processes, or null for no profiling. */
+  readonly profiles: string | null;
+}
 
 const tasksWithinMs = 600_000;
 /** Starting more processes at once would only make them compete for the CPU. */

@@ -3,25 +3,7 @@ import { runRecordingFailure, type FailedStep } from '../record-failure.ts';
 import { hostInfo } from '../host-info.ts';
 import { logProgress, round } from '../measure.ts';
 import { renderSizeTable } from './size-table.ts';
-import { measureSize, type SizeFigures } from './measure-size.ts';
-
-export interface SizesOptions {
-  /** How many machines each swarm has. */
-  readonly sizes: readonly number[];
-  readonly tasks: number;
-  readonly failovers: number;
-  /** How long a swarm is left idle before the idle measurement starts. */
-  readonly idleAfterMs: number;
-  /**
-   * Length of the idle measurement. V8 runs a full garbage collection about every five minutes, which a shorter period
-   * may miss or overweight.
-   */
-  readonly idleMs: number;
-  /** CPU limit of each machine in percent of a core, or null for no limit. */
-  readonly sharePercent: number | null;
-  /** Folder for CPU profiles of the node processes, or null for no profiling. */
-  readonly profiles: string | null;
-}
+import { measureSize, type SizeFigures, type SizesOptions } from './measure-size.ts';
 
 /** Measures one swarm after the other, prints the table to standard error and one JSON document to standard output. */
 export async function runSizes(options: SizesOptions): Promise<number> {

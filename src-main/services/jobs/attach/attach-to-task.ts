@@ -1,3 +1,7 @@
+/**
+ * The submitter's side of attaching to a running task: finds the worker and opens a channel to the task's standard
+ * streams or its port, or interrupts it. `attached-tasks.ts` is the worker's side.
+ */
 import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
@@ -18,7 +22,7 @@ import { attachService, type AttachRequest, type AttachedTasks } from './attache
 import { ResumableStream } from './resumable-stream.ts';
 import type { Replica } from '../../replica/replica.ts';
 
-const openMs = 5_000;
+const openTimeoutMs = 5_000;
 const retry = { firstMs: 20, longestMs: 500, triesMax: Infinity };
 
 export interface AttachDependencies {
@@ -46,24 +50,24 @@ export const createAttachToTask =
       const task = holder.current === peer ? peer.replica.state().tasks.task(key.job, key.index) : null;
       if (task === null || finalTaskStates.has(task.state)) return null;
       const open = task.attempts.findLast(isOpen);
-      return (
-        open && {
-          node: open.node,
-          request: { attempt: attemptFolderName({ ...key, attempt: open.number }), channel, client },
-        }
-      );
+      if (open === undefined) return undefined;
+      const attempt = attemptFolderName({ ...key, attempt: open.number });
+      return { node: open.node, request: { attempt, channel, client } };
     };
     const tryOnce = async (): Promise<LocalSocket | 'done' | null> => {
       const target = locate();
       if (target === null) throw unavailable(selector);
-      const far = target === undefined ? null : await connect(peer, target);
-      if (target === undefined || far === null) return null;
-      if (far === 'done') return far;
-      if (channel !== 'stdio') return 'read' in far ? streamOverBulkConnection(far) : far;
+      if (target === undefined) return null;
+      const farEnd = await connect(peer, target);
+      if (farEnd === null) return null;
+      if (farEnd === 'done') return farEnd;
+      if (channel !== 'stdio') return 'read' in farEnd ? streamOverBulkConnection(farEnd) : farEnd;
+
+      // The standard streams survive a lost connection for as long as the same attempt is running.
       const stream = new ResumableStream(clock);
-      const isWanted = (): boolean => locate()?.request.attempt === target.request.attempt;
-      void keepConnected(stream, far, () =>
-        withBackoff(clock, retry, stream.closed, async () => (isWanted() ? connect(peer, target) : 'done')),
+      const isSameAttemptOpen = (): boolean => locate()?.request.attempt === target.request.attempt;
+      void keepConnected(stream, farEnd, () =>
+        withBackoff(clock, retry, stream.closed, async () => (isSameAttemptOpen() ? connect(peer, target) : 'done')),
       );
       return stream;
     };
@@ -72,30 +76,40 @@ export const createAttachToTask =
     return socket === 'done' ? null : socket;
   };
 
+/**
+ * The result of a request: a connection to another worker, a socket if the task runs on this machine, `done` if the
+ * request needs no stream, or null if it was refused or the worker is unreachable.
+ */
 type FarEnd = BulkConnection | LocalSocket | 'done' | null;
 
 async function connect({ self, attachedTasks, bulk }: AttachDependencies, { node, request }: Target): Promise<FarEnd> {
   if (node === self) return attachedTasks.open(request, self);
-  const connection = await bulk.open(node, attachService, AbortSignal.timeout(openMs)).catch(() => null);
+  const connection = await bulk.open(node, attachService, AbortSignal.timeout(openTimeoutMs)).catch(() => null);
   if (connection === null) return null;
+  // The request has a fixed length, and the reply is one byte: 1 if the worker accepts.
   const reply = new Uint8Array(1);
   await succeeds(
     connection
       .write(Buffer.from(JSON.stringify(request).padEnd(messages.attach.bytesMax)))
       .then(() => connection.read(reply)),
   );
-  if (reply[0] === 1 && request.channel !== 'interrupt') return connection;
+  const isAccepted = reply[0] === 1;
+  if (isAccepted && request.channel !== 'interrupt') return connection;
   connection.close();
-  return reply[0] === 1 ? 'done' : null;
+  return isAccepted ? 'done' : null;
 }
 
+/** Carries `stream` over one connection after another, and aborts it when `reconnect` yields no more. */
 async function keepConnected(stream: ResumableStream, first: FarEnd, reconnect: () => Promise<FarEnd>): Promise<void> {
   if (first instanceof ResumableStream) {
     first.closed.addEventListener('abort', () => stream.abort());
     return ResumableStream.join(stream, first);
   }
-  for (let far = first; far !== null && far !== 'done' && 'read' in far; far = await reconnect())
-    await stream.carryOver(far);
+  let farEnd: FarEnd = first;
+  while (farEnd !== null && farEnd !== 'done' && 'read' in farEnd) {
+    await stream.carryOver(farEnd);
+    farEnd = await reconnect();
+  }
   stream.abort();
 }
 

@@ -15,8 +15,11 @@ import { ResumableStream } from './resumable-stream.ts';
 export const attachService = 'attach';
 export type AttachRequest = ValueOfMessage<typeof messages.attach>;
 
-/** How long a task waits for its client: at the start, and after losing it. A laptop with a terminal may sleep overnight. */
-const patienceMs = { first: 30_000, pipe: 600_000, terminal: 24 * 3_600_000 };
+/**
+ * How long a task waits for its client: at the start, and after losing it. A laptop with a terminal may sleep
+ * overnight.
+ */
+const clientWaitMs = { first: 30_000, pipe: 600_000, terminal: 24 * 3_600_000 };
 const portConnectMs = 2_000;
 
 /** A task's end of the connection to its submitter. */
@@ -30,12 +33,15 @@ export interface Attachment {
 
 interface Entry extends Attachment {
   readonly work: AttemptWork;
+  /** The id of the first client that attached to the standard streams. Only that client may reconnect. */
   client: string | null;
   connections: number;
   cancelTimeout: () => void;
 }
 
-/** Lets submitters reach their running tasks on this machine: their standard streams, their port, or to interrupt them. */
+/**
+ * Lets submitters reach their running tasks on this machine: their standard streams, their port, or to interrupt them.
+ */
 export class AttachedTasks {
   readonly #clock: Clock;
   readonly #sockets: LocalSockets;
@@ -47,6 +53,7 @@ export class AttachedTasks {
     bulk.handle(attachService, (connection) => this.#serve(connection));
   }
 
+  /** Makes an attempt reachable until the attachment is closed. */
   add(work: AttemptWork): Attachment {
     const name = attemptFolderName(work.key);
     const entry: Entry = {
@@ -62,7 +69,8 @@ export class AttachedTasks {
         entry.stream.abort();
       },
     };
-    if (work.spec.interactive !== undefined) entry.cancelTimeout = this.#clock.setTimer(patienceMs.first, entry.close);
+    if (work.spec.interactive !== undefined)
+      entry.cancelTimeout = this.#clock.setTimer(clientWaitMs.first, entry.close);
     this.#entries.set(name, entry);
     return entry;
   }
@@ -78,7 +86,9 @@ export class AttachedTasks {
       entry.interrupt.abort();
       return 'done';
     }
-    if (interactive === undefined || (entry.client ??= client) !== client) return null;
+    if (interactive === undefined) return null;
+    entry.client ??= client;
+    if (entry.client !== client) return null;
     entry.cancelTimeout();
     return entry.stream;
   }
@@ -90,16 +100,19 @@ export class AttachedTasks {
     if (request === undefined) throw malformed('an invalid “attach” request');
     const entry = this.#entries.get(request.attempt);
     const opened = await this.open(request, connection.peer);
-    // If this fails, so does what follows, which then cleans up.
+    // The reply is 1 if the request is accepted. If it cannot be written, the next use of the connection fails too, and
+    // cleans up.
     await succeeds(connection.write(Uint8Array.of(Number(opened !== null))));
     if (entry === undefined || opened === null || opened === 'done') return;
     if (opened !== entry.stream) return pipeBothWays(streamOverBulkConnection(connection), opened);
+
     entry.connections++;
     entry.cancelTimeout();
     await entry.stream.carryOver(connection);
-    if (--entry.connections > 0 || entry.stream.closed.aborted) return;
+    entry.connections--;
+    if (entry.connections > 0 || entry.stream.closed.aborted) return;
     // A client that has left does not connect again, even if its last acknowledgement was lost.
     if (entry.stream.hasReadAll) return entry.close();
-    entry.cancelTimeout = this.#clock.setTimer(patienceMs[entry.work.spec.interactive ?? 'pipe'], entry.close);
+    entry.cancelTimeout = this.#clock.setTimer(clientWaitMs[entry.work.spec.interactive ?? 'pipe'], entry.close);
   }
 }

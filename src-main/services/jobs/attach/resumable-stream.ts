@@ -9,7 +9,12 @@ const windowBytes = 512 * 1_024;
 const messageBytesMax = 64 * 1_024;
 const heartbeatMs = 2_000;
 const silentHeartbeatsMax = 4;
+/** A frame's header has its `sequence` (6 bytes), `consumed` (6 bytes) and the length of its message (4 bytes). */
 const headerBytes = 16;
+/** A sender that is this far ahead of the reader ignores the window, and is disconnected. */
+const inboxBytesMax = 8 * windowBytes;
+/** Consumed bytes are acknowledged in batches of this size. */
+const acknowledgeAfterBytes = windowBytes / 4;
 const empty = new Uint8Array(0);
 
 interface Frame {
@@ -19,6 +24,12 @@ interface Frame {
   readonly consumed: number;
   /** An empty message ends the stream. */
   readonly bytes: Uint8Array;
+}
+
+/** The current connection to the other end. */
+interface Link {
+  send(frame: Frame): void;
+  close(): void;
 }
 
 /** One end of a two-way byte stream that outlives its connections: what has not been acknowledged is sent again. */
@@ -34,7 +45,7 @@ export class ResumableStream implements LocalSocket {
   #unacknowledgedBytes = 0;
   #inboxBytes = 0;
   #hasReadAll = false;
-  #link: { send(frame: Frame): void; close(): void } | null = null;
+  #link: Link | null = null;
   #change = Promise.withResolvers<void>();
 
   constructor(clock: Clock) {
@@ -48,14 +59,15 @@ export class ResumableStream implements LocalSocket {
 
   /** Queues the bytes at once, so callers need not wait for each other. Resolves when there is room for more. */
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; at += messageBytesMax) this.#enqueue(bytes.subarray(at, at + messageBytesMax));
-    await this.#until(() => this.#unacknowledgedBytes < windowBytes);
+    for (let offset = 0; offset < bytes.length; offset += messageBytesMax)
+      this.#enqueue(bytes.subarray(offset, offset + messageBytesMax));
+    await this.#waitUntil(() => this.#unacknowledgedBytes < windowBytes);
   }
 
   /** Resolves when the other end has consumed everything, or this end is aborted. */
   async closeWrite(): Promise<void> {
     this.#enqueue(empty);
-    await this.#until(() => this.#unacknowledged.length === 0);
+    await this.#waitUntil(() => this.#unacknowledged.length === 0);
   }
 
   abort(): void {
@@ -66,11 +78,8 @@ export class ResumableStream implements LocalSocket {
 
   /** Joins two ends in the same process. */
   static join(one: ResumableStream, other: ResumableStream): void {
-    for (const [from, to] of [
-      [one, other],
-      [other, one],
-    ] as const)
-      from.#connect({ send: (frame) => to.#receive(frame), close: () => undefined });
+    one.#connect({ send: (frame) => other.#receive(frame), close: () => undefined });
+    other.#connect({ send: (frame) => one.#receive(frame), close: () => undefined });
   }
 
   /** Uses a connection until it breaks, falls silent or is replaced. Never rejects. */
@@ -78,36 +87,48 @@ export class ResumableStream implements LocalSocket {
     const ended = new AbortController();
     const close = (): void => connection.close();
     this.#connect({ close, send: (frame) => void connection.write(encode(frame)).catch(close) });
-    let silent = 0;
+
+    let silentHeartbeats = 0;
     const keepAlive = async (): Promise<void> => {
-      while ((await pause(this.#clock, heartbeatMs, ended.signal)) && ++silent <= silentHeartbeatsMax)
-        this.#send(0, empty);
+      while (await pause(this.#clock, heartbeatMs, ended.signal)) {
+        silentHeartbeats += 1;
+        if (silentHeartbeats > silentHeartbeatsMax) break;
+        this.#acknowledge();
+      }
       close();
     };
     void keepAlive();
+
     const header = Buffer.alloc(headerBytes);
     while (!this.closed.aborted && (await succeeds(connection.read(header)))) {
       const length = header.readUInt32BE(12);
-      if (length > messageBytesMax || this.#inboxBytes > 8 * windowBytes) break;
+      if (length > messageBytesMax || this.#inboxBytes > inboxBytesMax) break;
       const bytes = Buffer.allocUnsafe(length);
       if (length > 0 && !(await succeeds(connection.read(bytes)))) break;
-      silent = 0;
+      silentHeartbeats = 0;
       this.#receive({ sequence: header.readUIntBE(0, 6), consumed: header.readUIntBE(6, 6), bytes });
     }
     ended.abort();
   }
 
-  #connect(link: { send(frame: Frame): void; close(): void }): void {
+  /** Replaces the connection, and sends all unacknowledged messages again. */
+  #connect(link: Link): void {
     this.#link?.close();
     this.#link = link;
-    this.#send(0, empty);
-    this.#unacknowledged.forEach((bytes, at) => this.#send(this.#acknowledged + at + 1, bytes));
+    this.#acknowledge();
+    this.#unacknowledged.forEach((bytes, index) => this.#send(this.#acknowledged + index + 1, bytes));
   }
 
   #enqueue(bytes: Uint8Array): void {
     if (this.closed.aborted) return;
     this.#unacknowledgedBytes += headerBytes + bytes.length;
-    this.#send(this.#acknowledged + this.#unacknowledged.push(bytes), bytes);
+    this.#unacknowledged.push(bytes);
+    this.#send(this.#acknowledged + this.#unacknowledged.length, bytes);
+  }
+
+  /** Sends a frame without a message, which also serves as a heartbeat. */
+  #acknowledge(): void {
+    this.#send(0, empty);
   }
 
   #send(sequence: number, bytes: Uint8Array): void {
@@ -115,10 +136,11 @@ export class ResumableStream implements LocalSocket {
   }
 
   #receive({ sequence, consumed, bytes }: Frame): void {
-    for (const done of this.#unacknowledged.splice(0, consumed - this.#acknowledged)) {
+    for (const message of this.#unacknowledged.splice(0, consumed - this.#acknowledged)) {
       this.#acknowledged++;
-      this.#unacknowledgedBytes -= headerBytes + done.length;
+      this.#unacknowledgedBytes -= headerBytes + message.length;
     }
+    // Only the next message is accepted. Others are duplicates after a reconnection, or bare acknowledgements.
     if (sequence === this.#consumed + this.#inbox.length + 1) {
       this.#inbox.push(bytes);
       this.#inboxBytes += headerBytes + bytes.length;
@@ -127,25 +149,26 @@ export class ResumableStream implements LocalSocket {
   }
 
   async *#read(): AsyncGenerator<Uint8Array> {
-    for (let unreportedBytes = 0; ;) {
-      await this.#until(() => this.#inbox.length > 0);
+    let unreportedBytes = 0;
+    for (;;) {
+      await this.#waitUntil(() => this.#inbox.length > 0);
       const bytes = this.#inbox.shift();
       if (bytes === undefined) return;
       this.#consumed++;
       this.#hasReadAll = bytes.length === 0;
       this.#inboxBytes -= headerBytes + bytes.length;
       unreportedBytes += headerBytes + bytes.length;
-      if (bytes.length === 0 || unreportedBytes >= windowBytes / 4) {
+      if (bytes.length === 0 || unreportedBytes >= acknowledgeAfterBytes) {
         unreportedBytes = 0;
-        this.#send(0, empty);
+        this.#acknowledge();
       }
       if (bytes.length === 0) return;
       yield bytes;
     }
   }
 
-  async #until(holds: () => boolean): Promise<void> {
-    while (!holds() && !this.closed.aborted) await this.#change.promise;
+  async #waitUntil(condition: () => boolean): Promise<void> {
+    while (!condition() && !this.closed.aborted) await this.#change.promise;
   }
 
   #notify(): void {

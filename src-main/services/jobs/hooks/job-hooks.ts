@@ -23,14 +23,16 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { Replica } from '../../replica/replica.ts';
 
 const pollMs = 500;
-/** About a day in all. */
+/** A webhook is retried for about a day in all. */
 const webhookRetry = { firstMs: 1_000, longestMs: 3_600_000, triesMax: 36 };
-const requestMs = 30_000;
-const commandMs = 3_600_000;
-/** A record is written before its job is proposed, and that may fail. */
+const requestTimeoutMs = 30_000;
+const commandTimeoutMs = 3_600_000;
+/**
+ * How long a hook waits for its job to appear. The hook is stored before the job is proposed, and the proposal may
+ * fail.
+ */
 const unknownJobMs = 24 * 3_600_000;
-
-const failureKeptMs = 30 * 24 * 3_600_000;
+const failureRetentionMs = 30 * 24 * 3_600_000;
 const discordCharsMax = 2_000;
 
 export interface JobHooksOptions {
@@ -48,18 +50,21 @@ export interface JobHooksOptions {
 
 /** Throws `bad-input` for an address that no request can be sent to. */
 export function checkWebhook({ webhook }: Pick<CheckedSubmission, 'webhook'>): void {
-  if (webhook !== undefined && !/^https?:$/.test(URL.parse(webhook)?.protocol ?? ''))
+  if (webhook === undefined) return;
+  const protocol = URL.parse(webhook)?.protocol;
+  if (protocol !== 'http:' && protocol !== 'https:')
     throw usageError(msg('jobFile.invalidValue', { key: '--webhook', text: webhook }), msg('submit.webhookExample'));
 }
 
 /**
- * Runs `--on-end` commands and sends webhooks on the submitter. Each has a file until it is done, so it happens at least
- * once even if the job ends while this machine is off. Other machines never see them, since addresses often hold secrets.
+ * Runs `--on-end` commands and sends webhooks on the submitter. Each hook is stored in a file until it is done, so it
+ * fires at least once even if the job ends while this machine is off. Other machines never see the hooks, since webhook
+ * addresses often contain secrets.
  */
 export class JobHooks {
   readonly #options: JobHooksOptions;
   readonly #waiting = new Map<string, Hook>();
-  /** What went wrong, by the name of the hook's file. After the last try, that file holds only this. */
+  /** The failures, by the name of the hook's file. After the last try, the failure replaces the hook in that file. */
   readonly #failures = new Map<string, HookFailure>();
   readonly #stopping = new AbortController();
   readonly #timer: EarliestTimer;
@@ -69,13 +74,13 @@ export class JobHooks {
     this.#timer = new EarliestTimer(options.clock, () => this.#poll());
   }
 
-  /** Throws a FailureError on disk errors. */
+  /** Loads the stored hooks and failures. Throws a FailureError on disk errors. */
   async open(): Promise<void> {
     const { home, clock, logger } = this.#options;
     for (const [name, stored] of await readRecords(records.hook, home, logger)) {
       if (stored === null) continue;
       if ('kind' in stored) this.#waiting.set(name, stored);
-      else if (clock.wall() - stored.at < failureKeptMs) this.#failures.set(name, stored);
+      else if (clock.wall() - stored.at < failureRetentionMs) this.#failures.set(name, stored);
       else await this.#fileOf(name).remove();
     }
     this.#timer.within(pollMs);
@@ -88,9 +93,8 @@ export class JobHooks {
 
   /** Sentences about a job's hooks that have failed, or are being tried again. */
   failuresOf(manifest: ContentHash): readonly Text[] {
-    return distinctTexts(
-      [...this.#failures.values()].flatMap((failure) => (failure.manifest === manifest ? failure.text : [])),
-    );
+    const failures = [...this.#failures.values()].filter((failure) => failure.manifest === manifest);
+    return distinctTexts(failures.map(({ text }) => text));
   }
 
   /** Arms the hooks of a job that is submitted or retried. Throws a FailureError on disk errors. */
@@ -98,11 +102,10 @@ export class JobHooks {
     const { clock } = this.#options;
     for (const kind of hookKinds) {
       const target = submission[kind];
-      if (
-        target === undefined ||
-        [...this.#waiting.values()].some((hook) => hook.manifest === manifest && hook.kind === kind)
-      )
-        continue;
+      if (target === undefined) continue;
+      const isArmed = [...this.#waiting.values()].some((hook) => hook.manifest === manifest && hook.kind === kind);
+      if (isArmed) continue;
+
       const name = crypto.randomUUID();
       const hook = { kind, manifest, target, cwd: submission.cwd, madeAt: clock.wall() };
       await this.#fileOf(name).write(hook);
@@ -111,30 +114,35 @@ export class JobHooks {
     }
   }
 
+  /** Fires the hooks of jobs that have ended and whose results have arrived. */
   #poll(): void {
-    const { replica, viewOf, isOwed, clock, logger } = this.#options;
+    const { replica, viewOf, clock, logger } = this.#options;
     if (this.#waiting.size === 0) return;
     this.#timer.within(pollMs);
-    const jobs = new Map<string, Job>(
-      replica
-        .state()
-        .tasks.jobs()
-        .map((job) => [job.manifest, job]),
-    );
+    const allJobs = replica.state().tasks.jobs();
+    const jobs = new Map<string, Job>(allJobs.map((job) => [job.manifest, job]));
     for (const [name, hook] of this.#waiting) {
       const job = jobs.get(hook.manifest);
-      if (job === undefined ? clock.wall() - hook.madeAt < unknownJobMs : job.endedAt === null) continue;
-      const view = job && viewOf(job);
-      if (view?.delivery && view.delivery.pending > 0 && (view.delivery.error === '' || isOwed(view.id))) continue;
+      if (job === undefined && clock.wall() - hook.madeAt < unknownJobMs) continue;
+      if (job !== undefined && job.endedAt === null) continue;
+      const view = job === undefined ? undefined : viewOf(job);
+      if (view !== undefined && this.#awaitsResults(view)) continue;
       this.#waiting.delete(name);
       this.#fire(name, hook, view).catch((error: unknown) => logger.warn('a hook failed', { reason: String(error) }));
     }
   }
 
+  #awaitsResults({ id, delivery }: Unrendered<JobView>): boolean {
+    if (!delivery || delivery.pending <= 0) return false;
+    return delivery.error === '' || this.#options.isOwed(id);
+  }
+
+  /** Runs or posts a hook, and records a failure. A hook whose job never appeared is only removed. */
   async #fire(name: string, hook: Hook, job: Unrendered<JobView> | undefined): Promise<void> {
     const { report, logger, clock } = this.#options;
-    const reason =
-      job === undefined ? null : await (hook.kind === 'onEnd' ? this.#run(hook, job) : this.#post(name, hook, job));
+    let reason: string | null = null;
+    if (job !== undefined)
+      reason = await (hook.kind === 'onEnd' ? this.#runCommand(hook, job) : this.#postWebhook(name, hook, job));
     if (this.#stopping.signal.aborted) return;
     if (reason !== null && job !== undefined) {
       const text = msg(hook.kind === 'onEnd' ? 'status.onEndFailed' : 'status.webhookFailed', {
@@ -144,7 +152,7 @@ export class JobHooks {
       const failure = { manifest: hook.manifest, text, at: clock.wall() };
       this.#failures.set(name, failure);
       report(text);
-      // The reason may quote the command or the address, and admins may read the log.
+      // The reason is not logged: it may quote the command or the address, and admins can read the log.
       logger.warn('a hook failed', { job: job.id, kind: hook.kind });
       return this.#fileOf(name).write(failure);
     }
@@ -156,49 +164,57 @@ export class JobHooks {
     return new StoredRecord(records.hook, this.#options.home, { key });
   }
 
-  /** Returns why it failed, or null. */
-  async #run({ target, cwd }: Hook, job: Unrendered<JobView>): Promise<string | null> {
+  /** Runs an `--on-end` command. Returns why it failed, or null. */
+  async #runCommand({ target, cwd }: Hook, job: Unrendered<JobView>): Promise<string | null> {
     const env = {
       SKEIN_JOB: String(job.id),
       SKEIN_JOB_NAME: job.name,
       SKEIN_JOB_STATE: job.state,
       SKEIN_RESULTS: job.delivery?.folder ?? '',
     };
-    const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(commandMs)]);
+    const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(commandTimeoutMs)]);
     const result = await this.#options.runTool(target, { cwd, env, signal, input: payloadOf(job) });
-    // The reason becomes part of the job, which is posted to its webhook.
-    return result.ok ? null : english(result.failure.message).replace(target, () => target.split(/[\s=]/, 1).join(''));
+    if (result.ok) return null;
+    // The reason becomes part of the job, which is posted to its webhook. The command may contain secrets, so only its
+    // first word is kept.
+    const [firstWord = ''] = target.split(/[\s=]/, 1);
+    return english(result.failure.message).replace(target, () => firstWord);
   }
 
-  async #post(id: string, { target, manifest }: Hook, job: Unrendered<JobView>): Promise<string | null> {
+  /** Posts the job to a webhook, with retries. Returns why it failed, or null. */
+  async #postWebhook(id: string, { target, manifest }: Hook, job: Unrendered<JobView>): Promise<string | null> {
     const url = new URL(target);
     const headers = new Headers({ 'content-type': 'application/json', 'webhook-id': id });
-    // ntfy would otherwise show the JSON itself. Headers would override a template in the address.
+    // These headers make ntfy show the message instead of the raw JSON. They would override a template in the address.
     if (!['template', 'tpl'].some((name) => url.searchParams.has(name))) {
       headers.set('x-template', 'yes');
       headers.set('x-message', '{{.content}}');
     }
-    // fetch refuses addresses with a user name.
-    if (url.username !== '')
-      headers.set(
-        'authorization',
-        `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`,
-      );
-    url.username = url.password = '';
+    // `fetch` refuses addresses with a user name, so the credentials move to a header.
+    if (url.username !== '') {
+      const credentials = decodeURIComponent(`${url.username}:${url.password}`);
+      headers.set('authorization', `Basic ${Buffer.from(credentials).toString('base64')}`);
+    }
+    url.password = '';
+    url.username = '';
+    const isForSlack = /(^|\.)slack(-gov)?\.com$/.test(url.hostname);
+
     let reason = '';
     const isDelivered = await withBackoff(this.#options.clock, webhookRetry, this.#stopping.signal, async () => {
       try {
-        const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(requestMs)]);
+        const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(requestTimeoutMs)]);
         const response = await fetch(url, {
           method: 'POST',
           headers,
-          body: payloadOf(job, /(^|\.)slack(-gov)?\.com$/.test(url.hostname)),
+          body: payloadOf(job, isForSlack),
           redirect: 'manual',
           signal,
         });
         await response.body?.cancel();
         reason = `HTTP ${response.status}`;
-        return response.status >= 500 || [408, 429].includes(response.status) ? null : response.ok;
+        // Null asks for another try: after a server error, a timeout (408) or a rate limit (429).
+        const isTemporary = response.status >= 500 || [408, 429].includes(response.status);
+        return isTemporary ? null : response.ok;
       } catch (error) {
         reason = String(error instanceof Error ? (error.cause ?? error) : error);
         return null;
@@ -211,7 +227,10 @@ export class JobHooks {
   }
 }
 
-/** Slack and Mattermost show `text`, and Discord shows `content`. A job's name must not mention anyone there. */
+/**
+ * The JSON that a hook receives. Slack and Mattermost show `text`, and Discord shows `content`. Slack's markup is
+ * escaped and Discord's mentions are switched off, so that a job's name cannot notify anyone.
+ */
 function payloadOf(job: Unrendered<JobView>, isForSlack = false): string {
   const plain = phrase`${job.name}: ${job.reason}`;
   const text = isForSlack

@@ -1,14 +1,7 @@
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import { inBatches } from '../../../../shared/domain/collections.ts';
 import { toFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
-import {
-  contentHash,
-  queueName,
-  type ContentHash,
-  type JobId,
-  type NodeId,
-  type QueueName,
-} from '../../../../shared/domain/ids.ts';
+import { queueName, type ContentHash, type JobId, type NodeId, type QueueName } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
@@ -29,8 +22,9 @@ import { currentWording } from '../../../../shared/language/stored-text.ts';
 const pollMs = 250;
 const publishRetry = { firstMs: 1_000, longestMs: 60_000 };
 const putTimeoutMs = 30_000;
-/** The most tasks published in one pass over a job; `tasksPerEntry` is the most in one log entry. */
+/** The most tasks published in one pass over a job. */
 const tasksPerPass = 1_024;
+/** The most messages in one log entry. */
 const tasksPerEntry = 32;
 const elementCharsMax = 1_000;
 const reasonCharsMax = 400;
@@ -57,6 +51,7 @@ export class ResultQueuePublisher {
   readonly #options: ResultQueuePublisherOptions;
   /** The jobs that name a queue, each with the attempts already published (`published`). */
   readonly #followed = new Map<JobId, { readonly queue: QueueName; readonly published: Set<string> }>();
+  /** The manifests of jobs that name a queue and are being submitted. */
   readonly #expected = new Set<ContentHash>();
   readonly #due = new Map<JobId, Due>();
   readonly #stopping = new AbortController();
@@ -82,6 +77,7 @@ export class ResultQueuePublisher {
     this.#expected.add(manifest);
   }
 
+  /** Starts to publish a job's results, if it is this machine's job and names a queue. */
   async #follow(id: JobId): Promise<void> {
     const { replica, submissions, self } = this.#options;
     const job = replica.state().tasks.job(id);
@@ -95,10 +91,12 @@ export class ResultQueuePublisher {
   /** Rescans all jobs, after a restart or after the state was replaced by a snapshot. */
   #followAll(): void {
     const { replica, logger } = this.#options;
-    const all = async (): Promise<void> => {
+    const followEach = async (): Promise<void> => {
       for (const { id } of replica.state().tasks.jobs()) await this.#follow(id);
     };
-    all().catch((error: unknown) => logger.warn('the record of a job could not be read', { reason: String(error) }));
+    followEach().catch((error: unknown) =>
+      logger.warn('the record of a job could not be read', { reason: String(error) }),
+    );
     for (const id of this.#followed.keys()) this.#markDue(id, 'all');
   }
 
@@ -106,7 +104,7 @@ export class ResultQueuePublisher {
     if (event.type === 'state-replaced') this.#followAll();
     if (event.type !== 'applied' || this.#followed.size + this.#expected.size === 0) return;
     for (const change of event.events) {
-      if (change.type === 'job-submitted') this.#submitted(change.job);
+      if (change.type === 'job-submitted') this.#onSubmitted(change.job);
       if (change.type === 'attempt-ended') this.#markDue(change.key.job, new Set([change.key.index]));
       if (change.type === 'job-removed') this.#followed.delete(change.job);
     }
@@ -114,25 +112,28 @@ export class ResultQueuePublisher {
     if (command?.type === 'tasks-cancelled') this.#markDue(command.job, 'all');
   }
 
-  #submitted(id: JobId): void {
+  #onSubmitted(id: JobId): void {
     const { replica, logger } = this.#options;
-    if (!this.#expected.delete(replica.state().tasks.job(id)?.manifest ?? contentHash(''))) return;
+    const job = replica.state().tasks.job(id);
+    if (job === null || !this.#expected.has(job.manifest)) return;
+    this.#expected.delete(job.manifest);
     this.#follow(id).catch((error: unknown) =>
       logger.warn('the record of a job could not be read', { job: id, reason: String(error) }),
     );
   }
 
-  /** When a job has ended all its tasks are due, including those that never ran. */
-  #markDue(id: JobId, more: Due): void {
+  /** Schedules tasks for publishing. Once a job has ended all its tasks are due, including those that never ran. */
+  #markDue(id: JobId, newlyDue: Due): void {
     const job = this.#options.replica.state().tasks.job(id);
     if (job === null || !this.#followed.has(id)) return;
     const before = this.#due.get(id) ?? new Set();
-    const isWhole = more === 'all' || before === 'all' || job.endedAt !== null;
-    this.#due.set(id, isWhole ? 'all' : new Set([...before, ...more]));
-    if (!this.#isWorking) void this.#work();
+    const isWhole = newlyDue === 'all' || before === 'all' || job.endedAt !== null;
+    this.#due.set(id, isWhole ? 'all' : new Set([...before, ...newlyDue]));
+    if (!this.#isWorking) void this.#publishAllDue();
   }
 
-  async #work(): Promise<void> {
+  /** Publishes until no task is due, and backs off after errors. */
+  async #publishAllDue(): Promise<void> {
     const { clock, logger } = this.#options;
     const { signal } = this.#stopping;
     this.#isWorking = true;
@@ -141,43 +142,51 @@ export class ResultQueuePublisher {
       const jobs = [...this.#due];
       this.#due.clear();
       try {
-        const left: boolean[] = [];
-        for (const [id, due] of jobs) left.push(await this.#publish(id, due));
+        let hasRemainingTasks = false;
+        for (const [id, due] of jobs) {
+          if (await this.#publish(id, due)) hasRemainingTasks = true;
+        }
         failures = 0;
-        if (left.includes(true)) await pause(clock, pollMs, signal);
+        if (hasRemainingTasks) await pause(clock, pollMs, signal);
       } catch (error) {
         // Tasks that were already published are skipped on the retry.
         for (const [id] of jobs) this.#markDue(id, 'all');
         logger.warn('results could not be put into their queue', { reason: toFailure(error).message });
-        await pause(clock, backoffMs(publishRetry, ++failures), signal);
+        failures += 1;
+        await pause(clock, backoffMs(publishRetry, failures), signal);
       }
     }
     this.#isWorking = false;
   }
 
-  /** Returns whether tasks remain, because their results are still being delivered or there were too many for one pass. */
+  /**
+   * Publishes a job's due tasks. Returns whether some remain, because their results are still being delivered or there
+   * were too many for one pass.
+   */
   async #publish(id: JobId, due: Due): Promise<boolean> {
     const { replica, submissions, delivery } = this.#options;
     const job = replica.state().tasks.job(id);
     const followed = this.#followed.get(id);
     if (job === null || followed === undefined) return false;
     const { queue, published } = followed;
-    const found =
+    const dueTasks =
       due === 'all'
         ? replica.state().tasks.tasksPage(id, 0, job.taskCount).tasks
         : [...due].map((index) => replica.state().tasks.task(id, index));
-    const open = found
+    const unpublished = dueTasks
       .filter((task) => task !== null)
       .filter((task) => finalTaskStates.has(task.state) && !published.has(decidingAttemptName(task)));
-    const ready = open.filter((task) => !delivery.isPending(id, decidingAttemptName(task))).slice(0, tasksPerPass);
+    const ready = unpublished
+      .filter((task) => !delivery.isPending(id, decidingAttemptName(task)))
+      .slice(0, tasksPerPass);
     const results = ready.length === 0 ? null : await JobResults.of(this.#options, job);
     for (const tasks of inBatches(ready, tasksPerEntry)) {
       await this.#put(queue, await Promise.all(tasks.map((task) => this.#messageOf(job, task, results))));
       for (const task of tasks) published.add(decidingAttemptName(task));
       await submissions.recordNotified(job.manifest, tasks.map(decidingAttemptName));
     }
-    if (open.length > ready.length) this.#markDue(id, due);
-    return open.length > ready.length;
+    if (unpublished.length > ready.length) this.#markDue(id, due);
+    return unpublished.length > ready.length;
   }
 
   async #put(queue: QueueName, messages: readonly NewMessage[]): Promise<void> {
@@ -208,7 +217,14 @@ export class ResultQueuePublisher {
   }
 }
 
+/** The leading texts whose total length is at most `charsMax`. */
 function takeUpToChars(texts: readonly string[], charsMax: number): readonly string[] {
+  const taken: string[] = [];
   let chars = 0;
-  return texts.filter((text) => (chars += text.length) <= charsMax);
+  for (const text of texts) {
+    chars += text.length;
+    if (chars > charsMax) break;
+    taken.push(text);
+  }
+  return taken;
 }

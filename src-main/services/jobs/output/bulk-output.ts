@@ -1,3 +1,4 @@
+/** Streams a task's raw output to a local client, and finds the attempt that a request for output refers to. */
 import type { BulkOutput } from '../../../api/service-interfaces.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -30,7 +31,8 @@ export const createBulkOutput = (holder: PeerHolder<BulkOutputDependencies>): Bu
     );
     if (attempt === null) return;
     const { stream, hold } = position;
-    for (let offset = position.offset; ;) {
+    let { offset } = position;
+    for (;;) {
       const request = { stream, hold, offset, bytesMax, waitMs: 0 };
       const piece = await peer.outputReader.readPiece(attempt.key, attempt.node, request, signal);
       if (piece.offset !== offset || piece.bytes.length === 0) return;
@@ -55,8 +57,8 @@ export function findAttempt(
   number: number | undefined,
 ): AttemptLocation | null {
   const { tasks } = peer.replica.state();
-  const asked = tasks.job(job);
-  if (asked !== null) requireReadable(asked, peer);
+  const jobRecord = tasks.job(job);
+  if (jobRecord !== null) requireReadable(jobRecord, peer);
   const task = tasks.task(job, index ?? 0);
   const attempt = task?.attempts.findLast((other) => number === undefined || other.number === number);
   if (attempt !== undefined)

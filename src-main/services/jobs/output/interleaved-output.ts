@@ -1,3 +1,7 @@
+/**
+ * Merges a task's stdout and stderr in the order in which they were written. The worker stores the two streams in
+ * separate files, and records each switch between them in a third, the order file.
+ */
 import type { Output } from '../../../../shared/contract/task-output.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { OutputRange } from './output-chunks.ts';
@@ -63,42 +67,56 @@ export function interleaveOutput(
   { runs, isWhole }: WriteOrder,
   from: Cursor,
 ): Omit<Output, 'source'> {
-  const at = { stdout: from.stdout, stderr: from.stderr };
+  const position = { stdout: from.stdout, stderr: from.stderr };
   const parts: Output['parts'] = [];
-  const endOf = (stream: Stream): number => Math.max(at[stream], pieces[stream].offset + pieces[stream].bytes.length);
+  const endOf = (stream: Stream): number =>
+    Math.max(position[stream], pieces[stream].offset + pieces[stream].bytes.length);
+
+  /**
+   * Appends a stream's text up to the offset `until`. A split character is left for later, unless the stream ends
+   * there.
+   */
   const take = (stream: Stream, until: number, isLast: boolean): void => {
     const { offset, bytes, codePage } = pieces[stream];
-    const missingBytes = Math.max(0, Math.min(offset, until) - at[stream]);
-    const begin = at[stream] + missingBytes;
+    const missingBytes = Math.max(0, Math.min(offset, until) - position[stream]);
+    const begin = position[stream] + missingBytes;
     const taken = Buffer.from(bytes.subarray(Math.max(0, begin - offset), Math.max(0, until - offset)));
     const length = isLast ? taken.length : completeCharactersLength(taken, codePage);
-    at[stream] = begin + length;
+    position[stream] = begin + length;
     const text = decodeOutput(taken.subarray(0, length), codePage);
-    const before = parts.at(-1);
-    if (before?.stream === stream && missingBytes === 0) before.text += text;
+    const previousPart = parts.at(-1);
+    if (previousPart?.stream === stream && missingBytes === 0) previousPart.text += text;
     else if (text !== '' || missingBytes > 0) parts.push({ stream, missingBytes, text });
   };
   const isFullyRead = (stream: Stream): boolean => pieces[stream].ended && endOf(stream) >= pieces[stream].totalBytes;
+
+  // Follow the recorded runs for as long as the pieces contain their bytes.
   let latest: Stream = 'stdout';
   let { order } = from;
-  const isPlaced = runs.every(({ stream, until, at: line }) => {
-    if (until > at[stream]) take(stream, Math.min(until, endOf(stream)), false);
-    if (endOf(stream) < until) return false;
+  let hasReadAllRuns = true;
+  for (const { stream, until, at: lineOffset } of runs) {
+    if (until > position[stream]) take(stream, Math.min(until, endOf(stream)), false);
+    if (endOf(stream) < until) {
+      hasReadAllRuns = false;
+      break;
+    }
     latest = otherStream(stream);
-    order = line;
-    return true;
-  });
-  if (isPlaced && isWhole) {
+    order = lineOffset;
+  }
+
+  // The bytes after the last recorded switch come from the stream that the process switched to.
+  if (hasReadAllRuns && isWhole) {
     const earlier = otherStream(latest);
     take(latest, endOf(latest), isFullyRead(latest));
     if (endOf(latest) >= pieces[latest].totalBytes) take(earlier, endOf(earlier), isFullyRead(earlier));
   }
+
   const { stdout, stderr } = pieces;
   return {
     parts,
-    next: { ...at, order },
+    next: { ...position, order },
     totalBytes: stdout.totalBytes + stderr.totalBytes,
-    ended: stdout.ended && stderr.ended && at.stdout >= stdout.totalBytes && at.stderr >= stderr.totalBytes,
+    ended: stdout.ended && stderr.ended && position.stdout >= stdout.totalBytes && position.stderr >= stderr.totalBytes,
     droppedBytes: stdout.droppedBytes + stderr.droppedBytes,
   };
 }

@@ -1,3 +1,4 @@
+/** Finds the line of standard error that best explains why a task failed, for a job's summary. */
 import { stripVTControlCharacters } from 'node:util';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
@@ -26,14 +27,16 @@ export async function lastErrors(
   tasks: readonly number[],
   signal: AbortSignal,
 ): Promise<{ task: number; text: string; isUnreadable: boolean }[]> {
-  const gate = new ConcurrencyLimiter(concurrency);
+  const limiter = new ConcurrencyLimiter(concurrency);
   const errors = await Promise.all(
     tasks.map((task) =>
-      gate.run(async () => {
+      limiter.run(async () => {
         const attempt = findAttempt(peer, { job, index: task }, undefined);
         if (attempt === null) return { task, text: '' };
-        const end = await peer.outputReader.stderrTail(attempt.key, attempt.node, signal).catch(fallbackOnFailure(''));
-        return { task, text: lastErrorLine(end) };
+        const stderrEnd = await peer.outputReader
+          .stderrTail(attempt.key, attempt.node, signal)
+          .catch(fallbackOnFailure(''));
+        return { task, text: lastErrorLine(stderrEnd) };
       }),
     ),
   );
@@ -50,6 +53,6 @@ export function lastErrorLine(text: string): string {
   const lines = stripVTControlCharacters(text)
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '');
-  const line = lines.findLast((each) => !/^\s|^Node\.js v\d/.test(each)) ?? lines.at(-1) ?? '';
+  const line = lines.findLast((candidate) => !/^\s|^Node\.js v\d/.test(candidate)) ?? lines.at(-1) ?? '';
   return line.trim().slice(0, lineCharsMax);
 }

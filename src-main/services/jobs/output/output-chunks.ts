@@ -1,3 +1,4 @@
+/** Converts byte ranges of a task's output into the chunks that the API returns. */
 import type { LogChunk } from '../../../../shared/contract/task-output.ts';
 import type { TailText } from '../../../formats/tails.ts';
 import { decodeOutput, completeCharactersLength } from '../../../windows/code-page.ts';
@@ -28,13 +29,13 @@ interface ChunkRequest {
 export function toLogChunk(piece: OutputRange, request: ChunkRequest, source: LogChunk['source']): LogChunk {
   const bytes = Buffer.from(piece.bytes.buffer, piece.bytes.byteOffset, piece.bytes.byteLength);
   const asText = request.encoding === 'text';
-  const whole = piece.ended || !asText ? bytes.length : completeCharactersLength(bytes, piece.codePage);
-  const nextOffset = piece.offset + whole;
+  const completeLength = piece.ended || !asText ? bytes.length : completeCharactersLength(bytes, piece.codePage);
+  const nextOffset = piece.offset + completeLength;
   return {
     offset: piece.offset,
     nextOffset,
     totalBytes: Math.max(piece.totalBytes, nextOffset),
-    text: asText ? decodeOutput(bytes.subarray(0, whole), piece.codePage) : '',
+    text: asText ? decodeOutput(bytes.subarray(0, completeLength), piece.codePage) : '',
     ...(asText ? {} : { base64: bytes.toString('base64') }),
     ended: piece.ended,
     missingBytes: Math.max(0, piece.offset - request.offset),
@@ -50,9 +51,9 @@ export function tailPiece(
   request: { readonly offset: number; readonly bytesMax: number },
 ): OutputRange {
   const retained = Buffer.from(tail.base64, 'base64');
-  const first = tail.totalBytes - retained.length;
-  const offset = Math.max(request.offset, first);
-  const bytes = retained.subarray(offset - first, offset - first + request.bytesMax);
+  const retainedOffset = tail.totalBytes - retained.length;
+  const offset = Math.max(request.offset, retainedOffset);
+  const bytes = retained.subarray(offset - retainedOffset, offset - retainedOffset + request.bytesMax);
   const ended = offset + bytes.length >= tail.totalBytes;
   return { offset, bytes, totalBytes: tail.totalBytes, ended, droppedBytes: 0, codePage: tail.codePage };
 }

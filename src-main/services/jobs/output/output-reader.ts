@@ -127,10 +127,12 @@ export class OutputReader {
   async #readLocal(key: AttemptKey, request: PieceRequest): Promise<OutputRange> {
     const folder = attemptFolder(this.#options.attemptsHome, key);
     // Checked before reading the file, so that `ended` is never reported while bytes are still to be written.
-    const endedBefore = this.#ended(key);
+    const endedBefore = this.#hasEnded(key);
     const stopWaiting = new AbortController();
     // Stop waiting when the attempt ends without writing anything more.
-    const unsubscribe = this.#options.replica.onJobEvent(() => (this.#ended(key) ? stopWaiting.abort() : undefined));
+    const unsubscribe = this.#options.replica.onJobEvent(() => {
+      if (this.#hasEnded(key)) stopWaiting.abort();
+    });
     const path = pathOf(folder, request.stream);
     const { outputFiles, runner } = this.#options;
     if (request.hold && !endedBefore) runner.acknowledgeOutput(path, request.offset);
@@ -145,7 +147,9 @@ export class OutputReader {
         unsubscribe();
         stopWaiting.abort();
       });
+
     if (!piece.ok) {
+      // The file does not exist if the process wrote nothing, or if its output has since been deleted.
       const deleted =
         endedBefore && request.stream !== 'order'
           ? await deletedBytes(this.#options.attemptsHome, attemptFolderName(key), request.stream)
@@ -182,6 +186,7 @@ export class OutputReader {
     );
   }
 
+  /** Answers another machine's request for output. Older versions do not ask for `raw` bytes, and get Base64. */
   async #serve(
     { key, raw, ...request }: RequestOf<typeof requests.readOutput>,
     exchange: Exchange,
@@ -203,14 +208,15 @@ export class OutputReader {
     return this.#options.tails.get({ ...key, attempt: this.#attempt(key)?.number ?? key.attempt });
   }
 
-  #ended(key: AttemptKey): boolean {
+  #hasEnded(key: AttemptKey): boolean {
     const attempt = this.#attempt(key);
     return attempt === null || attempt.endedAt !== null;
   }
 }
 
-const pathOf = ({ stdout, stderr }: AttemptFolder, file: OutputFile): string =>
-  file === 'order' ? `${stdout}.order` : file === 'stdout' ? stdout : stderr;
+function pathOf(folder: AttemptFolder, file: OutputFile): string {
+  return file === 'order' ? `${folder.stdout}.order` : folder[file];
+}
 
 const emptyPieceAt = (offset: number, ended: boolean): OutputRange => ({
   offset,

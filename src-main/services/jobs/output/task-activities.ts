@@ -16,16 +16,21 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 const topic = 'skein/activities/1';
 /** Longer than a worker delays its entries in the log, so that short tasks cause no corrections. */
 const pollMs = 400;
+/** How often an unchanged report is broadcast again. One that is not repeated within `staleMs` expires. */
 const repeatMs = 2_000;
 const staleMs = 7_000;
-/** Longer than the connection to a machine that has fallen asleep stays open. */
+/** When the owed results in a report expire. It is longer than the connection to a sleeping machine stays open. */
 const owedStaleMs = 30_000;
 
 type LoggedAttempt = Pick<LiveAttempt, 'key' | 'node' | 'state'>;
 
+/** What one machine broadcasts. */
 interface Report {
-  readonly corrections: readonly (readonly [string, TaskActivity])[];
-  readonly busy: readonly (readonly [JobId, number])[];
+  /** The actual activity of attempts for which the log suggests another, by `correctionName`. */
+  readonly corrections: readonly (readonly [attempt: string, activity: TaskActivity])[];
+  /** The jobs whose tasks follow each other too quickly for the log, and how many of them run at a time. */
+  readonly busy: readonly (readonly [job: JobId, taskCount: number])[];
+  /** The results of this machine's own jobs that are not in their folders yet. */
   readonly owed: OwedResults;
 }
 
@@ -34,6 +39,12 @@ const indexed = ({ corrections, busy, owed }: Report) => ({
   busy: new Map(busy),
   owed: new Map(owed.map((row) => [row[0], row])),
 });
+
+interface ReceivedReport extends ReturnType<typeof indexed> {
+  receivedAt: number;
+  /** The report's JSON, to detect changes. Empty once its corrections and busy jobs have expired. */
+  text: string;
+}
 
 interface TaskActivitiesOptions {
   readonly self: NodeId;
@@ -47,17 +58,20 @@ interface TaskActivitiesOptions {
   readonly changed: () => void;
 }
 
-/** What the machines are doing with tasks and results. Each broadcasts only where that differs from what the log suggests. */
+/**
+ * Tracks what each machine is doing with its tasks and results, in more detail than the log has, for status displays. A
+ * machine broadcasts only the activities that differ from what the log suggests.
+ */
 export class TaskActivities {
   readonly #options: TaskActivitiesOptions;
   readonly #local = new Map<string, { readonly job: JobId; readonly activity: TaskActivity }>();
-  readonly #reports = new Map<NodeId, ReturnType<typeof indexed> & { at: number; text: string }>();
+  readonly #reports = new Map<NodeId, ReceivedReport>();
   readonly #timer: EarliestTimer;
   readonly #resend: EarliestTimer;
   /** The attempts that differed from the log at the last poll. */
   #differing = new Set<string>();
   /** The jobs that have had a process exit here since the last poll. */
-  readonly #exited = new Set<JobId>();
+  readonly #jobsWithExit = new Set<JobId>();
   #sent = { text: JSON.stringify({ corrections: [], busy: [], owed: [] }), at: 0 };
   #saved = '[]';
 
@@ -79,11 +93,15 @@ export class TaskActivities {
     this.#timer.onTick(pollMs);
   }
 
-  /** The machine may remember results as due that have been delivered since, so even an empty report is sent again. */
+  /**
+   * A peer that reconnects may still remember results as owed that have been delivered since, so even an empty report
+   * is sent again.
+   */
   onPeerConnected(): void {
     this.#resend.within(repeatMs);
   }
 
+  /** Loads the undelivered results that were saved before a restart. */
   async load(): Promise<void> {
     const rows = (await this.#options.file.read()) ?? [];
     this.#saved = JSON.stringify(rows);
@@ -99,12 +117,12 @@ export class TaskActivities {
   }
 
   set(key: AttemptKey, activity: TaskActivity): void {
-    this.#local.set(nameOf(key), { job: key.job, activity });
-    if (activity === 'returning') this.#exited.add(key.job);
+    this.#local.set(attemptId(key), { job: key.job, activity });
+    if (activity === 'returning') this.#jobsWithExit.add(key.job);
     this.#timer.onTick(pollMs);
   }
 
-  /** Null if the log has lost track of the attempt, and its worker has not reported on it. */
+  /** An attempt's activity. Null if the log has lost track of the attempt, and its worker has not reported on it. */
   of(attempt: LoggedAttempt): TaskActivity | null {
     return this.#reports.get(attempt.node)?.corrections.get(correctionName(attempt)) ?? this.#suggested(attempt);
   }
@@ -116,14 +134,19 @@ export class TaskActivities {
 
   /** What the submitter has reported about the results of a job, or of its task `index`. */
   resultsOf(job: JobId, submitter: NodeId, index?: number): PendingResults | null {
-    const [, results = null, tasks = []] = this.#reports.get(submitter)?.owed.get(job) ?? [];
-    if (index !== undefined && !tasks.some(([first, last]) => first <= index && index <= last)) return null;
-    return results === null || this.#options.isConnected(submitter) ? results : 'undelivered';
+    const row = this.#reports.get(submitter)?.owed.get(job);
+    if (row === undefined) return null;
+    const [, results, taskRanges] = row;
+    if (index !== undefined && !taskRanges.some(([first, last]) => first <= index && index <= last)) return null;
+    return this.#options.isConnected(submitter) ? results : 'undelivered';
   }
 
+  /** The activity that follows from the log alone. */
   #suggested({ key, node, state }: LoggedAttempt): TaskActivity | null {
     const job = state === 'fetching' ? this.#options.tasks().job(key.job) : null;
-    return job !== null && pendingEnvironment(job, node) !== undefined ? 'installing' : (byState[state] ?? null);
+    return job !== null && pendingEnvironment(job, node) !== undefined
+      ? 'installing'
+      : (activityByState[state] ?? null);
   }
 
   #poll(): void {
@@ -142,45 +165,57 @@ export class TaskActivities {
     else if (this.#reports.size > 0) this.#timer.within(repeatMs);
   }
 
-  /** A submitter that is away cannot repeat its report after a restart here. A delivery that goes well causes no writes. */
+  /**
+   * Saves other submitters' undelivered results, because a submitter that is away cannot repeat its report after this
+   * machine restarts. Results that are being delivered normally cause no writes.
+   */
   #save(): void {
     const { self, file } = this.#options;
     const rows = [...this.#reports].flatMap(([node, { owed }]): [NodeId, OwedResults][] => {
-      const stuck = [...owed.values()].filter(([job]) => this.resultsOf(job, node) === 'undelivered');
-      return node === self || stuck.length === 0 ? [] : [[node, stuck]];
+      const undelivered = [...owed.values()].filter(([job]) => this.resultsOf(job, node) === 'undelivered');
+      return node === self || undelivered.length === 0 ? [] : [[node, undelivered]];
     });
     const text = JSON.stringify(rows);
     if (text !== this.#saved) void file.write(rows);
     this.#saved = text;
   }
 
-  /** Results stay due for as long as their submitter is away, because nothing can deliver them. */
+  /**
+   * Drops reports that have not been repeated. Owed results stay for as long as their submitter is away, because
+   * nothing can deliver them meanwhile.
+   */
   #expire(now: number): void {
     const { isMember, isConnected, changed } = this.#options;
     for (const [node, report] of this.#reports) {
-      if (now - report.at <= staleMs) continue;
+      if (now - report.receivedAt <= staleMs) continue;
       if (report.text !== '') {
         report.text = '';
         report.corrections.clear();
         report.busy.clear();
         changed();
       }
-      if (report.owed.size === 0) this.#reports.delete(node);
-      else if (isMember(node) && !isConnected(node)) report.at = now;
-      else if (now - report.at > owedStaleMs && this.#reports.delete(node)) changed();
+      if (report.owed.size === 0) {
+        this.#reports.delete(node);
+      } else if (isMember(node) && !isConnected(node)) {
+        report.receivedAt = now;
+      } else if (now - report.receivedAt > owedStaleMs) {
+        this.#reports.delete(node);
+        changed();
+      }
     }
   }
 
+  /** The local attempts whose activity has differed from the log in two polls in a row. */
   #corrections(): Report['corrections'] {
     const open = this.#options.tasks().openOn(this.#options.self);
-    const names = new Set(open.map(({ key }) => nameOf(key)));
+    const names = new Set(open.map(({ key }) => attemptId(key)));
     for (const [name, { activity }] of this.#local)
       if (activity === 'ended' && !names.has(name)) this.#local.delete(name);
     const before = this.#differing;
     this.#differing = new Set();
     const corrections: [string, TaskActivity][] = [];
     for (const attempt of open) {
-      const name = nameOf(attempt.key);
+      const name = attemptId(attempt.key);
       const activity = this.#local.get(name)?.activity ?? (attempt.state === 'running' ? 'ended' : null);
       if (activity === null || activity === this.#suggested(attempt)) continue;
       this.#differing.add(name);
@@ -189,9 +224,10 @@ export class TaskActivities {
     return corrections.slice(0, activityRowsMax);
   }
 
+  /** Counts the starting and running tasks of each job that has had a process exit here since the last poll. */
   #busy(): Report['busy'] {
-    const counts = new Map([...this.#exited].map((job) => [job, 0]));
-    this.#exited.clear();
+    const counts = new Map([...this.#jobsWithExit].map((job) => [job, 0]));
+    this.#jobsWithExit.clear();
     for (const { job, activity } of this.#local.values()) {
       const count = counts.get(job);
       if (count !== undefined && (activity === 'starting' || activity === 'running')) counts.set(job, count + 1);
@@ -205,13 +241,13 @@ export class TaskActivities {
     const before = this.#reports.get(node)?.text;
     const text = JSON.stringify(report);
     if (isEmpty(report)) this.#reports.delete(node);
-    else this.#reports.set(node, { at: clock.now(), text, ...indexed(report) });
+    else this.#reports.set(node, { receivedAt: clock.now(), text, ...indexed(report) });
     this.#timer.within(repeatMs);
     if (text !== before) changed();
   }
 }
 
-const byState: Partial<Record<TaskState, TaskActivity>> = {
+const activityByState: Partial<Record<TaskState, TaskActivity>> = {
   assigned: 'queued',
   fetching: 'fetching',
   running: 'running',
@@ -219,6 +255,6 @@ const byState: Partial<Record<TaskState, TaskActivity>> = {
 };
 
 const isEmpty = ({ corrections, busy, owed }: Report): boolean => corrections.length + busy.length + owed.length === 0;
-const nameOf = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
+const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
 /** Includes the logged state, so that a correction ends as soon as the log moves on. */
-const correctionName = ({ key, state }: LoggedAttempt): string => `${nameOf(key)} ${state}`;
+const correctionName = ({ key, state }: LoggedAttempt): string => `${attemptId(key)} ${state}`;

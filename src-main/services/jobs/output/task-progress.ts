@@ -41,7 +41,8 @@ interface LocalTask {
 /** The polling state of one local task. */
 interface PollState {
   /** The start of each stream by path, cached once the stream is long enough. */
-  readonly begins: Map<string, string>;
+  readonly heads: Map<string, string>;
+  /** The last progress that was found in the task's output. */
   printed: ProgressReport | null;
 }
 
@@ -54,14 +55,16 @@ export interface TaskProgressOptions {
   readonly changed: () => void;
 }
 
-/** Polls the progress of local tasks, from their progress file or their output, and broadcasts it to the other machines. */
+/**
+ * Polls the progress of local tasks, from their progress file or their output, and broadcasts it to the other machines.
+ */
 export class TaskProgress {
   readonly #options: TaskProgressOptions;
   readonly #local = new Map<LocalTask, PollState>();
   readonly #reports = new Map<string, ProgressReport & { readonly at: number }>();
-  #polls = 0;
+  #pollCount = 0;
   #sent = { text: '', at: 0 };
-  #cancel: (() => void) | null = null;
+  #cancelPoll: (() => void) | null = null;
 
   constructor(options: TaskProgressOptions) {
     this.#options = options;
@@ -70,9 +73,11 @@ export class TaskProgress {
 
   /** Starts polling a task's progress. Returns a function that stops it. */
   follow(task: LocalTask): () => void {
-    this.#local.set(task, { begins: new Map(), printed: null });
-    this.#cancel ??= this.#options.clock.setTimer(pollMs, () => void this.#poll());
-    return () => void this.#local.delete(task);
+    this.#local.set(task, { heads: new Map(), printed: null });
+    this.#cancelPoll ??= this.#options.clock.setTimer(pollMs, () => void this.#poll());
+    return () => {
+      this.#local.delete(task);
+    };
   }
 
   /** A task's latest progress; null if it reports none. */
@@ -83,15 +88,15 @@ export class TaskProgress {
   }
 
   stop(): void {
-    this.#cancel?.();
+    this.#cancelPoll?.();
     this.#local.clear();
   }
 
   async #poll(): Promise<void> {
     const { clock, broadcast } = this.#options;
     this.#pruneStale();
-    this.#polls += 1;
-    const entries: unknown[] = [];
+    this.#pollCount += 1;
+    const rows: unknown[] = [];
     for (const [task, state] of this.#local) {
       const written = await this.#readTail(task.folder.progress, lineBytesMax);
       if (written !== '') task.onWritten?.();
@@ -100,16 +105,16 @@ export class TaskProgress {
       const { job, index } = task.key;
       this.#record(job, index, report);
       // The progress text of a private job is not broadcast.
-      if (entries.length < progressRowsMax)
-        entries.push([job, index, report.percent, task.isPrivate ? '' : report.text]);
+      if (rows.length < progressRowsMax) rows.push([job, index, report.percent, task.isPrivate ? '' : report.text]);
     }
-    const text = JSON.stringify(entries);
-    if (entries.length > 0 && (text !== this.#sent.text || clock.now() - this.#sent.at >= repeatMs)) {
+
+    const text = JSON.stringify(rows);
+    if (rows.length > 0 && (text !== this.#sent.text || clock.now() - this.#sent.at >= repeatMs)) {
       this.#sent = { text, at: clock.now() };
       broadcast.publish(progressTopic, Buffer.from(text));
       this.#options.changed();
     }
-    this.#cancel = this.#local.size === 0 ? null : clock.onTick(pollMs, () => void this.#poll());
+    this.#cancelPoll = this.#local.size === 0 ? null : clock.onTick(pollMs, () => void this.#poll());
   }
 
   /**
@@ -118,12 +123,12 @@ export class TaskProgress {
    */
   async #scanOutput({ folder, argv }: LocalTask, state: PollState): Promise<ProgressReport | null> {
     // All tasks are scanned in the same poll, which then needs one broadcast.
-    if (this.#polls % pollsPerOutputScan !== 0) return state.printed;
+    if (this.#pollCount % pollsPerOutputScan !== 0) return state.printed;
     for (const path of [folder.stderr, folder.stdout]) {
       const end = await this.#readTail(path, tailBytes);
       if (end === '') continue;
-      const begin = state.begins.get(path) ?? (await this.#readHead(path));
-      if (end.length >= tailBytes) state.begins.set(path, begin);
+      const begin = state.heads.get(path) ?? (await this.#readHead(path));
+      if (end.length >= tailBytes) state.heads.set(path, begin);
       const percent = this.#options.programs.progressOf({ command: argv.join(' '), begin, end });
       if (percent !== null) state.printed = { percent, text: '' };
     }
@@ -169,11 +174,8 @@ const taskKey = (job: JobId, index: number): string => `${job}.${index}`;
  * percentage.
  */
 export function parseProgressFile(file: string): ProgressReport | null {
-  const line =
-    file
-      .trimEnd()
-      .split(/[\r\n]/)
-      .at(-1) ?? '';
+  const lines = file.trimEnd().split(/[\r\n]/);
+  const line = lines.at(-1) ?? '';
   const [, percent = '', text = ''] = /^\s*(\d{1,3}(?:\.\d+)?)\s*%?(?:\s+(.*))?$/.exec(line) ?? [];
   return percent === '' || Number(percent) > 100 ? null : { percent: Number(percent), text: sanitizeText(text) };
 }

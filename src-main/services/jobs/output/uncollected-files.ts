@@ -1,3 +1,4 @@
+/** Tells a user who asked for no files back which files the tasks wrote, and suggests `--output` patterns for them. */
 import { posix } from 'node:path';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -31,24 +32,20 @@ export async function findUncollectedFiles(
   const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, leftoverSampleTasks, 'succeeded');
   const manifest = await peer.manifests.read(job.manifest);
   const isNumbered = namesInBraces(job.spec.argv).includes('index');
-  const subjectOf = (item: TaskItem | undefined) => ({
-    ...item,
-    ...(isNumbered && item ? { number: item.index } : {}),
-  });
-  const left = await Promise.all(
+  const placeholderValuesOf = (index: number) => {
+    const item = manifest === null ? undefined : taskItemAt(manifest, index);
+    if (item === undefined) return {};
+    return isNumbered ? { ...item, number: item.index } : item;
+  };
+
+  const filesByTask = await Promise.all(
     tasks.map(async ({ index, attempts }) => {
-      const paths = await peer.outputReader.uncollectedFiles({
-        job: job.id,
-        index,
-        attempt: decidingNumber({ attempts }),
-      });
-      return paths.map((path) => ({
-        path,
-        pattern: suggestOutputPattern(path, subjectOf(manifest === null ? undefined : taskItemAt(manifest, index))),
-      }));
+      const attempt = decidingNumber({ attempts });
+      const paths = await peer.outputReader.uncollectedFiles({ job: job.id, index, attempt });
+      return paths.map((path) => ({ path, pattern: suggestOutputPattern(path, placeholderValuesOf(index)) }));
     }),
   );
-  const files = left.flat();
+  const files = filesByTask.flat();
   return {
     files: files.slice(0, patternsMax).map(({ path }) => path),
     patterns: [...new Set(files.map(({ pattern }) => pattern))].slice(0, patternsMax),
@@ -77,7 +74,11 @@ export function suggestOutputPattern(
   return number === undefined ? path : path.replace(/\d+/g, (digits) => (Number(digits) === number ? '*' : digits));
 }
 
-function substitutePlaceholder(path: string, candidates: readonly (readonly [string, string])[]): string {
+/** Finds the first candidate whose text is a whole word in the path, and replaces that word with its placeholder. */
+function substitutePlaceholder(
+  path: string,
+  candidates: readonly (readonly [text: string, placeholder: string])[],
+): string {
   for (const [text, placeholder] of candidates)
     for (let at = path.indexOf(text); text !== '' && at >= 0; at = path.indexOf(text, at + 1)) {
       const before = path.slice(0, at);

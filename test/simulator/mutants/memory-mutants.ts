@@ -37,7 +37,7 @@ export const memoryMutants: readonly Mutant[] = [
     name: 'memory-requeue-fails-task',
     fault: 'a task that is stopped for memory fails',
     file: 'src-main/services/jobs/run/resources/memory-governor.ts',
-    original: 'const fails = !traitsOf(work.spec).mayPreempt ||',
+    original: 'const fails = !mayPreempt ||',
     mutated: 'const fails = true ||',
   },
 ];

@@ -1,3 +1,7 @@
+/**
+ * The resources phase of an attempt: holds a slot, memory, graphics cards, a port, disk space and the job's lock while
+ * the task runs.
+ */
 import { FailureError } from '../../../../../shared/domain/failure.ts';
 import type { LockName } from '../../../../../shared/domain/ids.ts';
 import { english } from '../../../../../shared/language/message.ts';
@@ -18,7 +22,7 @@ import type { ResourceLimiter } from './resource-limiter.ts';
 import type { TaskDiskSpace } from './task-disk-space.ts';
 import type { TaskServices } from './task-services.ts';
 
-/** What it takes to give a task its share of this machine. */
+/** The dependencies of an attempt's resources phase. */
 export interface ResourceContext extends AttemptContext {
   readonly attempt: SupervisedAttempt;
   readonly replica: Replica;
@@ -33,12 +37,15 @@ export interface ResourceContext extends AttemptContext {
   readonly lockDelayReleaser: LockDelayReleaser;
 }
 
-const waitsForSpace: AttemptEnd = {
+const returnedForFullDisk: AttemptEnd = {
   outcome: { type: 'returned', reason: english(msg('run.workerDiskFull')) },
   outputs: null,
 };
 
-/** Calls `run` once there is a slot and memory for the task, with the variables that select its cores and graphics cards. */
+/**
+ * Calls `run` once there is a slot and memory for the task, with the variables that select its cores and graphics
+ * cards.
+ */
 export function withSlot<Value>(
   context: ResourceContext,
   run: (variables: Variables) => Promise<Value>,
@@ -49,9 +56,9 @@ export function withSlot<Value>(
   const begin = (): Promise<Value> => {
     context.unstarted.beforeStart(attempt);
     signal.throwIfAborted();
-    const isOffered = replica.state().tasks.job(work.key.job)?.attended !== true;
+    const registersService = replica.state().tasks.job(work.key.job)?.attended !== true;
     return gpus.use(work.spec, signal, (variables) =>
-      services.use(work, isOffered, () => run({ ...context.threadShare(), ...variables })),
+      services.use(work, registersService, () => run({ ...context.threadShare(), ...variables })),
     );
   };
   const enter = (): boolean => {
@@ -60,10 +67,8 @@ export function withSlot<Value>(
     return fits;
   };
   setActivity('queued');
-  return capacity.use(resourcesPerTask(work.spec), work.submitter !== context.self, signal, begin, {
-    ...memory,
-    enter,
-  });
+  const isForeign = work.submitter !== context.self;
+  return capacity.use(resourcesPerTask(work.spec), isForeign, signal, begin, { ...memory, enter });
 }
 
 /** Calls `run` once there is space for the task's results, and it holds its job's lock, if any. */
@@ -75,11 +80,12 @@ export async function withSpaceAndLock<Value>(
   context.setActivity('awaiting-disk');
   await context.diskSpace.start(work, stop.signal);
   context.setActivity('starting');
-  // The released reserve is for the logs, not for the tasks that were queued here.
-  if (context.disk.state === 'low') return waitsForSpace;
+  // A low disk has only the space of the released emergency reserve. That is meant for the logs, not for queued tasks.
+  if (context.disk.state === 'low') return returnedForFullDisk;
   return work.spec.lock === null ? run(null) : underLock(context, work.spec.lock, run);
 }
 
+/** Calls `run` while the attempt holds the lock `name`. If the job has missed its turn, the task is handed back. */
 async function underLock<Value>(
   { attempt, replica, lockDelayReleaser }: ResourceContext,
   name: LockName,
@@ -91,11 +97,11 @@ async function underLock<Value>(
   // A task that has missed its job's turn must not wait in a slot, which the lock's holder may need.
   const wait = !taskRulesOf(replica.state()).queuesForLocks;
   const request = { name, session, owner, label: spec.name, wait };
-  const held = await acquireLock(replica, request, signal, () => undefined).catch((error: unknown) => {
+  const heldLock = await acquireLock(replica, request, signal, () => undefined).catch((error: unknown) => {
     if (!wait && error instanceof FailureError && error.failure.code === 'precondition-failed')
       attempt.stop.abort(new PlannedMove(msg('run.missedLockTurn', { lock: name })));
     throw error;
   });
   const endUse = lockDelayReleaser.use([name], session);
-  return run(held).finally(endUse);
+  return run(heldLock).finally(endUse);
 }

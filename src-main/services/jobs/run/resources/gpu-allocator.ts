@@ -15,15 +15,21 @@ type Variables = Readonly<Record<string, string>>;
 
 type UsageReader = (runtime: Gpu['runtime']) => Promise<ReadonlyMap<string, number>>;
 
-/** Other programs leave too few cards for a task, which had better wait for any machine than for this one. */
+/**
+ * Other programs have filled too many of the cards. The task is handed back, to wait for any machine rather than this
+ * one.
+ */
 export class GpusFilledError extends Error {}
 
-/** Gives each task that asks for graphics cards its own, and keeps all tasks off those that the owner has hidden. */
+/**
+ * Gives each task that asks for graphics cards exclusive use of some, and keeps all tasks off the cards that the owner
+ * has hidden.
+ */
 export class GpuAllocator {
   /** The cards that tasks can get. */
   readonly offered: Promise<readonly Gpu[]>;
   readonly #installed: Promise<readonly Gpu[]>;
-  readonly #owner: GpuVariables;
+  readonly #ownerVariables: GpuVariables;
   readonly #readUsage: UsageReader;
   #memory: ReadonlyMap<Gpu, GpuMemory> | undefined;
   #reading: Promise<void> | null = null;
@@ -33,21 +39,23 @@ export class GpuAllocator {
   /** `owner` holds the variables with which the node was started. */
   constructor(
     installed: Promise<readonly Gpu[]>,
-    owner: GpuVariables = {},
+    ownerVariables: GpuVariables = {},
     readUsage: UsageReader = async () => new Map(),
   ) {
     this.#readUsage = readUsage;
     this.#installed = installed;
-    this.#owner = owner;
-    this.offered = installed.then((gpus) => visibleGpus(gpus, owner).slice(0, graphicsMax));
+    this.#ownerVariables = ownerVariables;
+    this.offered = installed.then((gpus) => visibleGpus(gpus, ownerVariables).slice(0, graphicsMax));
   }
 
-  /** What other programs used of each offered card at the last `refresh`. */
+  /** How much of each offered card's memory other programs used at the last `refresh`. */
   get memory(): readonly GpuMemory[] | undefined {
     return this.#memory && [...this.#memory.values()];
   }
 
-  /** What is used on a card that a task has counts as that task's. */
+  /**
+   * Reads the cards' memory use. A card that a task holds counts as unused, because the task is assumed to be its user.
+   */
   refresh(): Promise<void> {
     const read = async (): Promise<void> => {
       const offered = await this.offered;
@@ -56,38 +64,52 @@ export class GpuAllocator {
       const usedOn = (gpu: Gpu): number => (taken.has(gpu) || this.#taken.has(gpu) ? 0 : (usage?.get(gpu.id) ?? 0));
       this.#memory = new Map(offered.map((gpu) => [gpu, { totalBytes: gpu.memoryBytes, usedBytes: usedOn(gpu) }]));
     };
-    return (this.#reading ??= read().finally(() => (this.#reading = null)));
+    this.#reading ??= read().finally(() => {
+      this.#reading = null;
+    });
+    return this.#reading;
   }
 
   /** Returns a runner whose processes see no hidden card, whatever variables their job sets. */
   wrapRunner(runner: Pick<ProcessRunner, 'start'>): Pick<ProcessRunner, 'start'> {
-    if (Object.keys(this.#owner).every((name) => name === 'CUDA_DEVICE_ORDER')) return runner;
+    const hidesNothing = Object.keys(this.#ownerVariables).every((name) => name === 'CUDA_DEVICE_ORDER');
+    if (hidesNothing) return runner;
     return { start: async (request) => runner.start({ ...request, env: await this.restrict(request.env) }) };
   }
 
-  /** A process may choose among the visible cards, or none. If it names only hidden ones, it gets the visible ones. */
+  /**
+   * Rewrites a process's variables so that they select no hidden card. The process may choose among the visible cards,
+   * or choose none. If it names only hidden cards, it gets all the visible ones.
+   */
   async restrict(env: Variables): Promise<Variables> {
     const installed = await this.#installed;
-    const owner = this.#owner;
-    const asked = gpuVariablesOf(env);
-    const allowed = visibleGpus(installed, owner);
+    const ownerVariables = this.#ownerVariables;
+    const requested = gpuVariablesOf(env);
+    const allowed = visibleGpus(installed, ownerVariables);
     const isAllowed = ({ id }: Gpu): boolean => allowed.some((gpu) => gpu.id === id);
-    if (installed.length > 0 && installed.every((gpu) => gpu.runtime !== 'other' && isAllowed(gpu)))
-      return { ...owner, ...env };
-    const chosen = visibleGpus(installed, { ...asked, CUDA_DEVICE_ORDER: owner.CUDA_DEVICE_ORDER ?? '' }).filter(
-      isAllowed,
-    );
+    const allowsAll = installed.length > 0 && installed.every((gpu) => gpu.runtime !== 'other' && isAllowed(gpu));
+    if (allowsAll) return { ...ownerVariables, ...env };
+
+    const requestedGpus = visibleGpus(installed, {
+      ...requested,
+      CUDA_DEVICE_ORDER: ownerVariables.CUDA_DEVICE_ORDER ?? '',
+    });
+    const chosen = requestedGpus.filter(isAllowed);
     // Windows ignores the case of names.
-    const others = Object.entries(env).filter(
-      ([name]) => !gpuVariableNames.some((each) => each === name.toUpperCase()),
+    const otherVariables = Object.entries(env).filter(
+      ([name]) => !gpuVariableNames.some((gpuName) => gpuName === name.toUpperCase()),
     );
-    const none = [asked.CUDA_VISIBLE_DEVICES, asked.HIP_VISIBLE_DEVICES, asked.ROCR_VISIBLE_DEVICES].find(isEmptyList);
+    const emptyList = [
+      requested.CUDA_VISIBLE_DEVICES,
+      requested.HIP_VISIBLE_DEVICES,
+      requested.ROCR_VISIBLE_DEVICES,
+    ].find(isEmptyList);
     return {
-      ...Object.fromEntries(others),
+      ...Object.fromEntries(otherVariables),
       ...(installed.length > 0 && allowed.length === 0 && { CUDA_VISIBLE_DEVICES: '-1' }),
-      ...owner,
+      ...ownerVariables,
       ...variablesFor(chosen.length > 0 ? chosen : allowed),
-      ...(none !== undefined && { CUDA_VISIBLE_DEVICES: none, HIP_VISIBLE_DEVICES: '-1' }),
+      ...(emptyList !== undefined && { CUDA_VISIBLE_DEVICES: emptyList, HIP_VISIBLE_DEVICES: '-1' }),
     };
   }
 
@@ -104,22 +126,23 @@ export class GpuAllocator {
       .sort((a, b) => a.memoryBytes - b.memoryBytes);
     if (suitable.length < count)
       throw failureError('precondition-failed', msg('placement.tooFewGpus', { count: suitable.length, needed: count }));
-    let own: readonly Gpu[];
+
+    let assigned: readonly Gpu[];
     for (;;) {
       await this.refresh();
       const usable = suitable.filter((gpu) =>
         isGpuFree(this.#memory?.get(gpu) ?? { totalBytes: 0, usedBytes: 0 }, needs),
       );
       if (usable.length < count) throw new GpusFilledError(english(msg('placement.gpusFilled')));
-      own = usable.filter((gpu) => !this.#taken.has(gpu)).slice(0, count);
-      if (own.length === count) break;
+      assigned = usable.filter((gpu) => !this.#taken.has(gpu)).slice(0, count);
+      if (assigned.length === count) break;
       await once(this.#events, 'freed', { signal });
     }
-    for (const gpu of own) this.#taken.add(gpu);
+    for (const gpu of assigned) this.#taken.add(gpu);
     try {
-      return await task(variablesFor(own));
+      return await task(variablesFor(assigned));
     } finally {
-      for (const gpu of own) this.#taken.delete(gpu);
+      for (const gpu of assigned) this.#taken.delete(gpu);
       this.#events.emit('freed');
     }
   }

@@ -28,13 +28,20 @@ import { PlannedMove } from '../attempt/planned-move.ts';
 import type { AdmissionGate } from './resource-limiter.ts';
 
 const tickMs = 500;
+/** The tick interval while jobs are unfinished, but none of their tasks is here. */
+const idleTickMs = 4 * tickMs;
 const gpuPollMs = 3_000;
-/** An older sample is replaced by a reading of the machine alone. */
+/** How long a memory sample stays fresh. After that the machine's memory is read again, without measuring the tasks. */
 const freshMs = 1_000;
-/** By then a light job has shown itself. Only afterwards is a job's estimate reported, and its surplus handed back. */
+/**
+ * How long it takes to see whether a job needs little memory. Only afterwards is the job's estimate reported to the
+ * scheduler, and are its surplus tasks handed back.
+ */
 const settleMs = 1_500;
 /** An estimate is forgotten when no task of its job has been here for this long. */
 const forgetMs = 600_000;
+/** How a shell reports that its child was killed by SIGKILL. */
+const sigkillExitCode = 137;
 
 interface MemoryGovernorOptions {
   readonly self: NodeId;
@@ -47,7 +54,7 @@ interface MemoryGovernorOptions {
   readonly isSuspended: (work: AttemptWork) => boolean;
   /** The owner's limit for other members' tasks. */
   readonly sharedBytes?: () => number | undefined;
-  /** Called when a waiting task may have come to fit. */
+  /** Called when a waiting task may now fit. */
   readonly changed: () => void;
 }
 
@@ -58,38 +65,51 @@ export interface AttemptMemory extends AdmissionGate {
   readonly measured: (bytes: number) => void;
   /** Called when a Python worker has completed a call. */
   readonly callEnded: () => void;
-  /** Called for each of the attempt's processes. Stops the attempt if the system killed the process for lack of memory. */
+  /**
+   * Called for each of the attempt's processes. Stops the attempt if the system killed the process for lack of memory.
+   */
   exited(exit: ProcessExit): void;
   /** How many tasks like this one the memory is known to allow at a time. */
   tasksAllowed(): number;
   /** Replaces the outcome of an attempt that was stopped for memory. */
-  outcome(of: AttemptOutcome): AttemptOutcome;
+  outcome(original: AttemptOutcome): AttemptOutcome;
 }
 
+/** What this machine has learnt about the memory use of one job. */
 interface LocalJob {
   readonly peak: JobPeak;
-  readonly since: number;
-  lastAt: number;
+  readonly firstSeenAt: number;
+  measuredAt: number;
   readonly fit: JobFit;
 }
 
+/** One attempt's claim on memory. */
 interface Claim extends TaskClaim, Attempt {
   readonly local: LocalJob;
   hasSucceeded: boolean;
+  /** The outcome to report instead of the process's own, if the attempt was stopped for memory. */
   verdict: AttemptOutcome | null;
 }
 
-/** Keeps this machine's tasks within its memory: holds back those that do not fit, and requeues some when it runs short. */
+/**
+ * Whether a task may start: it `fits` the budget, `probes` how much an unknown job needs, runs `alone` although it
+ * seems too large for the budget, or `waits`.
+ */
+type AdmissionDecision = 'fits' | 'probes' | 'alone' | 'waits';
+
+/**
+ * Keeps this machine's tasks within its memory: holds back those that do not fit, and requeues some when it runs short.
+ */
 export class MemoryGovernor {
   readonly #options: MemoryGovernorOptions;
   readonly #budget = new MemoryBudget();
   readonly #jobs = new Map<JobId, LocalJob>();
   readonly #running = new Set<Claim>();
-  /** The tasks that have a slot but no memory, first come first. */
+  /** The tasks that have a slot but no memory, in the order of their arrival. */
   readonly #waiting = new Set<Claim>();
   readonly #timer: EarliestTimer;
   readonly #subscriptions: readonly (() => void)[];
-  #shortAt = -Infinity;
+  #lastShortageAt = -Infinity;
   #gpusReadAt = -Infinity;
 
   constructor(options: MemoryGovernorOptions) {
@@ -108,21 +128,32 @@ export class MemoryGovernor {
 
   forAttempt(attempt: Attempt): AttemptMemory {
     // Downloads may take long, so the estimate is only made when the attempt asks to start.
-    let made: Claim | undefined;
-    const claim = (): Claim => (made ??= this.#claimFor(attempt));
+    let existingClaim: Claim | undefined;
+    const claim = (): Claim => {
+      existingClaim ??= this.#claimFor(attempt);
+      return existingClaim;
+    };
     return {
       enter: () => this.#enter(claim()),
-      leave: () => made && this.#leave(made),
+      leave: () => {
+        if (existingClaim !== undefined) this.#leave(existingClaim);
+      },
       measured: (bytes) => {
         claim().bytes = bytes;
         claim().peakBytes = Math.max(claim().peakBytes, bytes);
       },
       callEnded: () => claim().job.callEnded(),
       exited: (exit) => this.#onExit(claim(), exit),
-      tasksAllowed: () =>
-        Math.floor(this.#budget.bytes / claim().job.likelyBytes) || (this.#budget.isLight(claim()) ? Infinity : 1),
-      outcome: (of) =>
-        of.type === 'exited' && of.exitCode === 0 && made?.hasSucceeded === true ? of : (made?.verdict ?? of),
+      tasksAllowed: () => {
+        const fitting = Math.floor(this.#budget.bytes / claim().job.likelyBytes);
+        if (fitting !== 0 && !Number.isNaN(fitting)) return fitting;
+        return this.#budget.isLight(claim()) ? Infinity : 1;
+      },
+      outcome: (original) => {
+        const hasSucceeded =
+          original.type === 'exited' && original.exitCode === 0 && existingClaim?.hasSucceeded === true;
+        return hasSucceeded ? original : (existingClaim?.verdict ?? original);
+      },
     };
   }
 
@@ -132,8 +163,8 @@ export class MemoryGovernor {
     const now = clock.now();
     const local = this.#jobs.get(key.job) ?? {
       peak: new JobPeak(spec, this.#options.view.tasks().pastPeak(spec)),
-      since: now,
-      lastAt: now,
+      firstSeenAt: now,
+      measuredAt: now,
       fit: new JobFit(this.#budget),
     };
     this.#jobs.set(key.job, local);
@@ -158,39 +189,42 @@ export class MemoryGovernor {
 
   #enter(claim: Claim): boolean {
     const now = this.#options.clock.now();
-    const how = this.#budget.isLight(claim) ? 'fits' : this.#admission(claim, now);
-    if (how === 'waits') {
+    const decision = this.#budget.isLight(claim) ? 'fits' : this.#admission(claim, now);
+    if (decision === 'waits') {
       this.#waiting.add(claim);
       this.#timer.onTick(tickMs);
       return false;
     }
     this.#waiting.delete(claim);
     this.#running.add(claim);
-    this.#budget.start(claim, now, how === 'probes');
+    this.#budget.start(claim, now, decision === 'probes');
     claim.since = now;
     claim.budgetAtStart = this.#budget.bytes;
     return true;
   }
 
-  #admission(claim: Claim, now: number): 'fits' | 'probes' | 'alone' | 'waits' {
+  #admission(claim: Claim, now: number): AdmissionDecision {
     const budget = this.#freshBudget();
     if (claim.job.isUnknown) this.#learnFromSameCommand(claim.job);
-    const isOverLimit = (each: Claim): boolean => budget.exceedsShared(each, this.#options.sharedBytes?.());
+    const isOverLimit = (candidate: Claim): boolean => budget.exceedsShared(candidate, this.#options.sharedBytes?.());
     if (isOverLimit(claim)) return budget.mayProbe(claim) ? 'probes' : 'waits';
-    // Memory that becomes free is kept for the first in line, unless that one only waits for the owner's programs.
-    const first =
-      [...this.#waiting].find(
-        (other) => other === claim || !(isOverLimit(other) || other.local.fit.isPatient(other, now)),
-      ) ?? claim;
+
+    // Memory that becomes free is kept for the first waiting task. A task is skipped if it is over the owner's limit,
+    // or only waits for the owner's programs to free memory.
+    const keepsItsPlace = (other: Claim): boolean => !isOverLimit(other) && !other.local.fit.isPatient(other, now);
+    const first = [...this.#waiting].find((other) => other === claim || keepsItsPlace(other)) ?? claim;
     if (first === claim && budget.fits(claim, now)) return 'fits';
     if (budget.mayProbe(claim)) return 'probes';
+
     const isLastResort = first === claim && budget.isAlone(claim) && likelyBytes(claim) > budget.bytes;
-    return isLastResort && !claim.local.fit.isPatient(claim, now) && this.#isPlaceFor(claim, claim.neededBytes)
-      ? 'alone'
-      : 'waits';
+    if (!isLastResort || claim.local.fit.isPatient(claim, now)) return 'waits';
+    return this.#isPlaceFor(claim, claim.neededBytes) ? 'alone' : 'waits';
   }
 
-  /** People also submit one job for each file. */
+  /**
+   * Takes a new job's estimate from running jobs with the same command, because users often submit one job for each
+   * file.
+   */
   #learnFromSameCommand(unknown: JobPeak): void {
     const command = commandKeyOf(unknown.spec);
     for (const { job } of this.#running)
@@ -201,16 +235,17 @@ export class MemoryGovernor {
     const now = this.#options.clock.now();
     this.#waiting.delete(claim);
     if (!this.#running.delete(claim)) return;
-    const { local, hasSucceeded, verdict } = claim;
-    local.fit.end(claim, hasSucceeded ? 'succeeded' : verdict === null ? 'failed' : 'stopped', now);
-    // The others have not been measured since the last sample.
+    const { local } = claim;
+    local.fit.end(claim, endingOf(claim), now);
+    // The job's other tasks have not been measured since the last sample.
     this.#measure(local, claim.job.isGrowing && !claim.job.isUnknown ? this.#budget.sampledAt : now);
   }
 
+  /** Updates a job's estimate from the peaks of its running tasks. */
   #measure(local: LocalJob, now: number): void {
     const peaks = [...this.#running].flatMap((claim) => (claim.local === local ? claim.peakBytes : []));
     local.peak.measured(now, peaks);
-    local.lastAt = now;
+    local.measuredAt = now;
   }
 
   #onSample(machine: MachineMemory): void {
@@ -218,35 +253,37 @@ export class MemoryGovernor {
     const measured = [...this.#running].flatMap(({ local, peakBytes }) => (peakBytes > 0 ? local : []));
     for (const local of new Set(measured)) this.#measure(local, now);
     this.#budget.sample(now, machine);
-    if (this.#budget.isShort) this.#shortAt = now;
+    if (this.#budget.isShort) this.#lastShortageAt = now;
     const victims = new Set(this.#budget.relieve(now));
     for (const claim of [...this.#running]) if (victims.has(claim)) this.#evict(claim);
     if (this.#waiting.size > 0) this.#options.changed();
   }
 
+  /** Decides whether a process ended for lack of memory, and if so sets the attempt's verdict. */
   #onExit(claim: Claim, exit: ProcessExit): void {
     claim.bytes = 0;
     const lostChild = exit.lostProcess === true && exit.type === 'exited' && claim.work.spec.interactive === undefined;
     claim.hasSucceeded = exit.type === 'exited' && exit.exitCode === 0 && !lostChild;
-    if (lostChild && exit.exitCode !== 137) return this.#evict(claim);
+    if (lostChild && exit.exitCode !== sigkillExitCode) return this.#evict(claim);
     if (exit.type === 'over-memory' && this.#isAllowedElsewhere(claim, exit.tookBytes))
       claim.verdict = broken(sharedMemoryLimitMessage(exit.tookBytes), true).outcome;
-    // A shell reports the signal as an exit code.
+
     const isKilled =
-      exit.type === 'signalled' ? exit.signal === 'SIGKILL' : exit.type === 'exited' && exit.exitCode === 137;
+      (exit.type === 'signalled' && exit.signal === 'SIGKILL') ||
+      (exit.type === 'exited' && exit.exitCode === sigkillExitCode);
     if (!isKilled) return;
     const { clock, meter } = this.#options;
     const { availableBytes } = meter.readMemory();
-    const wasShort = clock.now() - this.#shortAt < freshMs || availableBytes < this.#budget.reserveBytes;
-    // A small task that is killed again was killed for something else.
-    const isUnlikely = claim.peakBytes < lightTaskBytes && claim.neededBytes > 0;
-    if (exit.followsOomKill !== true && (!wasShort || isUnlikely)) return;
-    // It may have grown faster than it was measured.
+    const wasShort = clock.now() - this.#lastShortageAt < freshMs || availableBytes < this.#budget.reserveBytes;
+    // If a task that was already requeued for memory is killed again while it is small, the cause is something else.
+    const hasOtherCause = claim.peakBytes < lightTaskBytes && claim.neededBytes > 0;
+    if (exit.followsOomKill !== true && (!wasShort || hasOtherCause)) return;
+    // The task may have grown faster than it was measured. If it ran alone, it must have used the whole budget.
     if (this.#budget.isAlone(claim)) claim.peakBytes = Math.max(claim.peakBytes, this.#freshBudget().bytes);
     this.#evict(claim);
   }
 
-  /** Whether the limit that a task has exceeded is only this owner's. */
+  /** Whether the task only exceeded this owner's limit, and some eligible machine would allow it `bytes`. */
   #isAllowedElsewhere({ work }: Claim, bytes: number): boolean {
     const { view } = this.#options;
     const job = view.tasks().job(work.key.job);
@@ -260,6 +297,9 @@ export class MemoryGovernor {
       );
   }
 
+  /**
+   * Ends an attempt for which memory has run out. Its task is requeued if it can be, and might fit later or elsewhere.
+   */
   #evict(claim: Claim): void {
     if (claim.stop.signal.aborted) return;
     const { local, work, peakBytes } = claim;
@@ -271,35 +311,38 @@ export class MemoryGovernor {
       others: byteAmount(Math.max(0, totalBytes - peakBytes - this.#budget.machine.availableBytes)),
     };
     this.#report();
-    const fails = !traitsOf(work.spec).mayPreempt || (isHopeless && this.#isPlaceFor(claim, neededBytes));
+
+    const { mayPreempt } = traitsOf(work.spec);
+    const knowsMemory = this.#schedulerKnowsMemory(work);
+    const fails = !mayPreempt || (isHopeless && this.#isPlaceFor(claim, neededBytes));
     const reason = fails ? msg('run.outOfMemory', figures) : msg('run.requeuedForMemory', { used: figures.used });
-    claim.verdict = fails
-      ? {
-          type: 'broken',
-          reason: english(reason),
-          // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
-          retryable:
-            traitsOf(work.spec).mayPreempt &&
-            !this.#isUnderstood(work) &&
-            work.key.attempt < 2 * this.#options.view.workers().length,
-          ...(traitsOf(work.spec).mayPreempt && this.#isUnderstood(work) && { fitsNowhere: true }),
-        }
-      : { type: 'returned', reason: english(reason), ...(this.#isUnderstood(work) && { neededBytes }) };
-    if (traitsOf(work.spec).mayPreempt) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
+    if (fails) {
+      // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
+      const retryable = mayPreempt && !knowsMemory && work.key.attempt < 2 * this.#options.view.workers().length;
+      const fitsNowhere = mayPreempt && knowsMemory;
+      claim.verdict = { type: 'broken', reason: english(reason), retryable, ...(fitsNowhere && { fitsNowhere }) };
+    } else {
+      claim.verdict = { type: 'returned', reason: english(reason), ...(knowsMemory && { neededBytes }) };
+    }
+    if (mayPreempt) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
   }
 
+  /** Forgets old jobs, reports this machine's memory to the scheduler when it matters, and reviews the waiting tasks. */
   #tick(): void {
     const { clock, view, changed } = this.#options;
     const tasks = view.tasks();
     const present = new Set([...this.#running, ...this.#waiting].map(({ local }) => local));
-    for (const [id, local] of this.#jobs)
-      if (!present.has(local) && (tasks.job(id)?.endedAt !== null || clock.now() - local.lastAt > forgetMs))
-        this.#jobs.delete(id);
+    for (const [id, local] of this.#jobs) {
+      if (present.has(local)) continue;
+      const isEndedOrRemoved = tasks.job(id)?.endedAt !== null;
+      if (isEndedOrRemoved || clock.now() - local.measuredAt > forgetMs) this.#jobs.delete(id);
+    }
+
     const unfinished = tasks
       .unfinishedJobs()
       .filter(({ counts, spec }) => counts.waiting > 0 || !traitsOf(spec).isResident);
     if (unfinished.length + this.#waiting.size === 0) return;
-    const memory = this.#asScheduled();
+    const memory = this.#memoryAsScheduled();
     const isHeavy = (job: Job): boolean => (this.#reportedPeak(job.id) ?? 0) + (memory?.peakOf(job) ?? 0) > 0;
     const needsGpus = unfinished.some(({ spec, counts }) => spec.gpus !== undefined && counts.waiting > 0);
     if (needsGpus && clock.now() - this.#gpusReadAt >= gpuPollMs) {
@@ -307,24 +350,27 @@ export class MemoryGovernor {
       void this.#options.gpus?.refresh();
     }
     if (needsGpus || unfinished.some(isHeavy)) this.#report();
-    this.#timer.onTick(present.size > 0 ? tickMs : 4 * tickMs);
+
+    this.#timer.onTick(present.size > 0 ? tickMs : idleTickMs);
     if (this.#waiting.size === 0) return;
     changed();
     this.#handBackSurplus();
   }
 
+  /** The memory per task to report for a job: 0 if it is negligible, and null if it is not known yet. */
   #reportedPeak(id: JobId): number | null {
     const local = this.#jobs.get(id);
-    if (local === undefined || this.#options.clock.now() - local.since < settleMs) return null;
+    if (local === undefined || this.#options.clock.now() - local.firstSeenAt < settleMs) return null;
     const running = [...this.#running].filter((claim) => claim.local === local);
-    const isLast =
+    const hasNoMoreTasks =
       this.#options.view.tasks().job(id)?.counts.waiting === 0 &&
       ![...this.#waiting].some((claim) => claim.local === local);
-    if (isLast && running.length > 0 && this.#budget.areNegligible(running)) return 0;
+    if (hasNoMoreTasks && running.length > 0 && this.#budget.areNegligible(running)) return 0;
     const bytes = running.length > 0 ? this.#budget.expectedBytes(local.peak) : local.peak.likelyBytes;
     return bytes < lightTaskBytes ? 0 : Math.floor(bytes);
   }
 
+  /** Sends the scheduler this machine's memory budget and its estimates for each job. */
   #report(): void {
     const budget = this.#freshBudget();
     const peaks = new Map<JobId, number>();
@@ -340,17 +386,20 @@ export class MemoryGovernor {
     this.#options.memoryReports.offer({ budgetBytes, totalBytes, swapBytes, peaks, gpus: this.#options.gpus?.memory });
   }
 
-  /** The scheduler charges every task its job's peak, but nobody is to wait for one that is suspended or has given memory back. */
+  /**
+   * How much too much the scheduler counts for a running task. It charges every task its job's peak, even one that is
+   * suspended or uses far less. The reported budget is raised by this amount, so that no task waits needlessly.
+   */
   #overcharge(claim: Claim, peakBytes: number): number {
     if (claim.isSuspended()) return peakBytes;
     const settled = traitsOf(claim.work.spec).isResident ? null : this.#budget.settledBytes(claim);
     return Math.max(0, Math.floor(peakBytes - (settled ?? peakBytes)));
   }
 
-  /** Returns the waiting tasks that the scheduler would not have assigned, had it known what it knows now. */
+  /** Hands back the waiting tasks that the scheduler would not have assigned, had it known what it knows now. */
   #handBackSurplus(): void {
     const { clock, view } = this.#options;
-    const memory = this.#asScheduled();
+    const memory = this.#memoryAsScheduled();
     const tasks = view.tasks();
     if (memory === undefined) return;
     const shareOf = ({ work }: Claim): number => {
@@ -363,26 +412,30 @@ export class MemoryGovernor {
     );
     for (const claim of [...this.#waiting]) {
       const { work, stop, since, neededBytes } = claim;
-      const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > (traitsOf(work.spec).mayPrefetch ? 2 : 1);
-      const mayGo = clock.now() - since >= settleMs && this.#isUnderstood(work);
-      if (mayGo && (isSurplus || !this.#isPlaceFor(claim, neededBytes))) {
+      // Shares are fractions of the budget. A job that prefetches may have a second round of tasks waiting.
+      const sharesMax = traitsOf(work.spec).mayPrefetch ? 2 : 1;
+      const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > sharesMax;
+      const mayHandBack = clock.now() - since >= settleMs && this.#schedulerKnowsMemory(work);
+      if (mayHandBack && (isSurplus || !this.#isPlaceFor(claim, neededBytes))) {
         claim.verdict = { type: 'returned', reason: english(msg('run.noMemoryYet')) };
         stop.abort(new PlannedMove(msg('run.noMemoryYet')));
       } else taken += shareOf(claim);
     }
   }
 
-  /** Older schedulers know nothing of memory, and would only assign the task here again. */
-  #isUnderstood({ key }: AttemptWork): boolean {
+  /** Whether the job's scheduler takes memory into account. An older one would only assign the task here again. */
+  #schedulerKnowsMemory({ key }: AttemptWork): boolean {
     return this.#options.stores.of(key.job)?.state.levels.can.memoryEstimates === true;
   }
 
+  /** Whether the task fits on this machine, or has no better chance on any other. */
   #isPlaceFor({ work }: Claim, neededBytes: number): boolean {
-    const job = this.#isUnderstood(work) ? this.#options.view.tasks().job(work.key.job) : null;
-    return job === null || this.#asScheduled(job)?.isPlaceFor(job, neededBytes) !== false;
+    const job = this.#schedulerKnowsMemory(work) ? this.#options.view.tasks().job(work.key.job) : null;
+    return job === null || this.#memoryAsScheduled(job)?.isPlaceFor(job, neededBytes) !== false;
   }
 
-  #asScheduled(job?: Job): WorkerMemory | undefined {
+  /** This machine's memory as the scheduler sees it. */
+  #memoryAsScheduled(job?: Job): WorkerMemory | undefined {
     return this.#options.view.workers(job).find(({ node }) => node === this.#options.self)?.memory;
   }
 
@@ -391,6 +444,11 @@ export class MemoryGovernor {
     if (clock.now() - this.#budget.sampledAt > freshMs) this.#budget.sample(clock.now(), meter.readMemory());
     return this.#budget;
   }
+}
+
+function endingOf({ hasSucceeded, verdict }: Claim): 'succeeded' | 'failed' | 'stopped' {
+  if (hasSucceeded) return 'succeeded';
+  return verdict === null ? 'failed' : 'stopped';
 }
 
 const likelyBytes = ({ job, neededBytes }: Claim): number => Math.max(job.likelyBytes, neededBytes);

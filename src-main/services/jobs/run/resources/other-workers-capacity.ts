@@ -18,7 +18,8 @@ export function capacityElsewhere(
     const usage = usages.find(
       ({ worker, taken }) => hasCapacityFor(job, worker, taken) && whyIneligible(task, worker) === null,
     );
-    if (usage !== undefined) usage.taken = addResources(usage.taken, resourcesOn(usage.worker, job));
-    return usage !== undefined;
+    if (usage === undefined) return false;
+    usage.taken = addResources(usage.taken, resourcesOn(usage.worker, job));
+    return true;
   };
 }

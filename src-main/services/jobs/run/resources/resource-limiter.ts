@@ -14,9 +14,9 @@ export interface ResourceLimits {
   readonly shared: TaskResources;
 }
 
-/** A further condition for a task's start. Tasks behind one that it holds back are asked in turn. */
+/** A further condition for a task's start. If it holds a task back, the tasks behind that one may still start. */
 export interface AdmissionGate {
-  /** Returns whether the task may start, which it then does. */
+  /** Returns whether the task may start. If so, the task counts as started. */
   enter(): boolean;
   /** Called when the task has ended or stopped waiting. */
   leave(): void;
@@ -24,7 +24,8 @@ export interface AdmissionGate {
 
 interface Waiter {
   readonly gate: AdmissionGate | undefined;
-  readonly takes: TaskResources;
+  readonly resources: TaskResources;
+  /** Whether the task belongs to another member, and so may only use the shared part. */
   readonly isForeign: boolean;
   readonly start: () => void;
 }
@@ -51,48 +52,51 @@ export class ResourceLimiter {
     return this.#waiting.size;
   }
 
+  /**
+   * Waits until the resources are free, and holds them while `work` runs. Throws `cancelled` if `signal` aborts first.
+   */
   async use<Value>(
-    takes: TaskResources,
+    resources: TaskResources,
     isForeign: boolean,
     signal: AbortSignal,
     work: () => Promise<Value>,
     gate?: AdmissionGate,
   ): Promise<Value> {
-    await this.#acquire(takes, isForeign, signal, gate);
+    await this.#acquire(resources, isForeign, signal, gate);
     try {
       return await work();
     } finally {
       gate?.leave();
-      this.#used = subtractResources(this.#used, takes);
+      this.#used = subtractResources(this.#used, resources);
       this.admit();
     }
   }
 
   /** Releases the resources of a suspended task for other tasks. */
-  release(takes: TaskResources): void {
-    this.#used = subtractResources(this.#used, takes);
+  release(resources: TaskResources): void {
+    this.#used = subtractResources(this.#used, resources);
     this.admit();
   }
 
   /** Counts a resumed task's resources again, even if tasks started meanwhile now exceed the limit. */
-  reclaim(takes: TaskResources): void {
-    this.#used = addResources(this.#used, takes);
+  reclaim(resources: TaskResources): void {
+    this.#used = addResources(this.#used, resources);
   }
 
-  #acquire(takes: TaskResources, isForeign: boolean, signal: AbortSignal, gate?: AdmissionGate): Promise<void> {
+  #acquire(resources: TaskResources, isForeign: boolean, signal: AbortSignal, gate?: AdmissionGate): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
         reject(failureError('cancelled', msg('run.cancelledBeforeStart')));
         return;
       }
       const leave = (): void => {
-        this.#waiting.delete(entry);
+        this.#waiting.delete(waiter);
         gate?.leave();
         reject(failureError('cancelled', msg('run.cancelledBeforeStart')));
       };
-      const entry: Waiter = {
+      const waiter: Waiter = {
         gate,
-        takes,
+        resources,
         isForeign,
         start: () => {
           signal.removeEventListener('abort', leave);
@@ -100,7 +104,7 @@ export class ResourceLimiter {
         },
       };
       signal.addEventListener('abort', leave, { once: true });
-      this.#waiting.add(entry);
+      this.#waiting.add(waiter);
       this.admit();
     });
   }
@@ -108,19 +112,19 @@ export class ResourceLimiter {
   /** Starts the waiting tasks that may start now. */
   admit(): void {
     let isSharedPartFull = false;
-    for (const next of this.#waiting) {
-      if (next.isForeign && isSharedPartFull) continue;
+    for (const waiter of this.#waiting) {
+      if (waiter.isForeign && isSharedPartFull) continue;
       const { all, shared } = this.#limits();
-      const isAlone = this.#used.slots <= 0;
-      if (!isAlone && !fitsCapacity(all, this.#used, next.takes)) return;
-      if (!isAlone && next.isForeign && !fitsCapacity(shared, this.#used, next.takes)) {
+      const isIdle = this.#used.slots <= 0;
+      if (!isIdle && !fitsCapacity(all, this.#used, waiter.resources)) return;
+      if (!isIdle && waiter.isForeign && !fitsCapacity(shared, this.#used, waiter.resources)) {
         isSharedPartFull = true;
         continue;
       }
-      if (next.gate?.enter() === false) continue;
-      this.#waiting.delete(next);
-      this.#used = addResources(this.#used, next.takes);
-      next.start();
+      if (waiter.gate?.enter() === false) continue;
+      this.#waiting.delete(waiter);
+      this.#used = addResources(this.#used, waiter.resources);
+      waiter.start();
     }
   }
 }

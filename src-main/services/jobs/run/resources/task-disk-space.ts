@@ -8,11 +8,11 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { pause } from '../../../common/backoff.ts';
 import { ConcurrencyLimiter } from '../../../common/concurrency.ts';
 
-/** Less than this fits into the space that the machine keeps free anyway. */
+/** Smaller amounts are not checked, because they fit into the space that the machine keeps free anyway. */
 const uncheckedBytes = 1_024 ** 2;
 const pollMs = 500;
-/** How often a task that seems not to fit looks again: results may be about to leave the disk. */
-const lastLooks = 4;
+/** How often a task that does not fit checks again before it gives up, since results may be about to leave the disk. */
+const rechecksMax = 4;
 
 /** The task does not fit on this machine's disk. That is no fault of the machine. */
 export class NoDiskSpaceError extends FailureError {
@@ -23,16 +23,19 @@ export class NoDiskSpaceError extends FailureError {
 
 interface Reservation {
   readonly spec: JobSpec;
+  /** The size of the task's own inputs, which is the lowest estimate for its results. */
   readonly ownBytes: number;
   /** The inputs that have not been written yet. */
   inputBytes: number;
+  /** Whether the reservation was large enough to be checked against the disk. */
   readonly isLarge?: boolean;
   stage: 'preparing' | 'running' | 'ended';
 }
 
 export interface InputSizes {
-  /** What the inputs take at least, and if none can be moved or is in a reused folder. */
+  /** The least space that the inputs can take. */
   readonly least: number;
+  /** The space that they take if none can be moved out of the store, or is already in a reused folder. */
   readonly most: number;
   /** The size of the task's own inputs, from which that of its results is estimated. */
   readonly own: number;
@@ -62,14 +65,23 @@ export class TaskDiskSpace {
   async reserve(work: AttemptWork, { least, most, own }: InputSizes, signal: AbortSignal): Promise<void> {
     const { takes } = this.#options;
     const reservation: Reservation = { spec: work.spec, ownBytes: own, inputBytes: most, stage: 'preparing' };
-    if (this.#unwritten([reservation]) < uncheckedBytes) return void this.#reservations.set(work, reservation);
-    let looks = 0;
-    await this.#until(signal, async () => {
+    if (this.#unwrittenBytes([reservation]) < uncheckedBytes) {
+      this.#reservations.set(work, reservation);
+      return;
+    }
+
+    let rechecks = 0;
+    await this.#waitUntil(signal, async () => {
       const others = this.#worthAwaiting();
-      const fits =
-        (await takes(this.#unwritten([...others, reservation]))) || (others.length === 0 && (await takes(least)));
-      if (fits) this.#reservations.set(work, { ...reservation, isLarge: true });
-      else if (others.length === 0 && ++looks > lastLooks) throw new NoDiskSpaceError(least);
+      // With no other attempt to wait for, it is enough that the inputs fit in the best case.
+      const isAlone = others.length === 0;
+      const fits = (await takes(this.#unwrittenBytes([...others, reservation]))) || (isAlone && (await takes(least)));
+      if (fits) {
+        this.#reservations.set(work, { ...reservation, isLarge: true });
+      } else if (isAlone) {
+        rechecks += 1;
+        if (rechecks > rechecksMax) throw new NoDiskSpaceError(least);
+      }
       return fits;
     });
   }
@@ -79,20 +91,24 @@ export class TaskDiskSpace {
     this.#update(work, { inputBytes: 0 });
   }
 
-  /** Call before the process starts. By now the size of results may be known, and earlier ones may still be here. */
+  /**
+   * Call before the process starts. Waits for space for its results: by now their size may be known from earlier tasks,
+   * whose results may also still be on the disk.
+   */
   async start(work: AttemptWork, signal: AbortSignal): Promise<void> {
     const reservation = this.#reservations.get(work);
-    if (reservation === undefined || this.#unwritten([reservation]) < uncheckedBytes)
+    if (reservation === undefined || this.#unwrittenBytes([reservation]) < uncheckedBytes)
       return this.#update(work, { stage: 'running' });
-    await this.#until(signal, async () => {
+    await this.#waitUntil(signal, async () => {
       // Attempts that have not started may be waiting for this one's slot.
       const others = this.#worthAwaiting().filter(({ stage }) => stage !== 'preparing');
-      const fits = (await this.#options.takes(this.#unwritten([...others, reservation]))) || others.length === 0;
+      const fits = (await this.#options.takes(this.#unwrittenBytes([...others, reservation]))) || others.length === 0;
       if (fits) reservation.stage = 'running';
       return fits;
     });
   }
 
+  /** Call with the size of a task's results, which becomes the estimate for the job's other tasks. */
   produced(work: AttemptWork, bytes: number): void {
     this.#resultBytes.set(work.spec, Math.max(bytes, this.#resultBytes.get(work.spec) ?? 0));
     this.#update(work, { stage: 'ended' });
@@ -104,7 +120,8 @@ export class TaskDiskSpace {
   }
 
   #update(work: AttemptWork, change: Partial<Reservation>): void {
-    Object.assign(this.#reservations.get(work) ?? {}, change);
+    const reservation = this.#reservations.get(work);
+    if (reservation !== undefined) Object.assign(reservation, change);
     this.#wake();
   }
 
@@ -116,15 +133,19 @@ export class TaskDiskSpace {
     );
   }
 
-  #unwritten(reservations: readonly Reservation[]): number {
-    return reservations.reduce(
-      (sum, { spec, ownBytes, inputBytes, stage }) =>
-        stage === 'ended' ? sum : sum + inputBytes + Math.max(ownBytes, this.#resultBytes.get(spec) ?? 0),
-      0,
-    );
+  /** How many bytes these attempts are still expected to write, as inputs and results. */
+  #unwrittenBytes(reservations: readonly Reservation[]): number {
+    let bytes = 0;
+    for (const { spec, ownBytes, inputBytes, stage } of reservations) {
+      if (stage === 'ended') continue;
+      const expectedResultBytes = Math.max(ownBytes, this.#resultBytes.get(spec) ?? 0);
+      bytes += inputBytes + expectedResultBytes;
+    }
+    return bytes;
   }
 
-  async #until(signal: AbortSignal, check: () => Promise<boolean>): Promise<void> {
+  /** Repeats `check` until it passes: after each poll interval, and whenever a reservation changes. */
+  async #waitUntil(signal: AbortSignal, check: () => Promise<boolean>): Promise<void> {
     for (;;) {
       signal.throwIfAborted();
       const woken = new AbortController();

@@ -8,7 +8,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 
 const connectMs = 500;
 
-/** Offers the ports of running tasks as services, under the names of their jobs. */
+/** Registers the ports of running tasks as services, under the names of their jobs. */
 export class TaskServices {
   readonly #sockets: LocalSockets;
   readonly #register: ServiceRegistrar['register'];
@@ -22,20 +22,25 @@ export class TaskServices {
     this.#logger = logger;
   }
 
-  /** Runs `task` while its port is offered. Throws `port-in-use` rather than offering another program's port. */
+  /**
+   * Reserves the job's port while `task` runs and, if `shouldRegister`, registers it as a service. Throws `port-in-use`
+   * if another program already listens there, since callers would reach that program instead.
+   */
   async use<Value>(
     { spec, submitter }: Pick<AttemptWork, 'spec' | 'submitter'>,
-    isOffered: boolean,
+    shouldRegister: boolean,
     task: () => Promise<Value>,
   ): Promise<Value> {
     const { name, port } = spec;
     if (port === undefined) return task();
-    const other = await this.#sockets.connect({ port }, connectMs).catch(() => null);
-    other?.abort('the health check is complete');
-    if (other !== null || this.#reserved.has(port)) throw failureError('port-in-use', msg('run.portInUse', { port }));
+    const existingListener = await this.#sockets.connect({ port }, connectMs).catch(() => null);
+    existingListener?.abort('the health check is complete');
+    if (existingListener !== null || this.#reserved.has(port))
+      throw failureError('port-in-use', msg('run.portInUse', { port }));
     this.#reserved.add(port);
     const ended = new AbortController();
-    if (isOffered) void this.#offer(name.toLowerCase(), port, spec.private === true ? [submitter] : null, ended.signal);
+    const callers = spec.private === true ? [submitter] : null;
+    if (shouldRegister) void this.#keepRegistered(name.toLowerCase(), port, callers, ended.signal);
     try {
       return await task();
     } finally {
@@ -44,10 +49,15 @@ export class TaskServices {
     }
   }
 
-  async #offer(service: string, port: number, callers: readonly NodeId[] | null, ended: AbortSignal): Promise<void> {
-    const plain = { checkPath: null, callers, version: '', tags: [], isRepeatable: false };
+  async #keepRegistered(
+    service: string,
+    port: number,
+    callers: readonly NodeId[] | null,
+    ended: AbortSignal,
+  ): Promise<void> {
+    const defaults = { checkPath: null, callers, version: '', tags: [], isRepeatable: false };
     try {
-      for await (const state of this.#register({ ...plain, service, target: { port }, speaks: 'http' }, ended))
+      for await (const state of this.#register({ ...defaults, service, target: { port }, speaks: 'http' }, ended))
         this.#logger.debug('the service of a task changed', { ...state });
     } catch (error) {
       this.#logger.warn('a task could not be offered as a service', { service, reason: String(error) });

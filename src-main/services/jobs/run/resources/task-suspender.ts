@@ -16,6 +16,7 @@ const pollMs = 15_000;
 export interface TaskSuspenderOptions {
   readonly clock: Clock;
   readonly limiter: ResourceLimiter;
+  /** Why this machine is unavailable for other members' tasks; null if it is available. */
   readonly rest: () => Unavailability | null;
   /** Whether another machine has capacity for the task now. */
   readonly mayGoElsewhere: (work: AttemptWork) => boolean;
@@ -23,10 +24,11 @@ export interface TaskSuspenderOptions {
 
 interface TrackedTask {
   readonly work: AttemptWork;
-  readonly program: RunningProcess;
+  readonly process: RunningProcess;
+  /** Stops the attempt, so that its task can go to another machine. */
   readonly leave: (reason: Text) => void;
   /** When the process was suspended; null while it runs. */
-  heldAt: Instant | null;
+  suspendedAt: Instant | null;
 }
 
 /** The resources that a suspended task releases. It keeps its memory and graphics cards. */
@@ -51,16 +53,19 @@ export class TaskSuspender {
 
   /** The number of slots of the suspended tasks. */
   get suspendedSlots(): number {
-    return [...this.#tasks].reduce((sum, { heldAt, work }) => sum + (heldAt === null ? 0 : work.spec.slots), 0);
+    return [...this.#tasks].reduce(
+      (sum, { suspendedAt, work }) => sum + (suspendedAt === null ? 0 : work.spec.slots),
+      0,
+    );
   }
 
   /** Starts tracking a process. Returns a function to call when the process has ended. */
-  track(work: AttemptWork, program: RunningProcess, leave: (reason: Text) => void): () => void {
-    const task: TrackedTask = { work, program, leave, heldAt: null };
+  track(work: AttemptWork, process: RunningProcess, leave: (reason: Text) => void): () => void {
+    const task: TrackedTask = { work, process, leave, suspendedAt: null };
     this.#tasks.add(task);
     this.update();
     return () => {
-      if (task.heldAt !== null) this.#options.limiter.reclaim(releasedShare(work));
+      if (task.suspendedAt !== null) this.#options.limiter.reclaim(releasedShare(work));
       this.#tasks.delete(task);
     };
   }
@@ -71,13 +76,14 @@ export class TaskSuspender {
     const reason = rest();
     const isUnavailable = reason !== null;
     for (const task of this.#tasks) {
-      if (isUnavailable === (task.heldAt !== null)) continue;
+      const isSuspended = task.suspendedAt !== null;
+      if (isSuspended === isUnavailable) continue;
       if (reason !== null && !traitsOf(task.work.spec).maySuspend) {
         task.leave(unavailableMessage(reason, clock.wall()));
         continue;
       }
-      task.program.hold(isUnavailable);
-      task.heldAt = isUnavailable ? clock.now() : null;
+      task.process.hold(isUnavailable);
+      task.suspendedAt = isUnavailable ? clock.now() : null;
       if (isUnavailable) limiter.release(releasedShare(task.work));
       else limiter.reclaim(releasedShare(task.work));
     }
@@ -94,9 +100,10 @@ export class TaskSuspender {
     this.#cancelPoll = null;
     const reason = rest();
     if (reason === null) return;
-    const isDue = ({ heldAt, work }: TrackedTask): boolean =>
-      heldAt !== null && clock.now() - heldAt >= suspendedMsMax && mayGoElsewhere(work);
-    [...this.#tasks].find(isDue)?.leave(unavailableMessage(reason, clock.wall()));
+    const isOverdue = ({ suspendedAt, work }: TrackedTask): boolean =>
+      suspendedAt !== null && clock.now() - suspendedAt >= suspendedMsMax && mayGoElsewhere(work);
+    const overdue = [...this.#tasks].find(isOverdue);
+    overdue?.leave(unavailableMessage(reason, clock.wall()));
     this.update();
   }
 }

@@ -1,4 +1,7 @@
-/** Reads and writes the variables that select graphics cards. The vendors' tools ignore them, and list every card. */
+/**
+ * Reads and writes the environment variables that select graphics cards, such as `CUDA_VISIBLE_DEVICES`. Skein has to
+ * interpret them itself, because the vendors' tools ignore them and list every card.
+ */
 import type { GpuVariables } from '../../../../../shared/domain/gpu-variables.ts';
 import type { Gpu } from '../../../../ports/gpu.ts';
 
@@ -30,20 +33,21 @@ function visibleToCuda(installed: readonly Gpu[], env: GpuVariables): readonly G
       .filter((id) => id.startsWith('MIG-'))
       .map((id) => ({ runtime: 'cuda', id, memoryBytes: 0 }));
   if (env.CUDA_DEVICE_ORDER === 'PCI_BUS_ID' || installed.length === 1) return select(installed, list);
-  // By default CUDA numbers the fastest card first, which only CUDA knows. So a number stays one, and may be any card.
+  // By default CUDA numbers the fastest card first, and only CUDA knows which that is. So a number is passed on as the
+  // card's id, and is assumed to mean the card with the least memory.
   const memoryBytes = Math.min(...installed.map((gpu) => gpu.memoryBytes));
-  return select(
-    installed,
-    list,
-    installed.map((gpu, index) => ({ ...gpu, id: String(index), memoryBytes })),
-  );
+  const numbered = installed.map((gpu, index) => ({ ...gpu, id: String(index), memoryBytes }));
+  return select(installed, list, numbered);
 }
 
-/** A list has indices and unique prefixes of UUIDs, and ends at its first invalid entry (CUDA Programming Guide, "CUDA Environment Variables"). */
+/**
+ * The cards that a variable's value selects. The list has indices into `numbered` and unique prefixes of UUIDs, and
+ * ends at its first invalid entry (CUDA Programming Guide, "CUDA Environment Variables").
+ */
 function select(gpus: readonly Gpu[], list: string | undefined, numbered = gpus): readonly Gpu[] {
   if (list === undefined) return gpus;
   const selected: Gpu[] = [];
-  for (const entry of list.split(',').map((each) => each.trim().toUpperCase())) {
+  for (const entry of list.split(',').map((item) => item.trim().toUpperCase())) {
     const [gpu, ambiguous] = entry.startsWith('GPU-')
       ? gpus.filter(({ id, uuid = id }) => uuid.toUpperCase().startsWith(entry))
       : [numbered[Number.parseInt(entry, 10)]];
@@ -56,10 +60,17 @@ function select(gpus: readonly Gpu[], list: string | undefined, numbered = gpus)
 /** The variables that select these cards. */
 export function variablesFor(gpus: readonly Gpu[]): GpuVariables {
   const ids = gpus.map(({ id }) => id).join(',');
-  // Container runtimes number the cards differently than CUDA does.
-  if (gpus[0]?.runtime === 'cuda')
-    return { CUDA_VISIBLE_DEVICES: ids, ...(!/(^|,)\d/.test(ids) && { NVIDIA_VISIBLE_DEVICES: ids }) };
+  if (gpus[0]?.runtime === 'cuda') {
+    // Container runtimes number the cards differently than CUDA does, so they are only given UUIDs.
+    const hasNumbers = /(^|,)\d/.test(ids);
+    return hasNumbers ? { CUDA_VISIBLE_DEVICES: ids } : { CUDA_VISIBLE_DEVICES: ids, NVIDIA_VISIBLE_DEVICES: ids };
+  }
   if (gpus[0]?.runtime !== 'rocm') return {};
-  const all = gpus.map((_, at) => at).join(',');
-  return { ROCR_VISIBLE_DEVICES: ids, HIP_VISIBLE_DEVICES: all, CUDA_VISIBLE_DEVICES: all, GPU_DEVICE_ORDINAL: all };
+  const indices = gpus.map((_, index) => index).join(',');
+  return {
+    ROCR_VISIBLE_DEVICES: ids,
+    HIP_VISIBLE_DEVICES: indices,
+    CUDA_VISIBLE_DEVICES: indices,
+    GPU_DEVICE_ORDINAL: indices,
+  };
 }

@@ -14,14 +14,14 @@ const ended = (index: number) => ({
 
 describe('reporting attempts', () => {
   let clock: ManualClock;
-  let next: number;
+  let queued: number;
   let hasWaiting: boolean;
   let sent: Command[];
   let answered: Promise<void>;
   let reports: AttemptReporter;
   beforeEach(() => {
     clock = new ManualClock();
-    next = 0;
+    queued = 0;
     hasWaiting = true;
     sent = [];
     answered = Promise.resolve();
@@ -34,8 +34,8 @@ describe('reporting attempts', () => {
         await answered;
         return ok(null);
       },
-      live: () => true,
-      next: () => next,
+      isAttemptOpen: () => true,
+      queued: () => queued,
       hasWaiting: () => hasWaiting,
     });
   });
@@ -49,7 +49,7 @@ describe('reporting attempts', () => {
   });
 
   it('batches results while tasks are queued locally, up to the number queued', async () => {
-    next = 3;
+    queued = 3;
     for (const index of [0, 1]) reports.finished(ended(index));
     await clock.advance(50);
     expect(entries()).toEqual([]);
@@ -65,19 +65,19 @@ describe('reporting attempts', () => {
   });
 
   it('batches results until the local queue is empty when the job has no more tasks to assign', async () => {
-    next = 1;
+    queued = 1;
     hasWaiting = false;
     for (const index of [0, 1, 2]) reports.finished(ended(index));
     await clock.advance(50);
     expect(entries()).toEqual([]);
-    next = 0;
+    queued = 0;
     reports.finished(ended(3));
     await clock.advance(5);
     expect(entries()).toEqual([['attempts-finished', 4]]);
   });
 
   it('does not batch a result whose task must be reassigned', async () => {
-    next = 9;
+    queued = 9;
     reports.finished({ ...ended(0), outcome: { type: 'broken', reason: 'given back', retryable: true } });
     await clock.advance(5);
     reports.finished(ended(1));
@@ -92,7 +92,7 @@ describe('reporting attempts', () => {
 
   it('batches after all when further tasks arrive just in time', async () => {
     reports.finished(ended(0));
-    next = 3;
+    queued = 3;
     await clock.advance(249);
     expect(entries()).toEqual([]);
     await clock.advance(1);
@@ -131,7 +131,7 @@ describe('reporting attempts', () => {
   });
 
   it('reports many running tasks in few log entries', async () => {
-    next = 1;
+    queued = 1;
     for (let index = 0; index < 100; index++) {
       reports.progressed(keyOf(index), 'running');
       await clock.advance(2);
@@ -141,9 +141,9 @@ describe('reporting attempts', () => {
   });
 
   it('reports each running task at its own deadline, regardless of start order', async () => {
-    next = 1;
+    queued = 1;
     reports.progressed(keyOf(0), 'running');
-    next = 0;
+    queued = 0;
     reports.progressed(keyOf(1), 'running');
     reports.finished(ended(2));
     await clock.advance(25);

@@ -27,19 +27,20 @@ export async function runAttempt(
   signal: AbortSignal,
 ): Promise<AttemptEnd> {
   const { store, clock } = prepare;
+  // `pin` keeps the task's inputs in the store, and `hold` its results and any other blobs that it needs on the way.
   const hold = store.hold();
   const pin = store.hold('task-input');
   let workspace: TaskWorkspace | undefined;
-  let times = { startedAt: 0, since: clock.now() };
+  let times = { startedAt: 0, startedAtMonotonic: clock.now() };
   try {
     const task = await prepareTask(work, pin, prepare, signal);
     if (task === 'surplus') return await endSurplusTask(work, hold, finish, signal);
     if ('outcome' in task) return task;
-    ({ workspace } = task);
+    workspace = task.workspace;
     const exit = await withSlot(resources, (variables) =>
       task.complete((launcher) =>
         withSpaceAndLock(resources, (lock) => {
-          times = { startedAt: clock.wall(), since: clock.now() };
+          times = { startedAt: clock.wall(), startedAtMonotonic: clock.now() };
           return runProcess(work, { ...task, launcher, lock, variables, hold }, execute, signal);
         }),
       ),
@@ -48,7 +49,7 @@ export async function runAttempt(
     return await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
   } catch (error) {
     if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);
-    return await endAfterError(work, error, times.since, finish);
+    return await endAfterError(work, error, times.startedAtMonotonic, finish);
   } finally {
     workspace?.release();
     hold.release();

@@ -84,7 +84,11 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly killGraceMs: number;
 }
 
-/** Runs the attempts that are assigned to this machine, as its owner's policy allows. */
+/**
+ * Runs the attempts that are assigned to this machine, as its owner's policy allows. This class owns the parts that all
+ * attempts share, and builds each attempt's contexts from them. `AttemptSupervisor` decides when an attempt starts and
+ * stops, and `runAttempt` takes it through its phases.
+ */
 export class TaskExecutor {
   readonly #options: TaskExecutorOptions;
   readonly #supervisor: AttemptSupervisor;
@@ -93,7 +97,7 @@ export class TaskExecutor {
   readonly #suspender: TaskSuspender;
   readonly #unstarted: UnstartedTasks;
   readonly #admission: Admission;
-  readonly #ended: AttemptFolderRetention;
+  readonly #folderRetention: AttemptFolderRetention;
   readonly #folders: WorkFolders;
   readonly #diskSpace: TaskDiskSpace;
   readonly #jobsWithProgram = new WeakSet<JobSpec>();
@@ -127,7 +131,7 @@ export class TaskExecutor {
       freeSlots: () => options.policy().slots - this.#capacity.used.slots,
     });
     this.#admission = new Admission(options);
-    this.#ended = new AttemptFolderRetention(
+    this.#folderRetention = new AttemptFolderRetention(
       options.attemptsHome,
       (name) => this.#supervisor.running.some(({ work: { key } }) => attemptFolderName(key) === name),
       (name) => attemptFolderOwner(replica.state().tasks, name),
@@ -187,7 +191,7 @@ export class TaskExecutor {
     const { work, stop, isLegacy } = attempt;
     const { logger, faultBreaker, disk } = this.#options;
     const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
-    const fault = async (reason: Text): Promise<void> => {
+    const recordFault = async (reason: Text): Promise<void> => {
       logger.error('unexpected error while running a task', { attempt: attemptFolderName(work.key), reason });
       faultBreaker.record(reason);
       await disk.reportNoSpace();
@@ -202,12 +206,15 @@ export class TaskExecutor {
       if (outcome.type === 'exited') faultBreaker.clear();
       if (outcome.type === 'exited' && outcome.exitCode === 0)
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
-      if (failure !== undefined && isDiskFailure(failure)) await fault(failure.message);
-      else if (failure !== undefined && !isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
-        return endWith({ type: 'returned', reason: english(msg('run.filesUnreachable')) });
+      if (failure !== undefined) {
+        if (isDiskFailure(failure)) await recordFault(failure.message);
+        // A failure while the submitter is away is probably a failed transfer, which must not count against the task.
+        else if (!isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
+          return endWith({ type: 'returned', reason: english(msg('run.filesUnreachable')) });
+      }
       return { ...end, outcome: memory.outcome(outcome) };
     } catch (error) {
-      await fault(String(error));
+      await recordFault(String(error));
       return endWith({
         type: 'broken',
         reason: english(msg('run.unexpectedError')),
@@ -219,26 +226,32 @@ export class TaskExecutor {
     }
   }
 
+  /**
+   * Sends the end of the attempt's output to the submitter, releases its work folder, and prunes old attempts' folders.
+   */
   async #cleanUp(work: AttemptWork, { outcome, isQuiet }: AttemptEnd): Promise<void> {
     const { logger, tailSender, attemptsHome } = this.#options;
     const folder = attemptFolder(attemptsHome, work.key);
-    const moreFollow = this.#capacity.waiting > 0 || this.#hasWaiting(work.key.job);
-    tailSender.send(work, isQuiet === true ? null : folder, moreFollow);
-    if (!(await this.#folders.release(folder, outcome.type === 'exited', moreFollow))) return;
-    await this.#ended
+    const moreTasksFollow = this.#capacity.waiting > 0 || this.#hasWaiting(work.key.job);
+    tailSender.send(work, isQuiet === true ? null : folder, moreTasksFollow);
+    if (!(await this.#folders.release(folder, outcome.type === 'exited', moreTasksFollow))) return;
+    await this.#folderRetention
       .ended(attemptFolderName(work.key))
       .catch((error: unknown) =>
         logger.warn('could not delete the folders of old attempts', { reason: String(error) }),
       );
   }
 
-  /** Reports may wait while these keep the slots busy. Tasks with large inputs need their successors assigned at once. */
+  /**
+   * How many queued tasks can keep the slots busy while reports are delayed for batching. Zero if only a few are queued
+   * and some task has large inputs: its successor must be assigned at once, so that it can prefetch.
+   */
   #queuedShortTasks(): number {
     const { slots } = this.#options.policy();
     const queued = Math.max(this.#capacity.waiting, this.#supervisor.count - slots);
-    return queued <= 2 * slots && this.#supervisor.running.some(({ work }) => traitsOf(work.spec).mayPrefetch)
-      ? 0
-      : queued;
+    const needsPromptReports =
+      queued <= 2 * slots && this.#supervisor.running.some(({ work }) => traitsOf(work.spec).mayPrefetch);
+    return needsPromptReports ? 0 : queued;
   }
 
   /** Whether tasks of the job are waiting for a machine. */
@@ -259,7 +272,7 @@ export class TaskExecutor {
       level: () => replica.state().levels.level,
       setActivity: (activity) => taskActivities.set(work.key, activity),
     };
-    // The owner may change this at any time, and all phases must agree on it.
+    // Read once, because the owner may switch the sandbox at any time and all phases must agree.
     const isConfined = this.#options.sandboxPolicy.isOn && work.submitter !== self;
     return {
       prepare: this.#prepareContext(common, attempt, memory, isConfined),
@@ -278,6 +291,7 @@ export class TaskExecutor {
     const { self, replica, runner, gpus, workspaces, environments, programs } = this.#options;
     const { work } = attempt;
     this.#options.prepareRunner();
+    // The runner for package installers, which work in the folder `root`.
     const runnerIn = (root: string): Pick<ProcessRunner, 'start'> => {
       if (work.submitter === self) return gpus.wrapRunner(runner);
       const limited = this.#admission.runnerForOthers(work, { root, progress: join(root, 'progress') });
@@ -361,20 +375,21 @@ export class TaskExecutor {
         Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
       timesDiskFilled: () => {
         const { attempts = [], broken = 0 } = replica.state().tasks.task(work.key.job, work.key.index) ?? {};
-        const same = attempts.filter(
+        const diskFilledAttempts = attempts.filter(
           ({ outcome }) => outcome?.type === 'broken' && codeOf(outcome.reason) === 'run.diskFilledUp',
         );
-        return Math.min(broken, same.length);
+        return Math.min(broken, diskFilledAttempts.length);
       },
     };
   }
 
+  /** The variables that divide this machine's cores among the job's tasks that can run here at the same time. */
   #threadShare({ spec, key }: AttemptWork, memory: AttemptMemory): Record<string, string> {
     const { self, replica, policy } = this.#options;
     const { cores = 1, vram = [] } = replica.state().inventory.attributesOf(self) ?? {};
-    const byGpus = spec.gpus === undefined ? Infinity : vram.length / spec.gpus;
-    const most = Math.floor(Math.min(policy().slots / spec.slots, byGpus, memory.tasksAllowed()));
-    return threadShare(spec, cores, this.#supervisor.countOf(key.job, most));
+    const tasksByGpus = spec.gpus === undefined ? Infinity : vram.length / spec.gpus;
+    const tasksMax = Math.floor(Math.min(policy().slots / spec.slots, tasksByGpus, memory.tasksAllowed()));
+    return threadShare(spec, cores, this.#supervisor.countOf(key.job, tasksMax));
   }
 
   #capacityElsewhere(): (key: AttemptKey) => boolean {
@@ -390,6 +405,9 @@ export class TaskExecutor {
   }
 }
 
+/**
+ * Reports the memory use and exit of each process to `memory`, unless the request has a `measured` callback of its own.
+ */
 const withMeasuring = (runner: Pick<ProcessRunner, 'start'>, memory: AttemptMemory): Pick<ProcessRunner, 'start'> => ({
   start: async (request) => {
     if (request.measured !== undefined) return runner.start(request);

@@ -44,8 +44,9 @@ export interface AdmissionOptions {
   readonly versionOf: ExecutableVersionProbe;
   /** The machine owner's current policy. */
   readonly policy: () => { readonly accepts: AcceptPolicy; readonly limits: AcceptLimits; readonly slots: number };
-  /** Why this machine is unavailable for other members' tasks: the last known value. The next function checks afresh. */
+  /** Why this machine was unavailable for other members' tasks at the last check; null if it was available. */
   readonly rest: () => Unavailability | null;
+  /** Like `rest`, but checks afresh. */
   readonly checkAvailability: () => Promise<Unavailability | null>;
   /** The submitter's current role; null if it is no longer a member. */
   readonly roleOf: (node: NodeId) => Role | null;
@@ -65,7 +66,7 @@ const taskParameters = (
         !placeholders.some(({ name, values }) => within.includes(`{${name}}`) && values.includes(text)),
     ),
   isBatch: item.more !== undefined,
-  hasInput: (stdin ?? interactive) !== undefined,
+  hasInput: stdin !== undefined || interactive !== undefined,
   hasLinks: [shared, item.inputs].some((entries) => entries.some(({ type }) => type === 'link')),
 });
 
@@ -84,7 +85,10 @@ export class Admission {
     return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.rest());
   }
 
-  /** Waiting for files, a lock or a slot may have taken hours, and only now are the task's own values known. */
+  /**
+   * Checks the rules again just before the command starts. Waiting for files, a lock or a slot may have taken hours,
+   * and only now are the task's own placeholder values known.
+   */
   async refuseBeforeStart(work: AttemptWork, manifest: JobManifest, item: TaskItem): Promise<AttemptEnd | null> {
     const { self, programs, checkAvailability } = this.#options;
     if (work.submitter === self) return rejected(this.#rejectionReason(work));
@@ -121,24 +125,24 @@ export class Admission {
   #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): Text | null {
     const { roleOf, self, sandboxPolicy } = this.#options;
     const submitter = { id: work.submitter, role: roleOf(work.submitter) };
-    // A port could lead to any program of the owner, which is more than a restricted machine allows.
-    const opensPort = work.spec.port !== undefined && work.submitter !== self;
+    const refusal = this.#signatures.refusalOf(work, work.key.job) ?? policyRejectionReason(policy, submitter, self);
+    if (refusal !== null) return refusal;
+    if (work.submitter === self) return null;
+
+    // A port could lead to any of the owner's programs, which is more than a restricted machine allows.
+    const opensPort = work.spec.port !== undefined;
+    if (opensPort && (sandboxPolicy.isOn || restrictsCommands(policy.limits))) return msg('run.portNotAllowed');
     return (
-      this.#signatures.refusalOf(work, work.key.job) ??
-      policyRejectionReason(policy, submitter, self) ??
-      (opensPort && (sandboxPolicy.isOn || restrictsCommands(policy.limits)) ? msg('run.portNotAllowed') : null) ??
-      (work.submitter === self
-        ? null
-        : (whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ??
-          whyDeclined(policy.limits, work) ??
-          sandboxPolicy.refusal()))
+      whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ??
+      whyDeclined(policy.limits, work) ??
+      sandboxPolicy.refusal()
     );
   }
 
-  /** Owners can reserve their machine at times, but their own tasks always run. */
-  #unavailable({ submitter }: AttemptWork, rest: Unavailability | null): AttemptEnd | null {
+  /** Refuses another member's task while this machine is unavailable. The owner's own tasks always run. */
+  #unavailable({ submitter }: AttemptWork, reason: Unavailability | null): AttemptEnd | null {
     const { self, clock } = this.#options;
-    return rest === null || submitter === self ? null : broken(unavailableMessage(rest, clock.wall()), true);
+    return reason === null || submitter === self ? null : broken(unavailableMessage(reason, clock.wall()), true);
   }
 }
 

@@ -8,6 +8,18 @@ import type { SandboxPolicy } from './sandbox-policy.ts';
 
 const pollMs = 1_000;
 
+/** The parts of the owner's rules that are fixed for a process when it starts. */
+interface Allowance {
+  readonly sandboxStrictness: number;
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+const isStricter = (current: Allowance, granted: Allowance): boolean =>
+  current.sandboxStrictness > granted.sandboxStrictness ||
+  current.cores < granted.cores ||
+  current.memoryBytes < granted.memoryBytes;
+
 interface PolicySource {
   readonly clock: Clock;
   readonly sandboxPolicy: Pick<SandboxPolicy, 'strictness'>;
@@ -15,8 +27,9 @@ interface PolicySource {
 }
 
 /**
- * Calls `stop` once the owner's rules no longer allow a process as it was started. An ordinary task may finish, since it would
- * lose its work. Returns a function that ends the watch.
+ * Watches another member's running process, and calls `stop` once the owner's rules no longer allow it as it was
+ * started. Only tasks that are open-ended or can move are watched: an ordinary task may finish, since it would lose its
+ * work. Returns a function that ends the watch.
  */
 export function enforcePolicy(
   spec: JobSpec,
@@ -26,15 +39,17 @@ export function enforcePolicy(
 ): () => void {
   const { isOpenEnded, mayMove } = traitsOf(spec);
   if (!isOpenEnded && !mayMove) return () => undefined;
-  const allowances = (): readonly number[] => {
-    // A smaller share of the machine is not worth ending someone's terminal for.
+
+  const currentAllowance = (): Allowance => {
+    // Only a task that can move is held to the limits: a smaller share is not worth ending someone's terminal for.
     const { cores = Infinity, memoryBytes = Infinity } = mayMove ? policy().limits : {};
-    return [-sandboxPolicy.strictness, cores, memoryBytes];
+    return { sandboxStrictness: sandboxPolicy.strictness, cores, memoryBytes };
   };
-  const granted = allowances();
+  const granted = currentAllowance();
+
   let cancel = clock.setTimer(pollMs, function check() {
-    const isStricter = allowances().some((allowed, at) => allowed < (granted[at] ?? 0));
-    const why = refusal() ?? (isStricter ? msg('run.rulesTightened') : null);
+    const isTightened = isStricter(currentAllowance(), granted);
+    const why = refusal() ?? (isTightened ? msg('run.rulesTightened') : null);
     if (why === null) cancel = clock.setTimer(pollMs, check);
     else stop(why);
   });

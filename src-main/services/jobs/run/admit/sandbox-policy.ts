@@ -14,8 +14,12 @@ import { succeeds } from '../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { removeTree } from '../../../../os/own-folders.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
+import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
 
-/** Longer error output may be split into several files, of which the first must not grow. */
+/**
+ * The longest standard error that gets a note about the sandbox. Longer output may be split into several files, of
+ * which the first must not grow.
+ */
 const annotatedBytesMax = 1_024 * 1_024;
 
 /** A partial update: omitted fields keep their value. */
@@ -26,14 +30,14 @@ export class SandboxPolicy {
   readonly #file: StoredRecord<SandboxConfig>;
   readonly #sandbox: Sandbox;
   readonly #writes = new KeyedMutex();
-  #choice: SandboxConfig;
+  #config: SandboxConfig;
   /** Why the sandbox failed its last test; null if it works or has not been tested. */
   #problem: string | null = null;
 
-  private constructor(file: StoredRecord<SandboxConfig>, sandbox: Sandbox, choice: SandboxConfig) {
+  private constructor(file: StoredRecord<SandboxConfig>, sandbox: Sandbox, config: SandboxConfig) {
     this.#file = file;
     this.#sandbox = sandbox;
-    this.#choice = choice;
+    this.#config = config;
   }
 
   /** Loads the setting. Throws a FailureError if the file cannot be read. */
@@ -45,22 +49,24 @@ export class SandboxPolicy {
   }
 
   get isOn(): boolean {
-    return this.#choice.on;
+    return this.#config.on;
   }
 
   /** Grows as the setting gets stricter. */
   get strictness(): number {
-    return this.#choice.on ? (this.#choice.network ? 1 : 2) : 0;
+    if (!this.#config.on) return 0;
+    return this.#config.network ? 1 : 2;
   }
 
   /** Why other members' tasks cannot run here now; null if they can. */
   refusal(): Text | null {
-    return this.#choice.on && this.#problem !== null ? msg('run.sandboxBroken', { problem: this.#problem }) : null;
+    return this.#config.on && this.#problem !== null ? msg('run.sandboxBroken', { problem: this.#problem }) : null;
   }
 
+  /** Tests the sandbox, and returns the setting with the result. */
   async state(): Promise<SandboxState> {
     this.#problem = await this.#sandbox.flaw();
-    return { ...this.#choice, flaw: this.#problem };
+    return { ...this.#config, flaw: this.#problem };
   }
 
   /** Changes the setting for tasks that start from now on, and resolves when it is on disk. Throws a FailureError. */
@@ -69,11 +75,11 @@ export class SandboxPolicy {
   }
 
   async #set({ on, network }: SandboxUpdate): Promise<SandboxState> {
-    const next = { on: on ?? this.#choice.on, network: network ?? this.#choice.network };
+    const next = { on: on ?? this.#config.on, network: network ?? this.#config.network };
     const { flaw } = await this.state();
     if (next.on && flaw !== null) throw failureError('precondition-failed', flaw);
     await this.#file.write(next);
-    this.#choice = next;
+    this.#config = next;
     return { ...next, flaw };
   }
 
@@ -92,17 +98,17 @@ export class SandboxPolicy {
         const temporary = join(folder.root, 'tmp');
         await mkdir(temporary, { recursive: true, mode: 0o700 });
         await writeFile(folder.progress, '', { flag: 'a' });
-        const place = { temporary, files: [folder.progress], hidden: dirname(this.#file.path) };
-        const started = await runner.start(await this.#sandbox.confine(request, place, this.#choice.network));
+        const paths = { temporary, files: [folder.progress], hidden: dirname(this.#file.path) };
+        const started = await runner.start(await this.#sandbox.confine(request, paths, this.#config.network));
         // Anything that cannot be removed now is deleted with the task's folder, and must not cost the task its result.
         const cleanUp = (): Promise<boolean> => succeeds(removeTree(temporary));
         if (!started.ok) {
           await cleanUp();
           return started;
         }
-        const exit = started.value.exit.then(async (how) => {
-          await Promise.all([cleanUp(), succeeds(mentionSandbox(how, request.stderrPath))]);
-          return how;
+        const exit = started.value.exit.then(async (processExit) => {
+          await Promise.all([cleanUp(), succeeds(mentionSandbox(processExit, request.stderrPath))]);
+          return processExit;
         });
         return ok({ ...started.value, exit });
       },
@@ -120,7 +126,7 @@ async function mentionSandbox(exit: ProcessExit, stderrPath: string): Promise<vo
   if (size === 0 || size > annotatedBytesMax) return;
   // Job summaries quote the last unindented line, so the note is indented unless it explains the failure itself.
   const note =
-    exit.exitCode === 126 || exit.exitCode === 127
+    exit.exitCode === notExecutableExitCode || exit.exitCode === notFoundExitCode
       ? 'skein: a program could not be found or started in the sandbox of this machine, which hides most files of its owner'
       : '  skein: this task ran in the sandbox of this machine, which hides most files of its owner';
   await appendFile(stderrPath, `${note}\n`);

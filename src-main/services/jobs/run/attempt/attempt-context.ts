@@ -1,3 +1,4 @@
+/** The types that all phases of an attempt share: prepare, claim resources, execute and finish. */
 import type { Failure } from '../../../../../shared/domain/failure.ts';
 import type { FencingToken, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { TaskActivity } from '../../../../../shared/domain/task-activity.ts';
@@ -14,7 +15,7 @@ import type { ProgramInventory } from '../../../programs/program-inventory.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** What every phase of an attempt has. Each declares what else it needs. */
+/** The dependencies that every phase has. Each phase extends this with its own. */
 export interface AttemptContext {
   readonly self: NodeId;
   readonly folder: AttemptFolder;
@@ -23,12 +24,16 @@ export interface AttemptContext {
   readonly logger: Logger;
   /** The feature level of the swarm. */
   level(): number;
+  /** Reports the attempt's new state to its job's log. */
   progressed(state: AttemptProgress['state']): void;
-  /** For the task's status. Unlike `progressed`, it writes nothing to the log. */
+  /** Sets the activity that the task's status shows. Unlike `progressed`, it writes nothing to the log. */
   setActivity(activity: TaskActivity): void;
 }
 
-/** Finds and starts an attempt's processes: its set-up, its command and its checks. Packages come with a launcher of their own. */
+/**
+ * Finds and starts an attempt's processes: its set-up, its command and its checks. A package environment has a launcher
+ * of its own.
+ */
 export interface Launcher {
   readonly runner: Pick<ProcessRunner, 'start'>;
   readonly hasProgram: ExecutableCheck;
@@ -42,7 +47,7 @@ export interface Launcher {
   trackProcess(program: RunningProcess, argv: readonly string[]): () => void;
 }
 
-/** The disk of the home; see `DiskMonitor`. */
+/** The disk that holds Skein's home folder; see `DiskMonitor`. */
 export interface HomeDisk {
   readonly state: 'ready' | 'low' | 'full' | 'failed';
   wasFullSince(at: number): Promise<boolean>;
@@ -55,6 +60,7 @@ export interface TaskLock {
   readonly lost: AbortSignal;
 }
 
+/** How an attempt has ended. Any phase may return one to end the attempt early. */
 export interface AttemptEnd {
   readonly outcome: AttemptOutcome;
   readonly outputs: OutputSummary | null;

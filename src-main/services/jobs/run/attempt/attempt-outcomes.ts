@@ -1,3 +1,4 @@
+/** Builds the outcome that is reported to the log, from a process's exit or from the reason why it could not run. */
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
@@ -9,6 +10,12 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { missingExecutableHint, namesInstalledExecutable } from './executable-name.ts';
 import { sharedMemoryLimitMessage, memoryLimitMessage } from './memory-limit-messages.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+
+/** The exit codes with which a shell reports a command that it could not start. */
+export const notExecutableExitCode = 126;
+export const notFoundExitCode = 127;
+
+const brokenReasonCharsMax = 400;
 
 export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal, level: number): AttemptOutcome {
   const { peakBytes = 0 } = exit;
@@ -33,17 +40,18 @@ export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal,
   }
 }
 
+/** Ends an attempt for a reason other than its command's own exit. If it is `retryable`, another attempt may succeed. */
 export const broken = (
   reason: Text,
   retryable: boolean,
 ): AttemptEnd & { readonly outcome: { readonly type: 'broken' } } => ({
-  outcome: { type: 'broken', reason: english(reason).slice(0, 400), retryable },
+  outcome: { type: 'broken', reason: english(reason).slice(0, brokenReasonCharsMax), retryable },
   outputs: null,
 });
 
 /** The outcome when this machine lacks a required executable. It is retryable, because other machines may have it. */
 export const missingRequirement = (reason: Text): AttemptEnd => ({
-  outcome: { ...broken(reason, true).outcome, exitCode: 127 },
+  outcome: { ...broken(reason, true).outcome, exitCode: notFoundExitCode },
   outputs: null,
 });
 
@@ -57,15 +65,21 @@ export function notStarted(
   item: TaskItem,
   context: AttemptContext,
 ): AttemptEnd {
-  const exitCode = code === 'not-found' ? 127 : code === 'not-authorised' || code === 'bad-input' ? 126 : undefined;
+  const exitCode = exitCodeForStartFailure(code);
   if (exitCode === undefined) return broken(message, true);
-  const isElsewhere =
+  const mayExistElsewhere =
     code !== 'bad-input' && namesInstalledExecutable(spec.argv, item) && canAt(context.level()).missingExecutables;
   const { outcome } = broken(
-    phrase`${message}${exitCode === 127 ? missingExecutableHint(spec.argv) : ''}`,
-    isElsewhere,
+    phrase`${message}${exitCode === notFoundExitCode ? missingExecutableHint(spec.argv) : ''}`,
+    mayExistElsewhere,
   );
   return { outcome: { ...outcome, exitCode }, outputs: null };
+}
+
+function exitCodeForStartFailure(code: Failure['code']): number | undefined {
+  if (code === 'not-found') return notFoundExitCode;
+  if (code === 'not-authorised' || code === 'bad-input') return notExecutableExitCode;
+  return undefined;
 }
 
 /** An unreadable manifest fails on every machine; an absent submitter or a full disk does not. */
@@ -73,7 +87,10 @@ export function mayWorkElsewhere(failure: Failure): boolean {
   return failure.code !== 'bad-input' && failure.code !== 'malformed';
 }
 
-/** Locally, a program would notice that its output cannot be written. Standard error counts only if a caller receives it. */
+/**
+ * The failure of a process that exited although some of its output could not be written; otherwise null. Run locally,
+ * it would have got a write error. Standard error counts only if a client follows the task's output.
+ */
 export function lostOutputOf({ type, dropped }: ProcessExit, isFollowed: boolean): Failure | null {
   const bytes = dropped.stdout + (isFollowed ? dropped.stderr : 0);
   return type !== 'exited' || bytes === 0

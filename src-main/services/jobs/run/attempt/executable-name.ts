@@ -1,3 +1,7 @@
+/**
+ * Inspects the first word of a job's command: whether it names an installed executable, and what to suggest if it is
+ * missing.
+ */
 import { isAbsolute } from 'node:path';
 import { quoteShellArgument } from '../../../../../shared/domain/shell-quote.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
@@ -21,5 +25,6 @@ export function missingExecutableHint(argv: readonly string[]): Text {
   return program.includes('/') ? phrase`; ${msg('run.useInputFlag', { program: quoteShellArgument(program) })}` : '';
 }
 
+/** Whether the user has probably passed a whole shell command line as one argument. */
 const isShellLine = ([program = '', ...others]: readonly string[]): boolean =>
   others.length === 0 && /\s/.test(program);

@@ -9,17 +9,21 @@ export function wrapNonUtf8Arguments(
   platform: NodeJS.Platform = process.platform,
 ): readonly string[] {
   if (platform === 'win32' || !argv.some(hasRawBytes)) return argv;
-  const raws = argv.flatMap((part, at) => (hasRawBytes(part) ? [`r${at}=$(printf '${octal(part)}_')`] : []));
-  const words = argv.map((part, at) => (hasRawBytes(part) ? `"\${r${at}%_}"` : `"\${${at}}"`));
-  const texts = argv.map((part) => (hasRawBytes(part) ? '' : part));
-  // The `exec` of bash takes a leading dash for an option, and that of dash has no `--`.
+  // An argument with raw bytes is rebuilt in a shell variable. The others are passed as positional parameters.
+  const assignments = argv.flatMap((argument, index) =>
+    hasRawBytes(argument) ? [`r${index}=$(printf '${octalEscapes(argument)}_')`] : [],
+  );
+  const words = argv.map((argument, index) => (hasRawBytes(argument) ? `"\${r${index}%_}"` : `"\${${index}}"`));
+  const parameters = argv.map((argument) => (hasRawBytes(argument) ? '' : argument));
+  // Bash's `exec` would read a leading dash as an option, and dash's `exec` does not accept `--`. So `nice`, which
+  // changes nothing here, starts the command.
   if (argv[0]?.startsWith('-') === true) words.unshift('/usr/bin/nice -n 0 --');
-  return ['/bin/sh', '-c', [...raws, `exec ${words.join(' ')}`].join('\n'), ...texts];
+  return ['/bin/sh', '-c', [...assignments, `exec ${words.join(' ')}`].join('\n'), ...parameters];
 }
 
 /**
  * Escapes bytes for `printf`. The caller appends `_` and strips it again, so that the shell does not drop trailing
  * newlines.
  */
-const octal = (text: string): string =>
+const octalEscapes = (text: string): string =>
   [...nameToBytes(text)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');

@@ -1,3 +1,4 @@
+/** Builds the environment variables of a task's process. */
 import type { FencingToken, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -40,7 +41,7 @@ const inheritedVariables = [
 
 /** Read once, because each access to `process.env` searches the whole environment. */
 export const baseEnvironment: Readonly<Record<string, string>> = {
-  // On macOS only terminals set a locale. Without one, programs take each byte of UTF-8 for a character.
+  // On macOS only terminals set a locale. Without one, programs treat each byte of UTF-8 as a character.
   ...(process.platform === 'darwin' && { LANG: 'en_US.UTF-8' }),
   ...Object.fromEntries(
     inheritedVariables.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
@@ -50,7 +51,10 @@ export const baseEnvironment: Readonly<Record<string, string>> = {
 /** The variables that limit the thread count in OpenMP (most numerical libraries), Rust, Go and Julia. */
 const threadCountVariables = ['OMP_NUM_THREADS', 'RAYON_NUM_THREADS', 'GOMAXPROCS', 'JULIA_NUM_THREADS'];
 
-/** On Windows a job's `Path` replaces the machine's `PATH`: of two names that differ only in case, Node would pass on just one. */
+/**
+ * On Windows a job's `Path` replaces the machine's `PATH`: of two names that differ only in case, Node would pass on
+ * just one.
+ */
 const existingSpelling = (env: object, name: string): string =>
   process.platform === 'win32'
     ? (Object.keys(env).find((other) => other.toUpperCase() === name.toUpperCase()) ?? name)
@@ -68,7 +72,7 @@ export function taskEnvironment(
   folder: Pick<AttemptFolder, 'progress'>,
 ): Readonly<Record<string, string>> {
   const env: Record<string, string> = { ...baseEnvironment };
-  // It grows when a program is found in its usual folder, or an installer on Windows extends it.
+  // PATH is read afresh: it grows when Skein finds a program in its usual folder, or an installer on Windows extends it.
   if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
   const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);

@@ -25,18 +25,21 @@ import {
 import { removeTree } from '../../../../os/own-folders.ts';
 
 const pollMs = 1_000;
-/** Checkpoints are taken at most every twentieth of the run time so far, or every minute once that is longer. */
+/** The wait between checkpoints is the run time so far divided by this, but at most `intervalMsMax`. */
+const runTimeDivisor = 20;
 const intervalMsMax = 60_000;
-/** A folder that never rests for a poll interval is copied after this long. */
-const restlessMs = 5_000;
+/** The wait is also at least this multiple of the time for which the last checkpoint paused the process. */
+const pauseFactor = 20;
+/** A checkpoint waits for the folder to stay unchanged for one poll interval, but only for this long. */
+const quietWaitMsMax = 5_000;
 /** An open file may be half written, so it is waited for. One that stays open for this long is a log or a database. */
 const openMsMax = 10_000;
 /** A program that fails this soon without touching its state may have been unable to read it. */
 const startUpMsMax = 300_000;
 
 /**
- * A checkpoint's list also has a second one, below one of these folders, which older versions ignore: normally the previous one,
- * and the newer one while the previous one is being tried.
+ * A checkpoint's file list also contains a second checkpoint, below one of these folders, which older versions ignore.
+ * Normally that is the previous checkpoint. While an attempt tries the previous one, it is the newer one.
  */
 const previousFolder = '.skein-previous/';
 const newerFolder = '.skein-newer/';
@@ -48,22 +51,24 @@ export interface CheckpointOptions extends StateFolderOptions {
 
 type SnapshotRules = Pick<Parameters<typeof snapshotState>[1], 'setPaused' | 'mayBeOpen'>;
 
-/** Restores the state folder of one attempt, and copies it to other machines as it changes. */
+/** Restores the state folder (`--state`) of one attempt, and copies it to other machines as it changes. */
 export class Checkpoints {
   readonly #work: AttemptWork;
   readonly #options: CheckpointOptions;
-  /** The list of the checkpoint that was restored or last saved. */
+  /** The file list of the checkpoint that was restored or last saved. */
   #list: readonly StagedEntry[] = [];
+  /** The state folder's stamp (see `stampOf`) at that checkpoint. */
   #savedStamp = '';
   #restored = { stamp: '', at: 0 };
   /** The clock reading at which the task would have started if it had always run here. */
-  #origin = 0;
+  #virtualStart = 0;
 
   constructor(work: AttemptWork, options: CheckpointOptions) {
     this.#work = work;
     this.#options = options;
   }
 
+  /** The entries of the checkpoint itself, without the second checkpoint and without links that lead outside. */
   get #current(): readonly StagedEntry[] {
     return this.#list.filter(
       (entry) =>
@@ -87,7 +92,7 @@ export class Checkpoints {
     }
     this.#savedStamp = stampOf(await scanState(this.#options));
     this.#restored = { stamp: this.#savedStamp, at: clock.now() };
-    this.#origin = clock.now() - (latest?.workMs ?? 0);
+    this.#virtualStart = clock.now() - (latest?.workMs ?? 0);
   }
 
   /** Takes checkpoints until the process exits or is asked to stop. Never rejects. */
@@ -96,10 +101,12 @@ export class Checkpoints {
     void exit.then(() => ended.abort());
     const signal = AbortSignal.any([ended.signal, stop]);
     const { clock } = this.#options;
-    let previous = '';
+    let previousStamp = '';
+    // The time from which unsaved changes count as overdue.
     let cleanAt: number = clock.now();
     let openSince = new Map<string, number>();
-    for (let waitMs = pollMs; await pause(clock, waitMs, signal);) {
+    let waitMs = pollMs;
+    while (await pause(clock, waitMs, signal)) {
       waitMs = pollMs;
       await this.#logFailure(async () => {
         const entries = await scanState(this.#options);
@@ -107,15 +114,25 @@ export class Checkpoints {
         const open = [...(await openFilesAmong(entries))];
         const now = clock.now();
         openSince = new Map(open.map((path) => [path, openSince.get(path) ?? now]));
-        const isQuiet = stamp === previous;
-        previous = stamp;
-        if (stamp === this.#savedStamp) return void (cleanAt = now);
-        const mayBeOpen = (path: string): boolean =>
-          now - Math.min(openSince.get(path) ?? now, cleanAt + 2 * openMsMax) >= openMsMax;
-        if (!open.every(mayBeOpen) || (!isQuiet && now - cleanAt < restlessMs)) return;
+        const isQuiet = stamp === previousStamp;
+        previousStamp = stamp;
+        if (stamp === this.#savedStamp) {
+          cleanAt = now;
+          return;
+        }
+
+        // A program that keeps opening new files must not put off its checkpoint for ever.
+        const mayBeOpen = (path: string): boolean => {
+          const waitingSince = Math.min(openSince.get(path) ?? now, cleanAt + 2 * openMsMax);
+          return now - waitingSince >= openMsMax;
+        };
+        if (!open.every(mayBeOpen)) return;
+        if (!isQuiet && now - cleanAt < quietWaitMsMax) return;
+
         const saved = await this.#save({ setPaused, mayBeOpen }, { signal, priority: 'copy' });
         if (saved === null) return;
-        waitMs = Math.max(pollMs, 20 * saved.pausedMs, Math.min(intervalMsMax, (clock.now() - this.#origin) / 20));
+        const intervalMs = Math.min(intervalMsMax, (clock.now() - this.#virtualStart) / runTimeDivisor);
+        waitMs = Math.max(pollMs, pauseFactor * saved.pausedMs, intervalMs);
         cleanAt = clock.now() + waitMs;
       });
     }
@@ -130,9 +147,10 @@ export class Checkpoints {
     const fallsBack = await this.#logFailure(async () => {
       const stamp = stampOf(await scanState(this.#options));
       const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0);
-      if (hasFailed && stamp === this.#restored.stamp && this.#options.clock.now() - this.#restored.at < startUpMsMax)
+      const isUntouched = stamp === this.#restored.stamp;
+      if (hasFailed && isUntouched && this.#options.clock.now() - this.#restored.at < startUpMsMax)
         return this.#fallBack(transfer);
-      // A process that was killed may have been writing, so its state is only better than none.
+      // A process that was killed may have been writing, so its state is saved only if there is no checkpoint yet.
       const isComplete = hasFailed || exit.type === 'exited' || (exit.type === 'killed' && exit.isGraceful === true);
       if (stamp !== this.#savedStamp && (isComplete || this.#list.length === 0))
         await this.#save({ setPaused: () => undefined, mayBeOpen: () => true }, transfer);
@@ -141,11 +159,14 @@ export class Checkpoints {
     return fallsBack === true;
   }
 
-  /** If the program fails on the previous checkpoint too, the cause is elsewhere, and the newer one counts again. */
+  /**
+   * Makes the previous checkpoint the current one, and returns whether there was one. If the program then fails on that
+   * too, the checkpoint was not the cause, and the next call makes the newer one current again.
+   */
   async #fallBack(transfer: Transfer): Promise<boolean> {
-    const previous = takenFrom(previousFolder, this.#list);
-    const newer = takenFrom(newerFolder, this.#list);
-    if (previous.length > 0) await this.#put([...previous, ...placedIn(newerFolder, this.#current)], transfer);
+    const previous = withoutPrefix(previousFolder, this.#list);
+    const newer = withoutPrefix(newerFolder, this.#list);
+    if (previous.length > 0) await this.#put([...previous, ...withPrefix(newerFolder, this.#current)], transfer);
     else if (newer.length > 0) await this.#put(newer, transfer);
     return previous.length > 0;
   }
@@ -156,7 +177,7 @@ export class Checkpoints {
     const snapshot = await snapshotState(this.#options, { ...rules, hold, signal: transfer.signal });
     // Some programs empty the folder before they write the next checkpoint.
     if (snapshot === null || filesOf(snapshot.entries).length === 0 || transfer.signal.aborted) return null;
-    const both = [...snapshot.entries, ...placedIn(previousFolder, this.#current)];
+    const both = [...snapshot.entries, ...withPrefix(previousFolder, this.#current)];
     await this.#put(both.length > outputFilesMax ? snapshot.entries : both, transfer);
     // An interrupted copy is repeated by `finish`.
     if (!transfer.signal.aborted) this.#savedStamp = snapshot.stamp;
@@ -167,22 +188,24 @@ export class Checkpoints {
     const { store, taskFiles, clock } = this.#options;
     const hold = store.hold();
     await taskFiles
-      .put(this.#work, list, { kind: 'checkpoint', workMs: clock.now() - this.#origin, hold, ...transfer })
+      .put(this.#work, list, { kind: 'checkpoint', workMs: clock.now() - this.#virtualStart, hold, ...transfer })
       .finally(() => hold.release());
     this.#list = list;
   }
 
-  #logFailure(attempt: () => Promise<unknown>): Promise<unknown> {
-    return attempt().catch((error: unknown) =>
+  /** Runs `step` and logs its error, because a failed checkpoint must not fail the task. */
+  #logFailure(step: () => Promise<unknown>): Promise<unknown> {
+    return step().catch((error: unknown) =>
       this.#options.logger.warn('could not save a checkpoint', { job: this.#work.key.job, reason: String(error) }),
     );
   }
 }
 
-const placedIn = (folder: string, entries: readonly StagedEntry[]): readonly StagedEntry[] =>
+const withPrefix = (folder: string, entries: readonly StagedEntry[]): readonly StagedEntry[] =>
   entries.map((entry) => ({ ...entry, path: folder + entry.path }));
 
-const takenFrom = (folder: string, entries: readonly StagedEntry[]): readonly StagedEntry[] =>
+/** The entries below `folder`, with paths relative to it. */
+const withoutPrefix = (folder: string, entries: readonly StagedEntry[]): readonly StagedEntry[] =>
   entries.flatMap((entry) =>
     entry.path.startsWith(folder) ? { ...entry, path: entry.path.slice(folder.length) } : [],
   );

@@ -1,3 +1,4 @@
+/** The execute phase of an attempt: starts the task's command, connects its streams, and watches it until it ends. */
 import { join } from 'node:path';
 import { saveStateMs } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
@@ -31,13 +32,13 @@ import { windowsScriptFailure } from './windows-script-check.ts';
 /** How much of each output stream of an attempt is retained: its start and its end. */
 const outputBytesMax = 64 * 1_024 * 1_024;
 
-/** What it takes to run a task's command. */
+/** The dependencies of an attempt's execute phase. */
 export interface ExecuteContext extends AttemptContext {
   readonly admission: Pick<Admission, 'refuseBeforeStart'>;
   readonly programs: ProgramRegistry;
   /** Whether the process helper kills the process when this machine's lease runs out. */
   readonly isLeased: boolean;
-  /** In milliseconds; null for none. */
+  /** How long the process may run, in milliseconds; null without a limit. */
   readonly timeLimit: () => number | null;
   readonly stdin: Pick<StdinStreams, 'of'>;
   readonly attachedTasks: Pick<AttachedTasks, 'add'>;
@@ -64,8 +65,9 @@ export async function runProcess(
   stop.throwIfAborted();
   const refusal = await context.admission.refuseBeforeStart(work, manifest, item);
   if (refusal !== null) return refusal;
+
   const argv = await context.programs.adaptCommand(taskCommand(spec.argv, item), launcher.versionOf);
-  const plain: ProcessRequest = {
+  const baseRequest: ProcessRequest = {
     argv,
     cwd: context.folder.work,
     env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
@@ -80,7 +82,8 @@ export async function runProcess(
     // A submitter's own tasks must not starve the node that sends the other machines their inputs.
     yields: work.submitter !== context.self || (work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0),
   };
-  const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
+  const request = (await workspace?.enter(files, baseRequest, hold, stop)) ?? baseRequest;
+
   const isWhole = filesOf(files.own).some((file) => file.isWhole);
   const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
   return runVerified(
@@ -89,28 +92,33 @@ export async function runProcess(
   );
 }
 
-/** Lets several parties suspend one process. It runs while none of them holds it. */
-class ProcessHolders {
+/** Lets several parties suspend one process independently. The process runs only while none of them has suspended it. */
+class SharedSuspension {
   readonly #process: RunningProcess;
-  readonly #holding = new Set<RunningProcess>();
+  readonly #suspendedBy = new Set<RunningProcess>();
 
   constructor(process: RunningProcess) {
     this.#process = process;
   }
 
-  add(): RunningProcess {
-    const hold = (isHeld: boolean): void => {
-      const wasHeld = this.#holding.size > 0;
-      if (isHeld) this.#holding.add(handle);
-      else this.#holding.delete(handle);
-      if (wasHeld !== this.#holding.size > 0) this.#process.hold(!wasHeld);
+  /** Returns a handle on the process for one party, whose `hold` only changes that party's request. */
+  createHandle(): RunningProcess {
+    const hold = (suspends: boolean): void => {
+      const wasSuspended = this.#suspendedBy.size > 0;
+      if (suspends) this.#suspendedBy.add(handle);
+      else this.#suspendedBy.delete(handle);
+      const isSuspended = this.#suspendedBy.size > 0;
+      if (isSuspended !== wasSuspended) this.#process.hold(isSuspended);
     };
     const handle = { ...this.#process, hold };
     return handle;
   }
 }
 
-/** `stop` aborts with `signal`, and also when the task's lock is lost. */
+/**
+ * Starts one process, waits for its exit and tidies up. `signal` aborts when the attempt is stopped. `stop` aborts then
+ * too, and also when the task's lock is lost.
+ */
 async function supervise(
   work: AttemptWork,
   { manifest, item, lock, hold, workspace, launcher }: ReadyTask,
@@ -123,8 +131,8 @@ async function supervise(
   const { state, stdoutTo, interactive } = spec;
   const input = new StdinSource((reading) => context.stdin.of(work, reading));
   const folder = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
-  const unusable = await windowsScriptFailure(argv, request.cwd);
-  if (unusable !== null) return notStarted(unusable, work, item, context);
+  const scriptFailure = await windowsScriptFailure(argv, request.cwd);
+  if (scriptFailure !== null) return notStarted(scriptFailure, work, item, context);
   const scratch = join(folder.root, 'checkpoint');
   const checkpoints =
     state === undefined ? null : new Checkpoints(work, { ...context, folder: request.cwd, state, scratch });
@@ -144,39 +152,48 @@ async function supervise(
   }
   context.progressed('running');
   context.setActivity('running');
-  const holders = new ProcessHolders(started.value);
-  const forOwner = holders.add();
-  const forCheckpoints = holders.add();
-  const maySave = (): boolean =>
+
+  const suspension = new SharedSuspension(started.value);
+  const forOwner = suspension.createHandle();
+  const forCheckpoints = suspension.createHandle();
+  // A task with a state folder that moves to another machine is resumed, and gets time to save its state.
+  const maySaveState = (): boolean =>
     state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
   const kill = (): void => {
     forCheckpoints.hold(false);
-    if (maySave()) forOwner.hold(false);
-    started.value.kill(maySave() ? saveStateMs : graceMsAfter(signal, launcher.killGraceMs));
+    if (maySaveState()) forOwner.hold(false);
+    started.value.kill(maySaveState() ? saveStateMs : graceMsAfter(signal, launcher.killGraceMs));
   };
-  const causes = [signal, lock?.lost, client?.interrupt.signal].filter((cause) => cause !== undefined);
-  for (const cause of causes) cause.addEventListener('abort', kill, { once: true });
-  if (causes.some(({ aborted }) => aborted)) kill();
-  const saving = checkpoints?.follow(forCheckpoints, stop);
+  const killSignals = [signal, lock?.lost, client?.interrupt.signal].filter((killSignal) => killSignal !== undefined);
+  for (const killSignal of killSignals) killSignal.addEventListener('abort', kill, { once: true });
+  if (killSignals.some(({ aborted }) => aborted)) kill();
+  const checkpointing = checkpoints?.follow(forCheckpoints, stop);
   const stopTracking = launcher.trackProcess(forOwner, argv);
   const exit = await started.value.exit;
+
   context.setActivity('returning');
   stopTracking();
   input.stop();
-  // The attempt's folder stays for its output, and would keep every piece of a large file.
+  // The attempt's folder is retained for its output. Without this, it would also retain each task's piece of a large
+  // input.
   if (typeof stdin === 'string') await succeeds(removeFile(stdin));
   const wasInterrupted = client?.interrupt.signal.aborted === true && !stop.aborted;
   if (interactive !== undefined) await client?.stream.closeWrite();
   client?.close();
-  await workspace?.unlink();
+  await workspace?.removeLinks();
   claimStrayFiles(context.folder);
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
-  for (const cause of causes) cause.removeEventListener('abort', kill);
-  await saving;
+  for (const killSignal of killSignals) killSignal.removeEventListener('abort', kill);
+  await checkpointing;
+
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
-  const mayContinue = stop.aborted ? maySave() : !isDone;
-  if (mayContinue && (await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs))) === true)
-    return { outcome: { type: 'returned', reason: english(msg('run.tryingPreviousCheckpoint')) }, outputs: null };
+  const mayContinueLater = stop.aborted ? maySaveState() : !isDone;
+  if (mayContinueLater) {
+    const fallsBack = await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs));
+    if (fallsBack === true)
+      return { outcome: { type: 'returned', reason: english(msg('run.tryingPreviousCheckpoint')) }, outputs: null };
+  }
+
   if (stdoutTo !== undefined && exit.dropped.stdout === 0)
     await moveStdoutTo(folder, expandPlaceholders(stdoutTo, item));
   if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);

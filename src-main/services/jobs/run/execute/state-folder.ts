@@ -1,3 +1,4 @@
+/** Scans a task's state folder, and takes consistent snapshots of it for checkpoints while the task runs. */
 import { constants } from 'node:fs';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -37,14 +38,16 @@ export interface StateSnapshot {
   readonly pausedMs: number;
 }
 
-const stampOfEntry = (entry: SelectedEntry): string =>
-  [
-    entry.path,
-    ...(entry.type === 'file' ? [formatStamp(entry, 'contents')] : entry.type === 'link' ? [entry.target] : []),
-  ].join('\0');
+function stampOfEntry(entry: SelectedEntry): string {
+  if (entry.type === 'file') return `${entry.path}\0${formatStamp(entry, 'contents')}`;
+  if (entry.type === 'link') return `${entry.path}\0${entry.target}`;
+  return entry.path;
+}
 
+/** A fingerprint of the folder's paths and file metadata. If it is unchanged, the folder is assumed unchanged. */
 export const stampOf = (entries: readonly SelectedEntry[]): string => entries.map(stampOfEntry).sort().join('\0');
 
+/** The absolute paths of the files that some process has open for writing. */
 export const openFilesAmong = async (entries: readonly SelectedEntry[]): Promise<ReadonlySet<string>> =>
   new Set(
     await openForWriting(
@@ -53,55 +56,63 @@ export const openFilesAmong = async (entries: readonly SelectedEntry[]): Promise
     ),
   );
 
+/** Lists everything in the state folder. Throws a FailureError. */
 export async function scanState({ store, folder, state }: StateFolderOptions): Promise<readonly SelectedEntry[]> {
   const options = { cwd: folder, foldersWhole: true, filesMax: outputFilesMax, mayMiss: true, staysInside: true };
   return unwrapResult(await selectFiles([state], { ...options, statReader: store.statReader })).entries;
 }
 
+interface SnapshotRequest {
+  readonly hold: BlobPin;
+  readonly signal: AbortSignal;
+  /** Suspends or resumes the task's process. */
+  readonly setPaused: (isPaused: boolean) => void;
+  /** Whether a file may be copied although it is open for writing. */
+  readonly mayBeOpen: (path: string) => boolean;
+}
+
 /**
- * Stores the whole folder as it is at one moment; null if that moment was missed. As in the pre-copy migration of virtual machines,
+ * Stores the whole folder as it is at one moment. Returns null if no consistent copy could be made this time.
+ * As in the pre-copy migration of virtual machines,
  * the program runs while most files are stored, and is paused only for those that are open or have changed meanwhile.
  */
 export async function snapshotState(
   options: StateFolderOptions,
-  {
-    hold,
-    signal,
-    setPaused,
-    mayBeOpen,
-  }: {
-    readonly hold: BlobPin;
-    readonly signal: AbortSignal;
-    readonly setPaused: (isPaused: boolean) => void;
-    readonly mayBeOpen: (path: string) => boolean;
-  },
+  { hold, signal, setPaused, mayBeOpen }: SnapshotRequest,
 ): Promise<StateSnapshot | null> {
   const { store, clock, scratch } = options;
-  const storing = { hold, signal, level: levelOf.checkpoints, filesMax: outputFilesMax };
+  const storeOptions = { hold, signal, level: levelOf.checkpoints, filesMax: outputFilesMax };
+
+  // First store the closed files while the process runs. If nothing has changed meanwhile, that is the snapshot.
   const before = await scanState(options);
   const wasOpen = await openFilesAmong(before);
   const closed = before.filter((entry) => entry.type !== 'file' || !wasOpen.has(entry.absolute));
   // A file may be deleted before it has been read.
-  const early = await storeEntries(closed, store, storing).catch(fallbackOnFailure([]));
-  if (early.length === before.length && stampOf(await scanState(options)) === stampOf(before))
-    return { entries: early, stamp: stampOf(before), pausedMs: 0 };
-  const stored = new Map(closed.map((entry, at) => [stampOfEntry(entry), early[at]]));
+  const storedEarly = await storeEntries(closed, store, storeOptions).catch(fallbackOnFailure([]));
+  if (storedEarly.length === before.length && stampOf(await scanState(options)) === stampOf(before))
+    return { entries: storedEarly, stamp: stampOf(before), pausedMs: 0 };
+
+  // Otherwise pause the process, copy the remaining files to the scratch folder, and store the copies after resuming it.
+  const storedByStamp = new Map(closed.map((entry, index) => [stampOfEntry(entry), storedEarly[index]]));
   const pausedAt = clock.now();
   try {
     setPaused(true);
     if (!(await pause(clock, stopMs, signal))) return null;
     const entries = await scanState(options);
-    if (![...(await openFilesAmong(entries))].every(mayBeOpen)) return null;
+    const stillOpen = await openFilesAmong(entries);
+    if (![...stillOpen].every(mayBeOpen)) return null;
     const copies = await copyFiles(
-      entries.filter((entry) => stored.get(stampOfEntry(entry)) === undefined),
+      entries.filter((entry) => storedByStamp.get(stampOfEntry(entry)) === undefined),
       options,
     );
     if (stampOf(await scanState(options)) !== stampOf(entries)) return null;
     setPaused(false);
     const pausedMs = clock.now() - pausedAt;
-    const late = (await storeEntries(copies, store, { ...storing, mayMove: true })).values();
+
+    // The copies are stored in the order of `entries`, so each one fills the next gap.
+    const storedLate = (await storeEntries(copies, store, { ...storeOptions, mayMove: true })).values();
     const all = entries.flatMap((entry) => {
-      const staged = stored.get(stampOfEntry(entry)) ?? late.next().value;
+      const staged = storedByStamp.get(stampOfEntry(entry)) ?? storedLate.next().value;
       return staged === undefined ? [] : { ...staged, ...(entry.type === 'file' && { modifiedMs: entry.modifiedMs }) };
     });
     return { entries: all, stamp: stampOf(entries), pausedMs };
@@ -111,20 +122,21 @@ export async function snapshotState(
   }
 }
 
+/** Copies the files among `entries` to the scratch folder, and returns the same entries pointing to the copies. */
 async function copyFiles(
   entries: readonly SelectedEntry[],
   { store, scratch }: StateFolderOptions,
 ): Promise<SelectedEntry[]> {
   await mkdir(scratch, { recursive: true, mode: 0o700 });
   const copies = [...entries];
-  for (const [at, entry] of entries.entries()) {
+  for (const [index, entry] of entries.entries()) {
     if (entry.type !== 'file') continue;
-    const copy = join(scratch, String(at));
+    const copy = join(scratch, String(index));
     await store.ensureSpaceFor(entry.bytes);
     await copyFile(toFsPath(entry.absolute), copy, constants.COPYFILE_FICLONE);
     const [found] = await store.statReader.stat([copy]);
     assert(found?.type === 'file', 'a copy is a file');
-    copies[at] = toSelectedFile(entry.path, copy, found);
+    copies[index] = toSelectedFile(entry.path, copy, found);
   }
   return copies;
 }

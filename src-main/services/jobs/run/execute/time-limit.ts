@@ -12,16 +12,19 @@ interface JobWithSpec {
   readonly spec: JobSpec;
 }
 
-/** How long a task may run on this machine; null without a limit. */
+/**
+ * How long a task may run on this machine; null without a limit. A job may set a fixed limit (`timeoutMs`), a multiple
+ * of its tasks' typical run time (`timeoutUsual`), or both, in which case the lower one applies.
+ */
 export function timeLimitOf(
   job: JobWithSpec,
   self: NodeId,
   expected: (job: JobWithSpec) => ExpectedRunTime,
 ): number | null {
   const { timeoutMs, timeoutUsual } = job.spec;
-  const typical = timeoutUsual === undefined ? null : expected(job);
-  if (timeoutUsual === undefined || typical === null || !typical.isCertain || typical.count < samplesMin)
-    return timeoutMs;
+  if (timeoutUsual === undefined) return timeoutMs;
+  const typical = expected(job);
+  if (!typical.isCertain || typical.count < samplesMin) return timeoutMs;
   const limitMs = Math.max(limitMsMin, timeoutUsual * (typical.msOn(self) ?? typical.typicalMs));
   return timeoutMs === null ? limitMs : Math.min(timeoutMs, limitMs);
 }

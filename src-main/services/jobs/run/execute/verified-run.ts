@@ -1,4 +1,7 @@
-/** Runs the command of a task with `--verify` between the checks for its program. */
+/**
+ * Runs a task's command under its program's verifier, if the job has `--verify`. The verifier checks the input and the
+ * result; this file gives it the means to start the command and its own probe processes.
+ */
 import { randomUUID } from 'node:crypto';
 import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
@@ -18,6 +21,7 @@ import { realPath } from '../../../files/paths/real-path.ts';
 import { reject, type Conversion, type ProbeOutput } from '../../../programs/conversion.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttemptEnd, Launcher } from '../attempt/attempt-context.ts';
+import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
 import { wrapNonUtf8Arguments } from '../attempt/non-utf8-arguments.ts';
 import { quotedCommand } from '../attempt/task-command.ts';
 
@@ -29,10 +33,10 @@ export type VerifiedExit = ProcessExit & {
   readonly hasNoResult?: boolean;
 };
 
-/** The packets of a film of many hours fit into the first part of this. */
+/** The limit for a probe's output. It is large enough for a list of all packets in a film of many hours. */
 const probeBytesMax = 512 * 1_024 ** 2;
 
-/** Ends a verifier when one of its processes has decided the outcome. */
+/** Thrown through the verifier when the command or a probe has ended in a way that decides the attempt's outcome. */
 class ProcessEnded extends Error {
   readonly end: ProcessExit | AttemptEnd;
 
@@ -43,7 +47,7 @@ class ProcessEnded extends Error {
 }
 
 interface VerifiedTask extends Pick<Conversion, 'probed'> {
-  /** It has the whole file, although it is marked as a piece. */
+  /** Whether the task got the whole file, although it is marked as a piece. */
   readonly isWhole?: boolean;
   readonly spec: JobSpec;
   readonly item: TaskItem;
@@ -53,6 +57,7 @@ interface VerifiedTask extends Pick<Conversion, 'probed'> {
   readonly signal: AbortSignal;
 }
 
+/** Calls `runCommand` directly if the task is not to be verified. */
 export async function runVerified(
   task: VerifiedTask,
   runCommand: (argv: readonly string[]) => Promise<ProcessExit | AttemptEnd>,
@@ -61,9 +66,10 @@ export async function runVerified(
   const unit = readVerifyMark(item.named).unit;
   const verifier = programs.get(spec.argv[0])?.verify;
   const output = spec.outputs[0];
-  // The owner's rules have approved the file only if the command names it.
-  if (!unit || !verifier || !output || !item.file || !placeholdersIn(spec.argv).includes('file'))
-    return runCommand(request.argv);
+  // The verifier reads the input file, and the owner's rules have approved that file only if the command names it.
+  const namesFile = (): boolean => placeholdersIn(spec.argv).includes('file');
+  if (!unit || !verifier || !output || !item.file || !namesFile()) return runCommand(request.argv);
+
   const name = readableName(item.file);
   const remarks: Text[] = [];
   let isDamaged = false;
@@ -90,7 +96,7 @@ export async function runVerified(
     },
     run: async (adapt) => {
       task.signal.throwIfAborted();
-      // A command with a name that is not UTF-8 has been wrapped in a shell.
+      // A command with arguments that are not UTF-8 has been wrapped in a shell, but `adapt` needs the plain command.
       const argv =
         request.argv[0] === spec.argv[0]
           ? request.argv
@@ -101,11 +107,13 @@ export async function runVerified(
       return readOutput(request.stderrPath);
     },
   };
+
   try {
     await verifier(conversion);
     if (remarks.length === 0) return exit;
-    // A job lists only its first remarks.
-    await succeeds(appendFile(request.stderrPath, remarks.map((text) => `skein: ${english(text)}\n`).join('')));
+    // A job's status lists only its first remarks, so each task also gets its own in its standard error.
+    const lines = remarks.map((text) => `skein: ${english(text)}\n`);
+    await succeeds(appendFile(request.stderrPath, lines.join('')));
     return { ...exit, remarks, isSilent: false };
   } catch (error) {
     if (error instanceof ProcessEnded) return 'outcome' in error.end ? error.end : { ...error.end, hasNoResult: true };
@@ -115,26 +123,31 @@ export async function runVerified(
   }
 }
 
-/** The node reads these files outside the sandbox, so no link may lead it out of the folder. */
+/**
+ * Resolves the path of a file in the task's folder, or rejects the conversion. The node reads the file outside the
+ * sandbox, so a link must not lead out of the folder.
+ */
 async function locate(folder: string, path: string): Promise<string> {
   const real = await realPath(join(folder, path));
-  if (
-    real !== null &&
-    pathWithin((await realPath(folder)) ?? folder, real) !== null &&
-    (await stat(toFsPath(real))).isFile()
-  )
-    return real;
+  if (real !== null) {
+    const realFolder = (await realPath(folder)) ?? folder;
+    const isInside = pathWithin(realFolder, real) !== null;
+    if (isInside && (await stat(toFsPath(real))).isFile()) return real;
+  }
   return reject(msg('verify.noFile', { path: readableName(posix.normalize(path)) }));
 }
 
 async function hasFeature(task: VerifiedTask, program: string, feature: string): Promise<boolean> {
   const missing = await task.programs.missingFeatures({ program, features: [feature] }, async (argv, suffices) => {
     const stored = await task.launcher.storedOutput(argv, task.request.env['PATH'] ?? '');
-    return stored !== null && suffices(stored) ? stored : ((await probe(task, argv))?.stdout ?? null);
+    if (stored !== null && suffices(stored)) return stored;
+    const probed = await probe(task, argv);
+    return probed?.stdout ?? null;
   });
   return missing.length === 0;
 }
 
+/** Runs one of the verifier's own commands and returns its output; null if this machine cannot start it. */
 async function probe(
   { request, launcher, signal }: VerifiedTask,
   argv: readonly string[],
@@ -163,14 +176,16 @@ async function probe(
   const exit = await started.exit;
   stopTracking();
   signal.removeEventListener('abort', kill);
+
   const [stdout, stderr] = await Promise.all([readOutput(stdoutPath), readOutput(stderrPath)]);
   await Promise.all([stdoutPath, stderrPath, `${stdoutPath}.order`].map(removeFile));
   if (exit.type !== 'exited' || exit.dropped.stdout > 0) throw new ProcessEnded(exit);
-  // 126 and 127 mean that this machine cannot start the program, which is no fault of the file.
-  return [126, 127].includes(exit.exitCode) ? null : { exitCode: exit.exitCode, stdout, stderr };
+  // A program that cannot be started on this machine says nothing about the file.
+  if (exit.exitCode === notExecutableExitCode || exit.exitCode === notFoundExitCode) return null;
+  return { exitCode: exit.exitCode, stdout, stderr };
 }
 
-/** An empty stream has no file. */
+/** Reads an output stream's file, which does not exist if the process wrote nothing to that stream. */
 const readOutput = (path: string): Promise<string> =>
   readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';

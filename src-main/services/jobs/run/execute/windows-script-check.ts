@@ -18,6 +18,7 @@ interface Script {
 
 const headBytes = 4_096;
 const scriptsMax = 8;
+/** Commands that only start the command that follows them. */
 const wrapper = /^(?:env|exec|nice|nohup|time|timeout|stdbuf|setsid)$/;
 
 /**
@@ -30,14 +31,15 @@ export async function windowsScriptFailure(
   platform: NodeJS.Platform = process.platform,
 ): Promise<Failure | null> {
   if (platform === 'win32') return null;
-  const inline = shellScriptsIn(argv).flatMap(({ language, from }) =>
+  const inlineCommands = shellScriptsIn(argv).flatMap(({ language, from }) =>
     language === 'posix' ? simpleCommands(argv[from] ?? '') : [],
   );
-  const scripts = [argv, ...inline].flatMap((command) => scriptOf(command) ?? []).filter(isOwn);
+  const scripts = [argv, ...inlineCommands].flatMap((command) => scriptOf(command) ?? []).filter(isInTaskFolder);
   for (const script of scripts.slice(0, scriptsMax)) {
     // A task may convert its script first, as in `dos2unix a.sh && ./a.sh`.
-    if (inline.some((command) => command.includes(script.path.replace(/^\.\//, '')) && scriptOf(command) === null))
-      continue;
+    const name = script.path.replace(/^\.\//, '');
+    const mayBeConverted = inlineCommands.some((command) => command.includes(name) && scriptOf(command) === null);
+    if (mayBeConverted) continue;
     const message = problemOf(script, await readHead(join(folder, script.path)));
     if (message !== null) return makeFailure('bad-input', message);
   }
@@ -54,7 +56,9 @@ const simpleCommands = (script: string): readonly (readonly string[])[] =>
     .split(/[;&|\n]/)
     .map((command) => command.trim().split(/\s+/));
 
+/** The script file that a simple command runs; null if it runs none. */
 function scriptOf(argv: readonly string[]): Script | null {
+  // Skip wrappers with their options, numbers and variable assignments.
   const at = argv.findIndex((word, index) => !wrapper.test(word) && (index === 0 || !/^[-\d]|^\w+=/.test(word)));
   const program = argv[at] ?? '';
   if (program === '.' || program === 'source') return { path: argv[at + 1] ?? '', isForShell: true };
@@ -63,18 +67,20 @@ function scriptOf(argv: readonly string[]): Script | null {
   return operand.isInline ? null : { path: argv[operand.at] ?? '', isForShell: true };
 }
 
-const isOwn = ({ path }: Script): boolean => path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
+const isInTaskFolder = ({ path }: Script): boolean =>
+  path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
 
+/** Why the script cannot work, judging by `head`, the start of its file; null if it looks fine. */
 function problemOf({ path, isForShell }: Script, head: string): Text | null {
   if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head)) return msg('run.utf16Script', { path });
   if (head.startsWith('\xef\xbb\xbf')) return msg('run.scriptWithBom', { path });
-  if (head.includes('\0') || !/^[^\n]*\r\n/.test(head)) return null;
+  const isBinary = head.includes('\0');
+  const firstLineEndsInCrlf = /^[^\n]*\r\n/.test(head);
+  if (isBinary || !firstLineEndsInCrlf) return null;
+
   // Other interpreters cope with CRLF, as long as it does not end up in their name.
-  const words =
-    /^#!(.*)\r/
-      .exec(head)?.[1]
-      ?.trimStart()
-      .split(/[ \t]+/) ?? [];
+  const shebang = /^#!(.*)\r/.exec(head)?.[1];
+  const words = shebang?.trimStart().split(/[ \t]+/) ?? [];
   const [interpreter = 'sh', option] = words[0]?.endsWith('/env') === true ? words.slice(1) : words;
   const isBroken = isForShell || isPosixShell(interpreter) || (option === undefined && interpreter !== '-S');
   return isBroken ? msg('run.windowsLineEndings', { program: path }) : null;

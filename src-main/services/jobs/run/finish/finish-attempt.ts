@@ -1,3 +1,4 @@
+/** The last phase of an attempt: turns the exit of its process, or an error in any phase, into its outcome. */
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { formatPackageNames } from '../../../../../shared/domain/environment.ts';
 import { FailureError } from '../../../../../shared/domain/failure.ts';
@@ -23,9 +24,9 @@ import { returnOutputs } from './return-outputs.ts';
 interface EndedTask extends PreparedTask {
   readonly exit: VerifiedExit | AttemptEnd;
   readonly hold: BlobPin;
-  /** When its command started, by the wall clock and by the monotonic one. */
+  /** When the command started, by the wall clock. */
   readonly startedAt: number;
-  readonly since: number;
+  readonly startedAtMonotonic: number;
 }
 
 /** Decides the outcome of a task whose command has ended, and delivers its files. */
@@ -35,22 +36,25 @@ export async function finishAttempt(
   context: FinishContext,
   signal: AbortSignal,
 ): Promise<AttemptEnd> {
-  const { manifest, item, files, workspace, exit, hold, startedAt, since } = task;
+  const { manifest, item, files, workspace, exit, hold, startedAt, startedAtMonotonic } = task;
   const inputs = [...files.shared, ...files.own];
   if ('outcome' in exit) {
-    if (await context.disk.wasFullSince(since)) await context.disk.reportNoSpace();
+    if (await context.disk.wasFullSince(startedAtMonotonic)) await context.disk.reportNoSpace();
     return exit;
   }
-  // The edits in a project are returned in any case.
-  const wasDiskFull = work.spec.workdir === undefined && (await ranOutOfSpace(exit, since, context));
-  const mayHaveLeft =
-    exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec) && work.spec.handOn === undefined;
-  const isAsked =
-    mayHaveLeft && workspace?.runsInPlace !== true && isInLeftoverSample(work.key.index, context.succeeded());
-  const hasLeft = isAsked && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
+
+  // A command in a project is not checked for a full disk, because its edits are returned in any case.
+  const wasDiskFull = work.spec.workdir === undefined && (await ranOutOfSpace(exit, startedAtMonotonic, context));
+
+  // If a job returns no files, its first tasks record the files that they wrote, so that the user can be told.
+  const hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
+  const discardsFiles = !returnsFiles(work.spec) && work.spec.handOn === undefined && workspace?.runsInPlace !== true;
+  const recordsLeftovers = hasSucceeded && discardsFiles && isInLeftoverSample(work.key.index, context.succeeded());
+  const hasLeftovers = recordsLeftovers && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
+
   const lostOutput = lostOutputOf(exit, manifest.isFollowed === true);
   const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
-  // Output that has been shown cannot be taken back.
+  // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
   const end = await returnOutputs(
     work,
@@ -58,14 +62,14 @@ export async function finishAttempt(
     context,
     signal,
   );
-  return { ...end, isQuiet: exit.isSilent === true && !hasLeft && work.spec.setup === undefined };
+  return { ...end, isQuiet: exit.isSilent === true && !hasLeftovers && work.spec.setup === undefined };
 }
 
 /** The outcome of an attempt in which any phase has thrown. Rethrows an unexpected error. */
 export async function endAfterError(
   work: AttemptWork,
   error: unknown,
-  since: number,
+  startedAtMonotonic: number,
   context: FinishContext,
 ): Promise<AttemptEnd> {
   if (error instanceof UnreadableInputError) return unreadableInput(work, error);
@@ -74,7 +78,10 @@ export async function endAfterError(
     await context.disk.reportNoSpace();
     return broken(error.failure.message, true);
   }
-  if ((error instanceof InstallError || error instanceof SetupError) && (await context.disk.wasFullSince(since)))
+  if (
+    (error instanceof InstallError || error instanceof SetupError) &&
+    (await context.disk.wasFullSince(startedAtMonotonic))
+  )
     return diskFilledUp(context);
   if (error instanceof InstallError) {
     const names = formatPackageNames(work.spec.environment?.packages ?? []);
@@ -86,12 +93,16 @@ export async function endAfterError(
   throw error;
 }
 
-const unreadableInput = ({ key }: AttemptWork, { isTemporary, failure }: UnreadableInputError): AttemptEnd =>
-  isTemporary
-    ? { outcome: { type: 'returned', reason: english(failure.message).slice(0, reasonCharsMax) }, outputs: null }
-    : broken(msg('run.inputUnreadable', { reason: failure.message, job: key.job }), false);
+/** The submitter could not read an input. The task is queued again if that is temporary, and fails otherwise. */
+function unreadableInput({ key }: AttemptWork, { isTemporary, failure }: UnreadableInputError): AttemptEnd {
+  if (!isTemporary) return broken(msg('run.inputUnreadable', { reason: failure.message, job: key.job }), false);
+  return { outcome: { type: 'returned', reason: english(failure.message).slice(0, reasonCharsMax) }, outputs: null };
+}
 
-/** Succeeds without running the command. The submitter joins a file once each of its tasks has sent a list of results. */
+/**
+ * Ends a task for which no piece of its file was left, as a success. It still sends an empty list of results, because
+ * the submitter joins the pieces only once it has a list from each task.
+ */
 export async function endSurplusTask(
   work: AttemptWork,
   hold: BlobPin,

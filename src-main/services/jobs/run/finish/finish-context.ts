@@ -3,7 +3,7 @@ import type { ResultUploader } from '../../../files/results/result-uploader.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 
-/** What it takes to decide an attempt's outcome and to return its files. */
+/** The dependencies of an attempt's finish phase, which decides the outcome and returns the task's files. */
 export interface FinishContext extends AttemptContext {
   readonly disk: HomeDisk;
   readonly diskSpace: Pick<TaskDiskSpace, 'produced'>;

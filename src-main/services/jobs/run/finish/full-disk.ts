@@ -1,4 +1,4 @@
-/** Tells a command that failed from one that a full disk made fail. */
+/** Detects that a command failed because this machine's disk was full, rather than through a fault of its own. */
 import { open } from 'node:fs/promises';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessExit } from '../../../../ports/process-runner.ts';
@@ -29,7 +29,7 @@ async function tailOf(path: string): Promise<string> {
   return (await file.read(Buffer.alloc(tailBytes), 0, tailBytes, from)).buffer.toString();
 }
 
-/** Ends the attempt without using up a retry. */
+/** Ends the attempt without using up a retry. After `fillsMax` such attempts, the task fails for good. */
 export function diskFilledUp({ timesDiskFilled }: FinishContext): AttemptEnd {
   const message = msg('run.diskFilledUp');
   const end =

@@ -1,3 +1,7 @@
+/**
+ * Collects the files that a task's process has produced, and delivers them to the submitter or to a later workflow
+ * step.
+ */
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, ok, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { StagedEntry, TaskItem, JobManifest } from '../../../../../shared/domain/task.ts';
@@ -25,7 +29,7 @@ interface EndedProcess {
   readonly item: TaskItem;
   readonly inputs: readonly StagedEntry[];
   readonly exit: VerifiedExit;
-  /** Set if the disk did not take all that the process printed. */
+  /** Set if some of the process's output could not be written to the disk. */
   readonly lostOutput: Failure | null;
   readonly wasDiskFull: boolean;
   readonly hold: BlobPin;
@@ -33,6 +37,7 @@ interface EndedProcess {
   readonly workspace: TaskWorkspace | undefined;
 }
 
+/** Returns the attempt's end. A task that has failed still delivers the files that it has produced so far. */
 export async function returnOutputs(
   work: AttemptWork,
   ended: EndedProcess,
@@ -44,31 +49,39 @@ export async function returnOutputs(
     // A result file can be made again elsewhere, but output that has been shown cannot be taken back.
     return { ...broken(ended.lostOutput.message, work.spec.stdoutTo !== undefined), failure: ended.lostOutput };
   }
-  const { flaw, remarks: notices = [] } = ended.exit;
+  const { flaw, remarks: verifierRemarks = [] } = ended.exit;
   if (flaw !== undefined) return ended.wasDiskFull ? diskFilledUp(context) : broken(flaw, false);
+
   const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
-  const good = outcome.type === 'exited' && outcome.exitCode === 0;
+  const hasSucceeded = outcome.type === 'exited' && outcome.exitCode === 0;
   const { handOn } = work.spec;
-  const isLastEdit = work.spec.workdir !== undefined && outcome.type === 'broken' && !outcome.retryable;
-  if ((outcome.type === 'broken' && !isLastEdit) || !(returnsFiles(work.spec) || (handOn !== undefined && good)))
-    return { outcome, outputs: null };
-  const isNamed = work.spec.outputs.length > 0;
-  if (isNamed) context.progressed('uploading');
-  if (!good) {
+  if (outcome.type === 'broken') {
+    // A broken attempt returns nothing, except for the edits in a project if no other attempt will follow.
+    const isFinalAttemptInProject = work.spec.workdir !== undefined && !outcome.retryable;
+    if (!isFinalAttemptInProject) return { outcome, outputs: null };
+  }
+  const feedsLaterStep = handOn !== undefined && hasSucceeded;
+  if (!returnsFiles(work.spec) && !feedsLaterStep) return { outcome, outputs: null };
+
+  const hasOutputPatterns = work.spec.outputs.length > 0;
+  if (hasOutputPatterns) context.progressed('uploading');
+  if (!hasSucceeded) {
     await returnPartialOutputs(work, ended, context, signal);
     return { outcome, outputs: null };
   }
-  const outputs = await collectOutputs(work, ended, context, true);
+
+  const outputs = await collectOutputs(work, ended, context, { complete: true });
   // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
   if (ended.wasDiskFull && (!outputs.ok || outputs.value.entries.length > 0)) return diskFilledUp(context);
   if (!outputs.ok) {
     const { code, message } = outputs.failure;
     if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
     // A process that succeeds without producing its outputs would do the same on any machine.
-    const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
-    if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
-    return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
+    const isTasksFault = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
+    if (isTasksFault && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
+    return broken(message, !isTasksFault && mayWorkElsewhere(outputs.failure));
   }
+
   context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
   if (handOn !== undefined) {
     const entries = presentEntries(outputs.value.entries);
@@ -81,7 +94,7 @@ export async function returnOutputs(
     });
     if (handOn === 'only') return { outcome, outputs: { manifest: list, ...summarizeEntries(entries) } };
   }
-  if (!isNamed) {
+  if (!hasOutputPatterns) {
     // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
     const { entries, remarks } = outputs.value;
     if (entries.length + remarks.length === 0 && !isLongJob(work)) {
@@ -90,8 +103,9 @@ export async function returnOutputs(
     }
     context.progressed('uploading');
   }
-  const remarked = { ...outputs.value, remarks: [...notices, ...outputs.value.remarks] };
-  const summary = await context.uploader.deliver(work, remarked, ended.hold, signal);
+
+  const withRemarks = { ...outputs.value, remarks: [...verifierRemarks, ...outputs.value.remarks] };
+  const summary = await context.uploader.deliver(work, withRemarks, ended.hold, signal);
   await ended.workspace?.markReturned();
   return { outcome, outputs: summary };
 }
@@ -107,34 +121,47 @@ async function returnPartialOutputs(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    const outputs = await collectOutputs(work, ended, context, false);
-    // Edits in a project may be hours of someone's work.
-    const within =
+    const outputs = await collectOutputs(work, ended, context, { complete: false });
+    // Edits in a project get no timeout, because they may be hours of someone's work.
+    const uploadSignal =
       work.spec.workdir !== undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]);
     if (!outputs.ok || isDeferred(work.spec, summarizeEntries(outputs.value.entries))) return;
-    if (outputs.value.entries.length > 0) await context.uploader.deliver(work, outputs.value, ended.hold, within);
+    if (outputs.value.entries.length > 0) await context.uploader.deliver(work, outputs.value, ended.hold, uploadSignal);
     await ended.workspace?.markReturned();
   } catch (error) {
     context.logger.info('could not return the files of a failed task', { job: work.key.job, reason: String(error) });
   }
 }
 
-const collectOutputs: typeof storeResults = async (work, ended, context, complete) => {
+/**
+ * Stores the task's results, and notes any files that it wrote outside its folder. `complete` means that it succeeded.
+ */
+async function collectOutputs(
+  work: AttemptWork,
+  ended: EndedProcess,
+  context: FinishContext,
+  { complete }: { readonly complete: boolean },
+): ReturnType<typeof storeOutputs> {
   const outputs = await storeResults(work, ended, context, complete);
   if (!outputs.ok) return outputs;
   const { workspace, startedAt } = ended;
-  const place = { folder: workspace?.folder ?? context.folder.work, isProject: workspace?.runsInPlace === true };
-  const stored = await withWrittenAbove(outputs.value, { ...place, startedAt, statReader: context.store.statReader });
-  if (work.taskCount > 1) await workspace?.handOn();
+  const location = { folder: workspace?.folder ?? context.folder.work, isProject: workspace?.runsInPlace === true };
+  const stored = await withWrittenAbove(outputs.value, {
+    ...location,
+    startedAt,
+    statReader: context.store.statReader,
+  });
+  if (work.taskCount > 1) await workspace?.releaseEarly();
   return ok(stored);
-};
+}
 
-const storeResults = (
+/** Stores the changes in a project, all files that the task has created, or those that match its output patterns. */
+function storeResults(
   { spec }: AttemptWork,
   { manifest, item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
   { folder, store, level, isConfined }: FinishContext,
   complete: boolean,
-): ReturnType<typeof storeOutputs> => {
+): ReturnType<typeof storeOutputs> {
   if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
   const reports = { apply: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
   // The files of a failed task go to a folder of their own, so what it deleted does not matter.
@@ -153,4 +180,4 @@ const storeResults = (
     return workspace.storeChanges(patterns, hold, { isList: manifest.isProjectList === true, complete });
   if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
   return storeOutputs(folder, patterns, { ...options, complete, isConfined });
-};
+}

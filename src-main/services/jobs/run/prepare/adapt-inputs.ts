@@ -6,14 +6,14 @@ import { withLinkFallback } from '../../../files/manifests/symlink-fallback.ts';
 import { withPosixModes } from '../../../files/manifests/windows-modes.ts';
 import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
 
-interface Machine {
+interface AdaptContext {
   readonly store: ContentStore;
   readonly folder: AttemptFolder;
   readonly isFromWindows: boolean;
 }
 
 /** The shared inputs of a job are converted once, not for each of its tasks. */
-const converted = new WeakMap<readonly StagedEntry[], readonly StagedEntry[]>();
+const sharedWithPosixModes = new WeakMap<readonly StagedEntry[], readonly StagedEntry[]>();
 
 /**
  * Adapts a task's inputs to this machine: POSIX modes for files from Windows, and copies where links cannot be made.
@@ -21,20 +21,21 @@ const converted = new WeakMap<readonly StagedEntry[], readonly StagedEntry[]>();
  */
 export async function adaptInputsToPlatform(
   inputs: TaskInputs,
-  { store, folder, isFromWindows }: Machine,
+  { store, folder, isFromWindows }: AdaptContext,
 ): Promise<TaskInputs> {
   let { shared, own } = inputs;
   if (isFromWindows) {
-    shared = converted.get(shared) ?? (await withPosixModes(shared, store));
-    converted.set(inputs.shared, shared);
+    shared = sharedWithPosixModes.get(shared) ?? (await withPosixModes(shared, store));
+    sharedWithPosixModes.set(inputs.shared, shared);
     own = await withPosixModes(own, store);
   }
+
   const all = [...shared, ...own];
   const { entries } = await withLinkFallback(all, dirname(folder.root));
   if (entries === all) return { ...inputs, shared, own };
   // The copies count as the task's own inputs, because a link among the shared inputs may point to one of the task's
   // own files.
-  const plain = shared.filter((entry) => entry.type !== 'link');
-  const paths = new Set(plain.map(({ path }) => path));
-  return { ...inputs, shared: plain, own: entries.filter(({ path }) => !paths.has(path)) };
+  const sharedWithoutLinks = shared.filter((entry) => entry.type !== 'link');
+  const sharedPaths = new Set(sharedWithoutLinks.map(({ path }) => path));
+  return { ...inputs, shared: sharedWithoutLinks, own: entries.filter(({ path }) => !sharedPaths.has(path)) };
 }

@@ -1,3 +1,4 @@
+/** Installs the packages that a job asks for, and provides a launcher that starts processes in that environment. */
 import { dirname } from 'node:path';
 import { formatPackageNames, specOn, versionIn, type Build } from '../../../../../shared/domain/environment.ts';
 import { makeFailure } from '../../../../../shared/domain/failure.ts';
@@ -19,20 +20,28 @@ import { baseEnvironment } from '../attempt/task-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
 
 export interface AttemptEnvironment {
-  /** Takes a copy of the environment, which belongs to the workspace `setupIn` if that is given. Throws a FailureError. */
+  /**
+   * Leases a copy of the environment. For a job with a set-up, `setupIn` is the directory of the workspace that the
+   * copy belongs to. Throws a FailureError.
+   */
   enter(setupIn?: string): Promise<EnteredEnvironment>;
 }
 
 export interface EnteredEnvironment extends Disposable {
-  /** Finds the environment's programs first. */
+  /** Prefers the environment's executables to those installed on the machine. */
   readonly launcher: Launcher;
   readonly lease: Pick<EnvironmentLease, 'installedAt' | 'setUp'>;
 }
 
-/** The same for the tasks that may see each other's changes to installed packages. */
+/**
+ * Identifies one round of one job. Only tasks with the same writer may see each other's changes to installed packages.
+ */
 export const writerOf = ({ key, manifest, round = 0 }: AttemptWork): string => `${key.job}/${manifest}/${round}`;
 
-/** Installs a job's environment ahead of its turn, if it has no set-up. Null if the job needs none here. Throws a FailureError. */
+/**
+ * Returns the job's environment, or null if it needs none on this machine. Unless the job has a set-up, the packages
+ * are installed now, before the task has a slot. Throws a FailureError.
+ */
 export async function prepareEnvironment(
   work: AttemptWork,
   manifest: JobManifest,
@@ -51,9 +60,9 @@ export async function prepareEnvironment(
     throw new InstallError(makeFailure('precondition-failed', message));
   }
   const { argv, setup } = work.spec;
-  // The converters that recipes run install nothing.
-  const onlyReads = setup === undefined && context.programs.installationOf(argv[0])?.download !== undefined;
-  const writer = onlyReads ? undefined : writerOf(work);
+  // The converters that Skein downloads for recipes never change their environment, so all jobs can share one copy.
+  const isReadOnly = setup === undefined && context.programs.installationOf(argv[0])?.download !== undefined;
+  const writer = isReadOnly ? undefined : writerOf(work);
   const request: EnvironmentRequest = {
     submitter: work.submitter,
     build,
@@ -62,11 +71,11 @@ export async function prepareEnvironment(
     env: baseEnvironment,
     ...context.installer,
     writer,
-    fetch: async (needsInstaller, hold, installing) => {
+    fetch: async (needsInstaller, hold, installSignal) => {
       const files = filesToInstall(build, needsInstaller).map(asStagedFile);
       hold.keep(files.map(({ hash }) => hash));
       context.progressed('fetching');
-      await context.fetcher.files(files, installing);
+      await context.fetcher.files(files, installSignal);
       return build;
     },
   };
@@ -87,13 +96,17 @@ export async function prepareEnvironment(
   };
 }
 
+/**
+ * Wraps the machine's launcher so that it activates the environment. If `script` is set, Python runs it in place of the
+ * job's executable.
+ */
 function launcherIn(
   environment: EnvironmentLease,
   { work, build, script }: { readonly work: AttemptWork; readonly build: Build; readonly script: string | undefined },
-  installed: Launcher,
+  machineLauncher: Launcher,
 ): Launcher {
   const { prefix, variables } = environment;
-  const inside = (request: ProcessRequest): ProcessRequest => ({
+  const activate = (request: ProcessRequest): ProcessRequest => ({
     ...request,
     argv:
       script !== undefined && request.argv[0] === work.spec.argv[0]
@@ -103,12 +116,12 @@ function launcherIn(
     folders: [...(request.folders ?? [request.cwd]), dirname(prefix)],
   });
   return {
-    ...installed,
-    runner: { start: (request) => installed.runner.start(inside(request)) },
+    ...machineLauncher,
+    runner: { start: (request) => machineLauncher.runner.start(activate(request)) },
     hasProgram: async (program, path) =>
       (script !== undefined && program === work.spec.argv[0]) ||
-      installed.hasProgram(program, activated({ PATH: path ?? '' }, prefix, variables)['PATH']),
-    versionOf: async (program) => versionIn(build, program) ?? installed.versionOf(program),
+      machineLauncher.hasProgram(program, activated({ PATH: path ?? '' }, prefix, variables)['PATH']),
+    versionOf: async (program) => versionIn(build, program) ?? machineLauncher.versionOf(program),
     // The inventory knows only the machine's own programs.
     storedOutput: () => Promise.resolve(null),
   };

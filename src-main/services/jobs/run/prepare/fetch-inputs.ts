@@ -6,14 +6,21 @@ import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import type { PrepareContext } from './prepare-context.ts';
 
-/** Brings a task's inputs to this machine, once its disk has space. Returns the blobs that may move into the task's folder. */
+interface InputsToFetch {
+  readonly manifest: JobManifest;
+  /** The task's own inputs. Those that all tasks share are in the manifest. */
+  readonly own: readonly StagedEntry[];
+  /** Keeps the fetched blobs in the store. */
+  readonly pin: BlobPin;
+}
+
+/**
+ * Waits for disk space, and then downloads a task's inputs into the store. Returns the blobs that may be moved, rather
+ * than copied, into the task's folder.
+ */
 export async function fetchInputs(
   work: AttemptWork,
-  {
-    manifest,
-    own,
-    pin,
-  }: { readonly manifest: JobManifest; readonly own: readonly StagedEntry[]; readonly pin: BlobPin },
+  { manifest, own, pin }: InputsToFetch,
   context: PrepareContext,
   signal: AbortSignal,
 ): Promise<ReadonlySet<ContentHash>> {
@@ -27,22 +34,23 @@ export async function fetchInputs(
   if (work.submitter === context.self)
     for (const hash of missing) if (await store.isReferenced(hash)) missing.delete(hash);
 
-  const wanted = files.filter(({ hash }) => missing.has(hash));
+  const missingFiles = files.filter(({ hash }) => missing.has(hash));
   const movable = movableBlobs(work, manifest, files);
-  // Copies are left out of the least, because they may be clones.
-  const least = wanted.length === 0 ? 0 : await store.missingBytes(wanted.filter(({ bytes }) => bytes > pieceBytes));
+  // The lower bound counts only downloads. The copies in the task's folder may be clones, which take no space.
+  const least =
+    missingFiles.length === 0 ? 0 : await store.missingBytes(missingFiles.filter(({ bytes }) => bytes > pieceBytes));
   context.setActivity('awaiting-disk');
   await diskSpace.reserve(
     work,
-    { least, most: totalFileBytes(wanted) + totalFileBytes(files), own: totalFileBytes(own) },
+    { least, most: totalFileBytes(missingFiles) + totalFileBytes(files), own: totalFileBytes(own) },
     signal,
   );
   context.setActivity('fetching');
-  if (wanted.length > 0) await context.fetcher.files(wanted, signal);
+  if (missingFiles.length > 0) await context.fetcher.files(missingFiles, signal);
   return movable;
 }
 
-/** The large blobs that the task needs once, without those that the job's other tasks share. */
+/** The large blobs that occur only once among the task's inputs, and that the job's other tasks do not need. */
 function movableBlobs(
   { taskCount }: AttemptWork,
   manifest: JobManifest,
@@ -50,9 +58,8 @@ function movableBlobs(
 ): ReadonlySet<ContentHash> {
   const large = manifest.workspace === undefined ? files.filter(({ bytes }) => bytes > pieceBytes) : [];
   const shared = new Set(large.length === 0 || taskCount === 1 ? [] : manifest.shared);
-  return new Set(
-    [...Map.groupBy(large, ({ hash }) => hash)].flatMap(([hash, same]) =>
-      same.length === 1 && !same.some((file) => shared.has(file)) ? hash : [],
-    ),
-  );
+  const movable = new Set<ContentHash>();
+  for (const [hash, filesWithHash] of Map.groupBy(large, (file) => file.hash))
+    if (filesWithHash.length === 1 && !filesWithHash.some((file) => shared.has(file))) movable.add(hash);
+  return movable;
 }

@@ -26,7 +26,7 @@ export interface InputFetcherOptions {
 /** How long a download may fail without progress before its task is returned for another machine. */
 const fetchStallTimeoutMs = 4_000;
 
-/** Gets what one attempt needs from other machines. */
+/** Downloads one attempt's manifest and input files from the submitter, or from other machines that have copies. */
 export class InputFetcher {
   readonly #options: InputFetcherOptions;
   readonly #attempt: SupervisedAttempt;
@@ -47,8 +47,8 @@ export class InputFetcher {
   async manifest(signal: AbortSignal): Promise<JobManifest> {
     const { manifests, exchange } = this.#options;
     const { work, progressed } = this.#attempt;
-    const here = await manifests.read(work.manifest);
-    if (here !== null) return here;
+    const stored = await manifests.read(work.manifest);
+    if (stored !== null) return stored;
     progressed('fetching');
     return manifests.fetch(work.manifest, exchange, this.#fetchOptions(signal));
   }
@@ -59,6 +59,7 @@ export class InputFetcher {
     return this.#options.parts.inputsOf(this.#job, manifest, this.#attempt.work.key.index, this.#fetchOptions(signal));
   }
 
+  /** Call before fetching the job's shared inputs. Throws an UnreadableInputError if the submitter cannot read one. */
   prepareShared(manifest: JobManifest, signal: AbortSignal): Promise<void> {
     return this.#options.parts.prepareShared(this.#job, manifest, this.#fetchOptions(signal));
   }
@@ -73,11 +74,12 @@ export class InputFetcher {
     );
   }
 
-  /** Fetches a list that belongs to the manifest. */
+  /** Fetches a small blob with a list of files that the manifest refers to. */
   async list(hash: ContentHash, signal: AbortSignal): Promise<void> {
     unwrapResult(await this.#options.exchange.fetch([hash], { ...this.#fetchOptions(signal), isLittle: true }));
   }
 
+  /** Fetches the contents of the files that the store lacks, and reports the transfer's progress. */
   async files(entries: readonly StagedEntry[], signal: AbortSignal): Promise<void> {
     const { store, exchange, transferProgress } = this.#options;
     const { work, progressed } = this.#attempt;

@@ -7,7 +7,7 @@ import type { AttemptContext, Launcher } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 import type { InputFetcher } from './input-fetcher.ts';
 
-/** What it takes to get a task's files and programs ready. */
+/** The dependencies of an attempt's prepare phase, which gets the task's files and packages ready. */
 export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
   readonly folders: Pick<WorkFolders, 'prepare'>;
@@ -16,7 +16,7 @@ export interface PrepareContext extends AttemptContext {
   /** Whether the submitter runs on Windows. */
   readonly isFromWindows: boolean;
   readonly programs: ProgramRegistry;
-  /** The launcher of the installed programs. */
+  /** Starts the executables that are installed on this machine, outside any package environment. */
   readonly launcher: Launcher;
   /** The jobs whose executable was found on this machine. If it disappears later, the next task's start fails. */
   readonly jobsWithProgram: WeakSet<JobSpec>;

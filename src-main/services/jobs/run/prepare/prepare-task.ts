@@ -1,3 +1,4 @@
+/** The first phase of an attempt: gets the task's manifest, packages and inputs, mostly before it has a slot. */
 import { FailureError, toFailure } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
@@ -25,13 +26,17 @@ export interface PreparedTask {
   readonly manifest: JobManifest;
   readonly item: TaskItem;
   readonly files: TaskInputs;
-  /** Must be released. */
+  /** Set if the job runs in a project or has a set-up. The caller must release it. */
   readonly workspace: TaskWorkspace | undefined;
   /** Prepares the rest once the task has a slot, and calls `run`. */
   complete<Value>(run: (launcher: Launcher) => Promise<Value>): Promise<Value | AttemptEnd>;
 }
 
-/** Fetches a task's inputs and installs its packages. `pin` keeps the inputs in the store. A task is surplus if the cut of its file has left no piece for it. */
+/**
+ * Fetches a task's inputs and installs its packages. `pin` keeps the inputs in the store. Returns an AttemptEnd if the
+ * task cannot run here, and `surplus` if its file was split into fewer pieces than there are tasks, so that it has
+ * nothing to do.
+ */
 export async function prepareTask(
   work: AttemptWork,
   pin: BlobPin,
@@ -44,30 +49,34 @@ export async function prepareTask(
   if (item === undefined) return broken(msg('run.noSuchElement', { index: work.key.index }), false);
   const own = item.unread === undefined ? item.inputs : await context.fetcher.inputList(manifest, signal);
   if (own.length < item.inputs.length + (item.unread?.length ?? 0)) return 'surplus';
-  // If a file that is read in place has changed or gone meanwhile, the submitter says so, and this machine is not to blame.
-  const blameSource = async (error: unknown): Promise<never> => {
+
+  // The submitter reads some inputs straight from the user's files. If one has changed or gone meanwhile, the
+  // submitter's error replaces ours, so that this machine is not blamed.
+  const rethrowOrBlameSource = async (error: unknown): Promise<never> => {
     if (!signal.aborted) await context.fetcher.checkSources(manifest, signal);
     throw error;
   };
-  const sent = [...manifest.shared, ...own];
-  const invalidReason = findUnsupportedPath(sent);
+  const allInputs = [...manifest.shared, ...own];
+  const invalidReason = findUnsupportedPath(allInputs);
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
+
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const lacking = environment === null ? await checkExecutables(work, item, sent, context) : null;
-  if (lacking !== null) return lacking;
-  const workspace = manifest.workspace && new TaskWorkspace(work, manifest.workspace, context);
-  // A workspace fetches only the files that it lacks.
+  const missingOnMachine = environment === null ? await checkExecutables(work, item, allInputs, context) : null;
+  if (missingOnMachine !== null) return missingOnMachine;
+
+  const workspace = manifest.workspace === undefined ? undefined : new TaskWorkspace(work, manifest.workspace, context);
+  // A task that runs in place fetches nothing here: its workspace later fetches and adapts only the files that it lacks.
   const hasOwnFolder = workspace?.runsInPlace !== true;
   const movable = hasOwnFolder
-    ? await fetchInputs(work, { manifest, own, pin }, context, signal).catch(blameSource)
+    ? await fetchInputs(work, { manifest, own, pin }, context, signal).catch(rethrowOrBlameSource)
     : new Set<ContentHash>();
   const files = await adaptInputsToPlatform(
     { submitter: work.submitter, shared: manifest.shared, own, movable },
     hasOwnFolder ? context : { ...context, isFromWindows: false },
   );
-  // A work folder that can be reused from an ended task only becomes free together with its slot.
+  // An earlier task's work folder only becomes free together with its slot, so a task that reuses one prepares it later.
   const reusesFolder = isWorthReusing(manifest.shared);
-  if (hasOwnFolder && !reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
+  if (hasOwnFolder && !reusesFolder) await prepareFolder(work, files, context).catch(rethrowOrBlameSource);
 
   const complete: PreparedTask['complete'] = async (run) => {
     // Only tasks that have a slot take a copy of the environment, so that those in the queue need no more copies.
@@ -76,9 +85,11 @@ export async function prepareTask(
         ? await environment?.enter()
         : await workspace?.enterEnvironment(environment, files, signal);
     const { launcher } = entered ?? context;
-    const end = entered && (await checkExecutables(work, item, sent, { ...context, launcher }));
-    if (end) return end;
-    if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
+    if (entered !== undefined) {
+      const missingInEnvironment = await checkExecutables(work, item, allInputs, { ...context, launcher });
+      if (missingInEnvironment !== null) return missingInEnvironment;
+    }
+    if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context).catch(rethrowOrBlameSource);
     return await run(launcher);
   };
   return { manifest, item, files, workspace, complete };

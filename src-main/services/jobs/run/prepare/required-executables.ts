@@ -1,3 +1,4 @@
+/** Checks a job's `--needs` requirements for executables and their versions, on this machine or by asking others. */
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import {
   satisfiesVersion,
@@ -23,8 +24,9 @@ export async function findMissingExecutable(
 ): Promise<Text | null> {
   for (const { program, wanted } of executableRequirements(needs)) {
     if (!(await hasProgram(program, process.env['PATH']))) return msg('run.programMissing', { program });
-    const version = wanted === null ? null : await versionOf(program);
-    if (wanted !== null && (version === null || !satisfiesVersion(version, wanted)))
+    if (wanted === null) continue;
+    const version = await versionOf(program);
+    if (version === null || !satisfiesVersion(version, wanted))
       return msg('run.wrongVersion', {
         program,
         version: version ?? msg('run.unknownVersion'),
@@ -45,17 +47,19 @@ export async function probeRequiredExecutables(
     needed.map(async ({ program, wanted }) => {
       if (wanted === null) return probe.ask(program, nodes);
       const versions = await probe.askVersions(program, nodes);
-      return new Map([...versions].map(([node, answer]) => [node, isThere(answer, wanted)]));
+      return new Map([...versions].map(([node, answer]) => [node, hasWantedVersion(answer, wanted)]));
     }),
   );
-  const all = new Map<NodeId, boolean>();
+  const hasAllByNode = new Map<NodeId, boolean>();
   for (const node of nodes) {
-    const ofNode = answers.map((each) => each.get(node));
-    if (ofNode.includes(false)) all.set(node, false);
-    else if (!ofNode.includes(undefined)) all.set(node, true);
+    const nodeAnswers = answers.map((byNode) => byNode.get(node));
+    if (nodeAnswers.includes(false)) hasAllByNode.set(node, false);
+    else if (!nodeAnswers.includes(undefined)) hasAllByNode.set(node, true);
   }
-  return all;
+  return hasAllByNode;
 }
 
-const isThere = ({ has, version }: ProgramAnswer, wanted: NonNullable<ExecutableRequirement['wanted']>): boolean =>
-  has === true && version !== null && satisfiesVersion(version, wanted);
+const hasWantedVersion = (
+  { has, version }: ProgramAnswer,
+  wanted: NonNullable<ExecutableRequirement['wanted']>,
+): boolean => has === true && version !== null && satisfiesVersion(version, wanted);

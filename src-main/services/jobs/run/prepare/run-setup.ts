@@ -4,7 +4,7 @@ import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { canAt } from '../../../../core/levels/feature-levels.ts';
-import type { ProcessRequest } from '../../../../ports/process-runner.ts';
+import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
 import { chainCmdLines } from '../../../../windows/cmd-quoting.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { createFolderInside } from '../../../files/task-folders/paths-inside.ts';
@@ -26,8 +26,9 @@ export class SetupError extends Error {
 
 interface Setup {
   readonly command: string;
-  /** The workspace's folder, and the subfolder in which the command runs. */
+  /** The workspace's folder. */
   readonly folder: string;
+  /** The subfolder in which the command runs. */
   readonly setupDir: string;
   readonly environment: EnteredEnvironment | null;
   /** Describes the task's own process. */
@@ -38,13 +39,23 @@ interface Setup {
 /** A shell's exit codes for a program that has crashed. */
 const crashCodes: Readonly<Record<string, number>> = { SIGILL: 132, SIGABRT: 134, SIGSEGV: 139 };
 
-/** Until they are retried, the other tasks of a job fail here at once, instead of repeating its set-up a thousand times. */
-const failedSetups = new WeakMap<
-  JobSpec,
-  { readonly error: SetupError; readonly round: number; readonly tasks: Set<number> }
->();
+interface FailedSetup {
+  readonly error: SetupError;
+  /** The job's round of retries in which the set-up failed. */
+  readonly round: number;
+  /** The indices of the tasks that have failed with this error. If one of them comes again, it is a retry. */
+  readonly tasks: Set<number>;
+}
 
-/** Throws a SetupError if it fails. */
+/**
+ * The last failed set-up of each job. The job's other tasks fail at once with the same error, instead of each repeating
+ * the set-up. Only a retry runs it again.
+ */
+const failedSetups = new WeakMap<JobSpec, FailedSetup>();
+
+/**
+ * Runs the set-up, unless it has just failed for another task of the job. Throws a SetupError in both cases of failure.
+ */
 export async function runSetup(work: AttemptWork, setup: Setup, context: PrepareContext): Promise<void> {
   const { spec, key, round = 0 } = work;
   const earlier = failedSetups.get(spec);
@@ -54,19 +65,20 @@ export async function runSetup(work: AttemptWork, setup: Setup, context: Prepare
   }
   failedSetups.delete(spec);
   const run = (): Promise<void> => runCommand(work, setup, context);
-  await (setup.environment?.lease.setUp(run) ?? run());
+  if (setup.environment === null) await run();
+  else await setup.environment.lease.setUp(run);
 }
 
 async function runCommand(work: AttemptWork, setup: Setup, context: PrepareContext): Promise<void> {
   const { spec, key, round = 0 } = work;
   const { command, folder, request, signal } = setup;
   const { launcher } = setup.environment ?? context;
-  // Standard output is for the command alone.
+  // The set-up's output goes to standard error, because standard output is reserved for the task's own command.
   const argv =
     process.platform === 'win32'
       ? ['cmd', '/c', `(${chainCmdLines(command)}) 1>&2`]
       : ['sh', '-ec', `exec >&2; ${command}`];
-  const cwd = await subfolder(folder, setup.setupDir);
+  const cwd = await ensureSubfolder(folder, setup.setupDir);
   signal.throwIfAborted();
   const started = unwrapResult(
     await launcher.runner.start({
@@ -84,8 +96,8 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
   if (signal.aborted) kill();
   const exit = await started.exit.finally(launcher.trackProcess(started, argv));
   signal.removeEventListener('abort', kill);
-  const exitCode =
-    exit.type === 'exited' ? exit.exitCode : exit.type === 'signalled' ? crashCodes[exit.signal] : undefined;
+
+  const exitCode = shellExitCodeOf(exit);
   if (exitCode === undefined)
     throw new SetupError({ outcome: outcomeOf(exit, spec, signal, context.level()), outputs: null });
 
@@ -99,8 +111,14 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
   throw error;
 }
 
-/** Creates it if it is missing. */
-export async function subfolder(folder: string, path: string): Promise<string> {
+/** The exit code that a shell would report if the process exited or crashed; undefined if it was stopped from outside. */
+function shellExitCodeOf(exit: ProcessExit): number | undefined {
+  if (exit.type === 'exited') return exit.exitCode;
+  return exit.type === 'signalled' ? crashCodes[exit.signal] : undefined;
+}
+
+/** Returns the full path of a subfolder, which is created if it is missing. */
+export async function ensureSubfolder(folder: string, path: string): Promise<string> {
   if (path !== '.') await createFolderInside(folder, path);
   return join(folder, path);
 }

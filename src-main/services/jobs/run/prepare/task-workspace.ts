@@ -28,13 +28,15 @@ import type { Workspace } from '../../../files/workspaces/workspace.ts';
 import type { WorkspaceLease } from '../../../files/workspaces/workspaces.ts';
 import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from './attempt-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
-import { runSetup, subfolder } from './run-setup.ts';
+import { runSetup, ensureSubfolder } from './run-setup.ts';
 import { WorkspaceResults } from './workspace-results.ts';
 
 /**
- * An attempt's use of a workspace. A command in a project runs in the workspace itself, because what a set-up installs
- * may point back into the project. Other tasks that share a set-up run in folders of their own, with
- * links to what the set-up has installed there.
+ * One attempt's use of a workspace, which is a worker's persistent copy of a project or of a set-up's files: leases it,
+ * updates it, runs the set-up, and collects the results.
+ *
+ * A command in a project runs in the workspace itself ("in place"), because the files that a set-up installs may point
+ * back into the project. Other tasks that share a set-up run in folders of their own, with links to the installed files.
  */
 export class TaskWorkspace {
   readonly runsInPlace: boolean;
@@ -49,9 +51,11 @@ export class TaskWorkspace {
   #results: WorkspaceResults | null = null;
   #unreturned: UnreturnedFiles | null = null;
   #hasRescuedFiles = false;
+  /** The inputs that were given a different modification time in the workspace. The user is told about them. */
   readonly #redated: string[] = [];
+  /** When the command started, on the file system's clock. */
   #startedAt = 0;
-  #entries: Pick<TaskInputs, 'shared' | 'own'> = { shared: [], own: [] };
+  #inputs: Pick<TaskInputs, 'shared' | 'own'> = { shared: [], own: [] };
 
   constructor(work: AttemptWork, details: WorkspaceDetails, context: PrepareContext) {
     this.#work = work;
@@ -70,7 +74,7 @@ export class TaskWorkspace {
     return this.#lease?.workspace.editedInputs ?? [];
   }
 
-  /** Chooses a copy of the workspace, once. It is shared only with tasks of the same job. */
+  /** Leases a copy of the workspace on the first call. A copy is shared only with tasks of the same job. */
   async #reserve({ shared }: Pick<TaskInputs, 'shared'>, signal: AbortSignal): Promise<WorkspaceLease> {
     const { root, setupKey } = this.#details;
     const request = {
@@ -79,21 +83,29 @@ export class TaskWorkspace {
       name: sanitizePath(win32.basename(root).replace(/^\.*$/, 'project'), process.platform),
       sharingKey: this.runsInPlace ? null : setupKey + keyOfList(shared) + writerOf(this.#work),
     };
-    return (this.#lease ??= await this.#context.workspaces.leaseWhenFree(request, signal));
+    this.#lease ??= await this.#context.workspaces.leaseWhenFree(request, signal);
+    return this.#lease;
   }
 
-  /** Enters the environment that belongs to this copy and its set-up. It is released only together with the copy. */
+  /**
+   * Enters the package environment that belongs to this copy and its set-up. Disposing of the result does nothing:
+   * `release` frees the environment together with the copy.
+   */
   async enterEnvironment(
     environment: AttemptEnvironment | null,
     inputs: TaskInputs,
     signal: AbortSignal,
   ): Promise<EnteredEnvironment | undefined> {
     if (environment === null) return undefined;
-    this.#environment = await environment.enter((await this.#reserve(inputs, signal)).workspace.directory);
+    const { workspace } = await this.#reserve(inputs, signal);
+    this.#environment = await environment.enter(workspace.directory);
     return { ...this.#environment, [Symbol.dispose]: () => undefined };
   }
 
-  /** Updates the workspace and sets it up. `request` describes the task's process; the result is how to start it there. */
+  /**
+   * Updates the workspace and runs the set-up. Returns `request`, which describes the task's process, adapted to the
+   * workspace.
+   */
   async enter(
     { shared, own }: TaskInputs,
     request: ProcessRequest,
@@ -103,14 +115,14 @@ export class TaskWorkspace {
     const { spec, key } = this.#work;
     const { store, level } = this.#context;
     const { root, ignore } = this.#details;
-    this.#entries = { shared, own: this.runsInPlace ? own : [] };
+    this.#inputs = { shared, own: this.runsInPlace ? own : [] };
     const { workspace, prepare } = await this.#reserve({ shared }, signal);
-    // A task that shares its workspace waits for the set-up that another one runs.
+    // Set before `prepare`, because a task that shares its workspace may only wait there while another runs the set-up.
     this.#context.setActivity(this.#activity);
     await mkdir(this.#context.folder.root, { recursive: true, mode: 0o700 });
     const unreturned = new UnreturnedFiles(workspace, { statReader: store.statReader, ignore });
     await prepare(async () => {
-      await unreturned.rescue(key.job, this.#entries);
+      await unreturned.rescue(key.job, this.#inputs);
       await this.#update(workspace, hold, signal);
       if (spec.setup !== undefined) await this.#setUp(workspace, spec.setup, request, signal);
       if (!this.runsInPlace) await workspace.findEditedInputs();
@@ -120,8 +132,10 @@ export class TaskWorkspace {
     this.#links = this.runsInPlace ? null : new InstalledLinks(folder);
     await this.#links?.create(workspace.folder, workspace.record.installed);
     await this.#links?.overlay(workspace.folder, workspace.editedInputs);
-    const common = { ...request, folders: [workspace.folder, folder], appendsOutput: spec.setup !== undefined };
-    if (spec.workdir === undefined) return common;
+    const withFolders = { ...request, folders: [workspace.folder, folder], appendsOutput: spec.setup !== undefined };
+    if (spec.workdir === undefined) return withFolders;
+
+    // The rest applies only to a command that runs in place.
     if (this.#work.taskCount > 1) await workspace.dropSharedOutputs(key.job, spec.outputs);
     const state = {
       folder,
@@ -137,16 +151,19 @@ export class TaskWorkspace {
       this.#startedAt = await unreturned.begin(key.job);
     }
     return {
-      ...common,
-      // Git must not take a repository that contains Skein's home for that of the project.
+      ...withFolders,
+      // If Skein's home lies inside a Git repository, Git must not mistake that for the project's repository.
       env: { GIT_CEILING_DIRECTORIES: dirname(folder), ...request.env },
-      cwd: await subfolder(folder, spec.workdir),
+      cwd: await ensureSubfolder(folder, spec.workdir),
       rewrite: { from: await realFolder(folder), to: root },
     };
   }
 
-  /** Call when the task's process has ended. Removes the links, so that they are not taken for results, and collects the results that lie in a shared workspace. */
-  async unlink(): Promise<void> {
+  /**
+   * Call when the task's process has ended. Removes the links to the installed files, so that they are not mistaken for
+   * results. Files that the task wrote into the shared workspace are moved to the task's own folder.
+   */
+  async removeLinks(): Promise<void> {
     const links = this.#links;
     const lease = this.#lease;
     if (links === null || lease === null) return;
@@ -164,7 +181,10 @@ export class TaskWorkspace {
     this.#lease?.leaveSlot();
   }
 
-  /** In a list of tasks, a `complete` one fails if a pattern matches nothing. */
+  /**
+   * Stores the results of a command that ran in place. `complete` means that the command succeeded. In a list, such a
+   * task still fails if one of its output patterns matches nothing.
+   */
   async storeChanges(
     patterns: readonly string[],
     hold: BlobPin,
@@ -173,7 +193,7 @@ export class TaskWorkspace {
     assert(this.#results !== null && this.#lease !== null, 'the command has run in the workspace');
     const { taskCount, key } = this.#work;
     const changes = await this.#results.findChanges();
-    if (taskCount > 1) this.#lease.workspace.lastUse = { ...changes, ...this.#entries };
+    if (taskCount > 1) this.#lease.workspace.lastUse = { ...changes, ...this.#inputs };
     const rescued = (await this.#unreturned?.list()) ?? [];
     this.#hasRescuedFiles = rescued.length > 0;
     const stored = await this.#results.store(changes, {
@@ -194,12 +214,16 @@ export class TaskWorkspace {
   async markReturned(): Promise<void> {
     if (this.#isReleased) return;
     await this.#unreturned?.markReturned().catch(() => undefined);
-    // They belong to the project now, and must be gone in the next run if the user deletes them.
+    // Files that the command added among the installed ones are now part of the user's project. If the user deletes
+    // them, the next update must delete them here too.
     this.#lease?.workspace.adopt(this.#results?.addedToInstalled ?? []);
   }
 
-  /** Lets the next task of a list have the copy while the stored results of this one are delivered. If that fails, it runs again. */
-  async handOn(): Promise<void> {
+  /**
+   * Releases the copy to the next task of a list while this task's stored results are still being delivered. If the
+   * delivery fails, the task runs again. Rescued files could not be made again, so a task that has some keeps the copy.
+   */
+  async releaseEarly(): Promise<void> {
     if (this.#hasRescuedFiles) return;
     await this.markReturned();
     this.release();
@@ -216,6 +240,7 @@ export class TaskWorkspace {
     return this.#work.spec.setup === undefined ? 'starting' : 'setting-up';
   }
 
+  /** Brings the workspace up to date with the task's inputs, fetching only the files that it lacks. */
   async #update(workspace: Workspace, hold: BlobPin, signal: AbortSignal): Promise<void> {
     const { fetcher, store, isFromWindows, setActivity } = this.#context;
     const { ignore, followed } = this.#details;
@@ -227,14 +252,15 @@ export class TaskWorkspace {
       return isFromWindows ? withPosixModes(missing, store) : missing;
     };
     if (followed !== undefined)
-      await workspace.follow(followed, this.#entries, (list) => this.#readDrops(list, hold, signal));
-    this.#mirrored = await workspace.update(this.#entries, {
+      await workspace.follow(followed, this.#inputs, (list) => this.#readDrops(list, hold, signal));
+    this.#mirrored = await workspace.update(this.#inputs, {
       ignore,
       fetch,
       onRedated: (path) => this.#redated.push(path),
     });
   }
 
+  /** Fetches and parses a list of files that have been returned to the user from workspaces. */
   async #readDrops(list: ContentHash, hold: BlobPin, signal: AbortSignal): Promise<readonly Drop[]> {
     const { fetcher, store } = this.#context;
     hold.keep([list]);
@@ -244,7 +270,10 @@ export class TaskWorkspace {
     return data;
   }
 
-  /** Returns nothing for a list, whose tasks are spread over several copies, none of which has all their earlier results. */
+  /**
+   * The files that earlier commands have returned to the user. Empty for a list of tasks: they are spread over several
+   * copies, so no copy is expected to have all the earlier results.
+   */
   async #readReturned(hold: BlobPin, signal: AbortSignal): Promise<readonly Drop[]> {
     const list = this.#details.followed?.list;
     if (list === undefined || this.#work.taskCount > 1) return [];
@@ -258,7 +287,7 @@ export class TaskWorkspace {
     return setUpWithCleanPackages(
       workspace,
       {
-        // What a set-up has put into an environment is gone when that is installed again.
+        // Reinstalling an environment removes what the set-up added to it, so the set-up must then run again.
         setupKey: setupKey + String(environment?.lease.installedAt ?? ''),
         writer: writerOf(this.#work),
         statReader: this.#context.store.statReader,
@@ -270,6 +299,7 @@ export class TaskWorkspace {
 
 const listKeys = new WeakMap<readonly StagedEntry[], string>();
 
+/** A hash of a list of inputs. It is cached, because all tasks of a job share the same list. */
 function keyOfList(entries: readonly StagedEntry[]): string {
   const key = listKeys.get(entries) ?? createHash('sha256').update(JSON.stringify(entries)).digest('hex');
   listKeys.set(entries, key);

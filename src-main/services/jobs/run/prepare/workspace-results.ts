@@ -1,4 +1,7 @@
-/** What a command has left in a project's workspace. */
+/**
+ * Finds and stores the results of a command that ran in a project's workspace, by comparing the workspace before and
+ * after the command. The results also list deleted files and warnings ("remarks") for the user.
+ */
 import { fail, ok, type Result } from '../../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -23,60 +26,64 @@ import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
 import { isInGitFolder } from '../../../files/paths/relative-paths.ts';
 import type { TreeScan } from '../../../files/workspaces/tree-index.ts';
 
-/** The submitter names a few of the ignored paths that stay, and finds patterns for the rest. */
+/** The most withheld paths to report. The submitter shows only a few, and suggests output patterns for the rest. */
 const withheldMax = 5_000;
 
 interface WorkspaceState {
   readonly folder: string;
+  /** The project's files as they were copied to the workspace. */
   readonly mirrored: Mirrored;
   readonly mirror: MirrorOptions;
   /** The swarm's feature level. */
   readonly level: () => number;
-  /** What has come back to the user from any workspace. */
+  /** The files that earlier commands have returned to the user, from any workspace. */
   readonly returned: readonly Drop[];
-  /** Each is named only once. */
+  /** The ignored folders that the user has already been told were not searched. Each is reported only once. */
   readonly uncheckedFolders: Set<string>;
 }
 
 export interface ResultRequest {
-  /** They name ignored files too. */
+  /** The `--output` patterns. Files that match are returned even if the project ignores them. */
   readonly patterns: readonly string[];
   /** When the command started, on the file system's clock. */
   readonly startedAt: number;
-  /** What earlier commands have written and not returned. */
+  /** Files that earlier commands wrote in this workspace but never returned. */
   readonly rescued: readonly SelectedEntry[];
+  /** Whether the task is one of a list that runs in the project. */
   readonly isList: boolean;
   /** Whether a pattern that matches nothing is a failure. */
   readonly needsEveryPattern: boolean;
-  /** Earlier tasks of the list have searched the ignored folders. */
+  /** Whether earlier tasks of the list have already searched the ignored folders, so that a quick search is enough. */
   readonly isLateInList: boolean;
   readonly hold: BlobPin;
 }
 
 export class WorkspaceResults {
-  /** The paths that the command has added among the files of the set-up. */
+  /** The paths that the command has added among the files that the set-up installed. */
   addedToInstalled: readonly (readonly [string, FileStat])[] = [];
   readonly #state: WorkspaceState;
   readonly #store: ContentStore;
-  /** The files of the set-up before the command. */
-  #installed: TreeScan['found'] = new Map();
-  /** The named outputs that earlier commands have left. */
+  /** The files that the set-up installed, as they were before the command started. */
+  #installedAtStart: TreeScan['found'] = new Map();
+  /** The files that already matched the output patterns before the command started. */
   #leftovers = new Map<string, SelectedEntry>();
-  /** The returned files that this workspace lacked when the command started. */
-  #missing: ReadonlySet<string> = new Set();
+  /** The files that were returned to the user earlier, but were not in this workspace when the command started. */
+  #missingAtStart: ReadonlySet<string> = new Set();
 
   private constructor(state: WorkspaceState) {
     this.#state = state;
     this.#store = state.mirror.store;
   }
 
-  /** Call before the command starts. */
+  /** Records the state of the workspace. Call before the command starts. */
   static async begin(state: WorkspaceState, patterns: readonly string[]): Promise<WorkspaceResults> {
     const results = new WorkspaceResults(state);
-    results.#installed = await scanKept(state.folder, state.mirrored, state.mirror);
-    results.#missing = new Set(await results.#findMissing());
-    const left = patterns.length === 0 ? null : await results.#select(patterns);
-    if (left?.ok === true) results.#leftovers = new Map(left.value.entries.map((entry) => [entry.path, entry]));
+    results.#installedAtStart = await scanKept(state.folder, state.mirrored, state.mirror);
+    results.#missingAtStart = new Set(await results.#findMissing());
+    if (patterns.length > 0) {
+      const existing = await results.#select(patterns);
+      if (existing.ok) results.#leftovers = new Map(existing.value.entries.map((entry) => [entry.path, entry]));
+    }
     return results;
   }
 
@@ -85,7 +92,7 @@ export class WorkspaceResults {
     return changesIn(folder, mirrored, mirror);
   }
 
-  /** Stores what the command has changed in the project, and the ignored files that the patterns name. */
+  /** Stores the project files that the command has changed, and the ignored files that match the output patterns. */
   async store(changes: Changes, request: ResultRequest): Promise<Result<StoredOutputs>> {
     const { mirrored, level } = this.#state;
     const { patterns, rescued, isList, startedAt } = request;
@@ -93,59 +100,68 @@ export class WorkspaceResults {
     const leftoverKind = (entry: SelectedEntry): StagedFile['leftover'] =>
       entry.type === 'file' ? this.#leftoverKind(entry, entry.changedMs >= startedAt || isMoved(entry)) : undefined;
     const inProject = changes.changed.filter(({ path }) => !isSelfIgnored(path, changes.ignored));
-    const selected = new Map(
-      [...inProject, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
-    );
+    const amongInstalled = await this.#changesInInstalled();
+    const selected = new Map([...inProject, ...amongInstalled, ...rescued].map((entry) => [entry.path, entry]));
     const remarks = this.#remarksOn(changes, rescued);
 
     for (const pattern of patterns) {
-      const named = await this.#select([pattern]);
-      if (!named.ok) return named;
-      const { entries } = named.value;
+      const matched = await this.#select([pattern]);
+      if (!matched.ok) return matched;
+      const { entries } = matched.value;
       if (entries.length === 0) {
         if (request.needsEveryPattern) return fail('not-found', msg('results.outputNotMade', { pattern }));
         remarks.push(msg('results.outputNotMade', { pattern }));
       }
       for (const entry of entries) {
-        // What a wildcard matches may be the work of the job's other tasks.
-        const isOtherTasks = isList && entries.length > 1 && leftoverKind(entry) === 'untouched';
-        if (!isOtherTasks && !mirrored.has(entry.path)) selected.set(entry.path, entry);
+        // A wildcard may also match files that the job's other tasks wrote in this workspace.
+        const isFromOtherTask = isList && entries.length > 1 && leftoverKind(entry) === 'untouched';
+        if (!isFromOtherTask && !mirrored.has(entry.path)) selected.set(entry.path, entry);
       }
     }
-    remarks.push(...(await this.#remarksOnReturned((path) => selected.has(path))));
+
+    const isSelected = (path: string): boolean => selected.has(path);
+    remarks.push(...(await this.#remarksOnReturned(isSelected)));
     if (selected.size > outputFilesMax)
       return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
 
-    const ownTimeOf = ownTimesAmong(changes.touched.flatMap((path) => mirrored.get(path) ?? []));
-    const stored = (await this.#storeSelected([...selected.values()], request.hold)).map((entry) => {
+    const originalTimeOf = ownTimesAmong(changes.touched.flatMap((path) => mirrored.get(path) ?? []));
+    const staged = await this.#storeSelected([...selected.values()], request.hold);
+    const stored = staged.map((entry) => {
       const file = selected.get(entry.path);
       if (entry.type !== 'file' || file?.type !== 'file') return entry;
-      const lackedEarlier = this.#missing.has(entry.path) ? (true as const) : undefined;
-      return { ...entry, modifiedMs: ownTimeOf(file), leftover: leftoverKind(file), lackedEarlier };
+      const lackedEarlier = this.#missingAtStart.has(entry.path) ? (true as const) : undefined;
+      return { ...entry, modifiedMs: originalTimeOf(file), leftover: leftoverKind(file), lackedEarlier };
     });
     if (!canAt(level()).changeReports) return ok({ entries: stored, remarks });
-    const absent = await this.#findAbsent(changes, request, (path) => selected.has(path));
+
+    const absent = await this.#findDeletedAndWithheld(changes, request, isSelected);
     return ok({ entries: [...stored, ...absent.entries], remarks: [...remarks, ...absent.remarks] });
   }
 
+  /**
+   * Warns about changes that do not reach the user (deletions in an older swarm, Git commits), and names rescued files.
+   */
   #remarksOn({ changed, deleted }: Changes, rescued: readonly SelectedEntry[]): Text[] {
     const remarks: Text[] = [];
-    const gone = deleted.filter((path) => !isInGitFolder(path));
-    if (gone.length > 0 && !canAt(this.#state.level()).changeReports)
-      remarks.push(msg('results.deletedOnWorker', { names: formatNameList(gone) }));
-    if (changed.some(({ path }) => /(^|\/)\.git\/(HEAD|refs\/)/.test(path)))
-      remarks.push(msg('results.gitChangesStay'));
+    const deletedInProject = deleted.filter((path) => !isInGitFolder(path));
+    if (deletedInProject.length > 0 && !canAt(this.#state.level()).changeReports)
+      remarks.push(msg('results.deletedOnWorker', { names: formatNameList(deletedInProject) }));
+    const hasChangedGitRefs = changed.some(({ path }) => /(^|\/)\.git\/(HEAD|refs\/)/.test(path));
+    if (hasChangedGitRefs) remarks.push(msg('results.gitChangesStay'));
     for (const { path } of rescued) if (!path.includes('/')) remarks.push(msg('results.rescued', { folder: path }));
     return remarks;
   }
 
-  /** Names the returned files that the command has not seen, or has deleted. The user still has both kinds. */
+  /**
+   * Warns about files that were returned earlier and that this command either could not see or has deleted. In both
+   * cases the user's copy stays as it is.
+   */
   async #remarksOnReturned(isReturnedAgain: (path: string) => boolean): Promise<Text[]> {
     const remarks: Text[] = [];
-    const lacked = [...this.#missing].filter((path) => !isReturnedAgain(path));
+    const lacked = [...this.#missingAtStart].filter((path) => !isReturnedAgain(path));
     if (lacked.length > 0) remarks.push(msg('results.ignoredMissing', { names: formatNameList(lacked) }));
     const missingNow = await this.#findMissing();
-    const deleted = missingNow.filter((path) => !this.#missing.has(path) && !this.#state.mirrored.has(path));
+    const deleted = missingNow.filter((path) => !this.#missingAtStart.has(path) && !this.#state.mirrored.has(path));
     if (deleted.length > 0) remarks.push(msg('results.ignoredDeleted', { names: formatNameList(deleted) }));
     return remarks;
   }
@@ -155,37 +171,43 @@ export class WorkspaceResults {
   }
 
   #storeSelected(selected: readonly SelectedEntry[], hold: BlobPin): Promise<readonly StagedEntry[]> {
-    const found = selected.filter(({ path }) => !isInGitFolder(path));
+    const outsideGit = selected.filter(({ path }) => !isInGitFolder(path));
     const inputs = () => [...this.#state.mirrored.values()].map(({ entry }) => entry);
-    const entries = process.platform === 'win32' ? restoreInputModes(inputs(), found) : found;
+    const entries = process.platform === 'win32' ? restoreInputModes(inputs(), outsideGit) : outsideGit;
     return storeEntries(entries, this.#store, { hold, level: levelOf.workspaces, filesMax: outputFilesMax });
   }
 
-  /** What the command has deleted, and what it has written that stays here. That may be all that is left of a deleted file. */
-  async #findAbsent(
+  /**
+   * Lists the paths that the command has deleted, and the ignored files that it has written but that stay on this
+   * worker ("withheld"). The submitter needs both, because a withheld file may be a deleted file that was moved.
+   */
+  async #findDeletedAndWithheld(
     { changed, deleted, ignored }: Changes,
     { startedAt, isLateInList }: ResultRequest,
     isReturned: (path: string) => boolean,
   ): Promise<{ readonly entries: readonly ResultEntry[]; readonly remarks: readonly Text[] }> {
     const { folder, mirrored, uncheckedFolders } = this.#state;
-    const gone = deleted.filter((path) => !isInGitFolder(path));
+    const deletedInProject = deleted.filter((path) => !isInGitFolder(path));
     const usualDepth = isLateInList ? 'quick' : 'outputs';
     const { written, unchecked } = await findIgnoredChanges(folder, ignored, {
       statReader: this.#store.statReader,
       since: startedAt,
       isMoved: movedAmong(deleted, mirrored),
       isReturned,
-      depth: gone.length > 0 ? 'all' : usualDepth,
+      depth: deletedInProject.length > 0 ? 'all' : usualDepth,
     });
-    const entries: ResultEntry[] = gone.map((path) => ({ type: 'deleted', path }));
-    const withheld = written.filter(({ isCache }) => !isCache || gone.length > 0);
+
+    const entries: ResultEntry[] = deletedInProject.map((path) => ({ type: 'deleted', path }));
+    const withheld = written.filter(({ isCache }) => !isCache || deletedInProject.length > 0);
     for (const { path, isCache } of withheld.slice(0, withheldMax))
       entries.push({ type: 'withheld', path, ...(isCache && { isCache }) });
-    if (gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)))
+    if (deletedInProject.length > 0 && changed.some(({ path }) => isInGitFolder(path)))
       entries.push({ type: 'withheld', path: '.git' });
-    const unnamed = unchecked.filter((path) => !uncheckedFolders.has(path));
-    for (const path of unnamed) uncheckedFolders.add(path);
-    const remarks = unnamed.length === 0 ? [] : [msg('results.ignoredUnchecked', { names: formatNameList(unnamed) })];
+
+    const newlyUnchecked = unchecked.filter((path) => !uncheckedFolders.has(path));
+    for (const path of newlyUnchecked) uncheckedFolders.add(path);
+    const remarks =
+      newlyUnchecked.length === 0 ? [] : [msg('results.ignoredUnchecked', { names: formatNameList(newlyUnchecked) })];
     return { entries, remarks };
   }
 
@@ -200,23 +222,29 @@ export class WorkspaceResults {
     });
   }
 
-  /** A file that has grown in place may have been appended to, and then lacks what the user has changed since. */
+  /**
+   * Classifies a result that an earlier command left in the workspace: `untouched` if this command has not written it,
+   * and `extended` if it has grown in place. An extended file was probably appended to, so it lacks any edits that the
+   * user has made to their copy since.
+   */
   #leftoverKind(file: SelectedFile, isWritten: boolean): StagedFile['leftover'] {
     const { level, mirrored } = this.#state;
     if (!canAt(level()).leftoverFiles || mirrored.has(file.path)) return undefined;
     if (!isWritten) return 'untouched';
     const before = this.#leftovers.get(file.path);
-    return before?.type === 'file' && before.inode === file.inode && before.bytes < file.bytes ? 'extended' : undefined;
+    const hasGrownInPlace = before?.type === 'file' && before.inode === file.inode && before.bytes < file.bytes;
+    return hasGrownInPlace ? 'extended' : undefined;
   }
 
-  /** What the command has written among the files of the set-up. */
+  /** Finds the files that the command has added or changed among those that the set-up installed. */
   async #changesInInstalled(): Promise<readonly SelectedEntry[]> {
     const { folder, mirrored, mirror } = this.#state;
-    const changed = [...(await scanKept(folder, mirrored, mirror))].filter(([path, now]) => {
-      const before = this.#installed.get(path);
-      return before === undefined || (now.type !== 'folder' && !hasSameStat(before, now));
+    const installedNow = await scanKept(folder, mirrored, mirror);
+    const changed = [...installedNow].filter(([path, after]) => {
+      const before = this.#installedAtStart.get(path);
+      return before === undefined || (after.type !== 'folder' && !hasSameStat(before, after));
     });
-    this.addedToInstalled = changed.filter(([path]) => !this.#installed.has(path));
+    this.addedToInstalled = changed.filter(([path]) => !this.#installedAtStart.has(path));
     return toEntries(folder, changed);
   }
 }

@@ -28,9 +28,9 @@ export interface AttemptReporterOptions {
   readonly session: () => SessionId | null;
   readonly propose: (command: Command) => Promise<Result<unknown>>;
   /** Whether the attempt is still open in the log. Only then is its report worth resending. */
-  readonly live: (key: AttemptKey) => boolean;
+  readonly isAttemptOpen: (key: AttemptKey) => boolean;
   /** How many tasks are queued here beyond the slots. Reports are not urgent until these are used up. */
-  readonly next: () => number;
+  readonly queued: () => number;
   /** Whether tasks of the job wait for a machine. Only then does a report cause further assignments. */
   readonly hasWaiting: (job: JobId) => boolean;
 }
@@ -49,15 +49,15 @@ export class AttemptReporter {
 
   constructor(options: AttemptReporterOptions) {
     this.#options = options;
-    this.#timer = new EarliestTimer(options.clock, () => this.#sendDue(false));
+    this.#timer = new EarliestTimer(options.clock, () => this.#sendDue({ withAllResults: false }));
   }
 
   progressed(key: AttemptKey, state: AttemptProgress['state']): void {
     // Only the latest state of an attempt is reported.
-    const afterMs = this.#progressMs();
+    const afterMs = this.#progressDelayMs();
     const due = this.#options.clock.now() + afterMs;
     this.#progress = [
-      ...this.#progress.filter(({ change }) => !isSame(change, key)),
+      ...this.#progress.filter(({ change }) => !isSameAttempt(change, key)),
       { change: { ...keyOf(key), state }, due },
     ];
     this.#timer.within(afterMs);
@@ -65,8 +65,9 @@ export class AttemptReporter {
 
   /** Queues a result. `isLast` means that no other attempt is running whose result could join the batch. */
   finished(result: AttemptResult, isLast = false): void {
-    this.#progress = this.#progress.filter(({ change }) => !isSame(change, result));
-    if (this.#results.push(result) === 1) this.#resultsSince = this.#options.clock.now();
+    this.#progress = this.#progress.filter(({ change }) => !isSameAttempt(change, result));
+    this.#results.push(result);
+    if (this.#results.length === 1) this.#resultsSince = this.#options.clock.now();
     this.#isUrgent ||= result.outcome.type === 'broken' || result.outcome.type === 'returned';
     if (isLast && this.#inFlight === 0) this.flush();
     else this.#flushResultsSoon();
@@ -74,7 +75,7 @@ export class AttemptReporter {
 
   /** Sends the pending results and any due progress at once. */
   flush(): void {
-    this.#sendDue(true);
+    this.#sendDue({ withAllResults: true });
   }
 
   stop(): void {
@@ -87,18 +88,19 @@ export class AttemptReporter {
 
   /** How much longer pending results may wait to be batched with others. */
   #batchWaitMs(): number {
-    const { clock, next, hasWaiting } = this.#options;
+    const { clock, queued, hasWaiting } = this.#options;
     const latest = this.#results.at(-1);
     const urgentCount = latest !== undefined && !hasWaiting(latest.job) ? 0 : this.#results.length;
-    const mayWait = this.#inFlight > 0 || (!this.#isUrgent && urgentCount < next());
+    const mayWait = this.#inFlight > 0 || (!this.#isUrgent && urgentCount < queued());
     return mayWait ? this.#resultsSince + longWindowMs - clock.now() : 0;
   }
 
-  #progressMs(): number {
-    return this.#options.next() > 0 ? longProgressWindowMs : progressWindowMs;
+  #progressDelayMs(): number {
+    return this.#options.queued() > 0 ? longProgressWindowMs : progressWindowMs;
   }
 
-  #sendDue(withAllResults: boolean): void {
+  /** Proposes the progress that is due. Results go too, unless they may still wait and `withAllResults` is false. */
+  #sendDue({ withAllResults }: { readonly withAllResults: boolean }): void {
     this.#timer.cancel();
     const session = this.#options.session();
     if (session === null) {
@@ -109,10 +111,11 @@ export class AttemptReporter {
     const changes = this.#progress.filter(({ due }) => due <= now).map(({ change }) => change);
     this.#progress = this.#progress.filter(({ due }) => due > now);
     // Delay the remaining changes together, or each would get a log entry of its own.
-    const minDelayMs = changes.length === 0 ? 0 : this.#progressMs();
+    const minDelayMs = changes.length === 0 ? 0 : this.#progressDelayMs();
     for (const { due } of this.#progress) this.#timer.within(Math.max(minDelayMs, due - now));
     for (const batch of inBatches(changes, tasksPerCommandMax))
       void this.#options.propose({ type: 'attempts-progressed', session, changes: batch });
+
     // More tasks may have been queued in the meantime, which extends the window.
     if (!withAllResults && changes.length === 0 && this.#batchWaitMs() > 0) return this.#flushResultsSoon();
     const results = this.#results.splice(0);
@@ -129,12 +132,12 @@ export class AttemptReporter {
       count: results.length,
       reason: answer.failure.message,
     });
-    this.#results.push(...results.filter((result) => this.#options.live(result)));
+    this.#results.push(...results.filter((result) => this.#options.isAttemptOpen(result)));
     if (this.#results.length > 0) this.#timer.within(resendMs);
   }
 }
 
-const isSame = (one: AttemptKey, other: AttemptKey): boolean =>
+const isSameAttempt = (one: AttemptKey, other: AttemptKey): boolean =>
   one.token === other.token && one.job === other.job && one.index === other.index;
 
 const keyOf = ({ job, index, attempt, token }: AttemptKey): AttemptKey => ({ job, index, attempt, token });

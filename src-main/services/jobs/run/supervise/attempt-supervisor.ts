@@ -21,7 +21,10 @@ import type { AttemptEnd } from '../attempt/attempt-context.ts';
 export interface SupervisedAttempt {
   readonly work: AttemptWork;
   readonly stop: AbortController;
-  /** Whether handing the task back counts against it, so that it had better wait for an absent submitter. */
+  /**
+   * Whether the job is in the log of an older version. There, handing a task back counts as a failed attempt, so the
+   * attempt keeps waiting for an absent submitter instead.
+   */
   readonly isLegacy: boolean;
   /** Whether the attempt may only run while this machine holds its session in the consensus log. */
   readonly isLeased: boolean;
@@ -47,6 +50,7 @@ interface RunningAttempt {
   state: AttemptProgress['state'];
 }
 
+// Reasons for stopping an attempt through no fault of its task. `refineOutcome` recognises them by identity.
 const callerAway = msg('run.attachedCommandUnreachable');
 const leaseLost = msg('run.disconnectedTooLong');
 const replaced = msg('run.attemptReplaced');
@@ -60,10 +64,11 @@ export class AttemptSupervisor {
   readonly #running = new Map<string, RunningAttempt>();
   /** Attempts that have ended here but not yet in their log. They must not start again. */
   readonly #ended = new Map<string, { readonly key: AttemptKey; readonly store: JobStore }>();
-  readonly #reports = new Map<JobStore, AttemptReporter>();
+  readonly #reporters = new Map<JobStore, AttemptReporter>();
   /** The sessions of this process. Attempts of any other session died with an earlier process. */
   readonly #sessions = new Set<SessionId>();
-  readonly #keptRunning = new Set<RunningAttempt>();
+  /** The running attempts of services, which are kept running and never finish by themselves. */
+  readonly #services = new Set<RunningAttempt>();
   readonly #unfinished = new Set<Promise<void>>();
   #unsubscribe: (() => void) | null = null;
 
@@ -79,11 +84,14 @@ export class AttemptSupervisor {
     return [...this.#running.values()];
   }
 
-  /** Counts, up to `most`, the job's attempts that run here or are about to. */
-  countOf(job: JobId, most: number): number {
+  /** Counts the job's attempts that run here or are about to. Stops counting at `countMax`. */
+  countOf(job: JobId, countMax: number): number {
     let count = 0;
-    for (const { work, state } of this.#running.values())
-      if (work.key.job === job && state !== 'uploading' && ++count >= most) break;
+    for (const { work, state } of this.#running.values()) {
+      if (work.key.job !== job || state === 'uploading') continue;
+      count += 1;
+      if (count >= countMax) break;
+    }
     return count;
   }
 
@@ -96,9 +104,9 @@ export class AttemptSupervisor {
   /** Resolves when all processes have ended. The logs learn of it when the sessions are closed. */
   async stop(): Promise<void> {
     this.#unsubscribe?.();
-    for (const reports of this.#reports.values()) {
-      reports.flush();
-      reports.stop();
+    for (const reporter of this.#reporters.values()) {
+      reporter.flush();
+      reporter.stop();
     }
     this.moveTasks(msg('run.shuttingDown'));
     for (const { stop } of this.#running.values()) stop.abort('this machine is stopping');
@@ -116,7 +124,7 @@ export class AttemptSupervisor {
 
   #onEvent(event: StoreEvent, store: JobStore): void {
     if (event.type !== 'applied') return this.#reconcile(store);
-    for (const { work, stop } of this.#keptRunning) if (isSurplusReplica(store, work)) stop.abort(replaced);
+    for (const { work, stop } of this.#services) if (isSurplusReplica(store, work)) stop.abort(replaced);
     for (const change of event.events) {
       if (!('node' in change) || change.node !== this.#options.self) continue;
       if (change.type === 'session-opened') this.#reconcile(store);
@@ -127,6 +135,7 @@ export class AttemptSupervisor {
     }
   }
 
+  /** Compares all attempts here with one log: stops those that must not go on, and starts or reports the others. */
   #reconcile(store: JobStore): void {
     const { self } = this.#options;
     for (const { work, stop, ...running } of this.#running.values()) {
@@ -138,14 +147,19 @@ export class AttemptSupervisor {
     }
     for (const [name, ended] of this.#ended)
       if (ended.store === store && !isAttemptOpen(store, ended.key)) this.#ended.delete(name);
+
     if (store.session === null) return;
     this.#sessions.add(store.session);
     if (store.writer === null || store.state.sessions.get(store.session) === null) return;
     for (const attempt of store.state.tasks.openOn(self)) {
       const running = this.#running.get(attemptId(attempt.key));
-      if (running === undefined) this.#adopt(store, attempt.key);
-      else if (attempt.state === 'unknown' || (running.state !== 'fetching' && stageOf(running) > stageOf(attempt)))
-        this.#reporterFor(store).progressed(attempt.key, running.state);
+      if (running === undefined) {
+        this.#adopt(store, attempt.key);
+        continue;
+      }
+      const isLogBehind =
+        attempt.state === 'unknown' || (running.state !== 'fetching' && stageOf(running) > stageOf(attempt));
+      if (isLogBehind) this.#reporterFor(store).progressed(attempt.key, running.state);
     }
   }
 
@@ -157,6 +171,7 @@ export class AttemptSupervisor {
     const attempt = findAttemptByKey(task, key);
     if (job === null || task === null || attempt?.endedAt !== null || store.session === null) return;
     if (this.#running.has(attemptId(key)) || this.#ended.has(attemptId(key))) return;
+
     const decline = (outcome: AttemptOutcome): void => this.#report(store, key, { outcome, outputs: null });
     if (!this.#sessions.has(attempt.session)) return decline({ type: 'lost' });
     const { submitter, spec, taskCount, manifest, signature } = job;
@@ -166,12 +181,14 @@ export class AttemptSupervisor {
     if (lacksLease(store, work) || (traitsOf(spec).isExclusive && attempt.state === 'unknown'))
       return decline({ type: 'returned', reason: english(leaseLost) });
     if (mayBeInterrupted(store, work)) return decline({ type: 'returned', reason: english(callerAway) });
+    // Another open attempt of the task wins if it is on this machine too, or if the log has lost track of only this one.
     const isRival = (other: Attempt): boolean =>
       other !== attempt &&
       isOpen(other) &&
       (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
     if (attempt.startedAt !== null || task.attempts.some(isRival))
       return decline({ type: 'returned', reason: english(replaced) });
+
     if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
     const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' });
     this.#unfinished.add(done);
@@ -181,11 +198,11 @@ export class AttemptSupervisor {
   async #run(running: RunningAttempt): Promise<void> {
     const { work, store, stop } = running;
     const { key, spec } = work;
-    const reports = this.#reporterFor(store);
+    const reporter = this.#reporterFor(store);
     this.#running.set(attemptId(key), running);
-    if (traitsOf(spec).isService) this.#keptRunning.add(running);
+    if (traitsOf(spec).isService) this.#services.add(running);
     const { clock } = this.#options;
-    const since: Partial<Record<AttemptProgress['state'], number>> = {};
+    const enteredAt: Partial<Record<AttemptProgress['state'], number>> = {};
     const end = await this.#options.run({
       work,
       stop,
@@ -193,16 +210,16 @@ export class AttemptSupervisor {
       isLeased: traitsOf(spec).isLeased,
       progressed: (state) => {
         running.state = state;
-        since[state] ??= clock.now();
-        if (isAttemptOpen(store, key)) reports.progressed(key, state);
+        enteredAt[state] ??= clock.now();
+        if (isAttemptOpen(store, key)) reporter.progressed(key, state);
       },
     });
     this.#running.delete(attemptId(key));
-    this.#keptRunning.delete(running);
+    this.#services.delete(running);
     const ranMs =
-      since.running === undefined || !store.state.levels.can.runTimes
+      enteredAt.running === undefined || !store.state.levels.can.runTimes
         ? undefined
-        : Math.max(0, Math.round((since.uploading ?? clock.now()) - since.running));
+        : Math.max(0, Math.round((enteredAt.uploading ?? clock.now()) - enteredAt.running));
     this.#report(store, key, { ...end, outcome: refineOutcome(end.outcome, running) }, ranMs);
     await this.#options.cleanUp(work, end);
   }
@@ -219,32 +236,36 @@ export class AttemptSupervisor {
 
   #reporterFor(store: JobStore): AttemptReporter {
     const { clock, logger, queued } = this.#options;
-    const reports =
-      this.#reports.get(store) ??
+    const reporter =
+      this.#reporters.get(store) ??
       new AttemptReporter({
         clock,
         logger,
         session: () => store.session,
         propose: (command) => store.propose(command, { timeoutMs: noTimeoutMs }),
-        live: (key) => isAttemptOpen(store, key),
-        next: queued,
+        isAttemptOpen: (key) => isAttemptOpen(store, key),
+        queued,
         hasWaiting: (job) => (store.state.tasks.job(job)?.counts.waiting ?? 0) > 0,
       });
-    this.#reports.set(store, reports);
-    return reports;
+    this.#reporters.set(store, reporter);
+    return reporter;
   }
 }
 
 const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
 
+/** Whether the task may only run under a lease, and this machine no longer holds it. */
 const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>
   traitsOf(spec).isExclusive && !store.holdsLease(session);
 
-/** Two attempts of a kept-running task meet when a lost machine returns. Neither would ever finish, so the older stops. */
+/**
+ * Whether a newer attempt of the same service is running, which happens when a lost machine returns. Neither attempt
+ * would ever finish, so the older one stops.
+ */
 function isSurplusReplica({ state }: JobStore, { key, spec }: AttemptWork): boolean {
   const task = traitsOf(spec).isService ? state.tasks.task(key.job, key.index) : null;
-  const own = findAttemptByKey(task, key)?.number ?? Infinity;
-  return task?.attempts.some((other) => other.state === 'running' && other.number > own) === true;
+  const attemptNumber = findAttemptByKey(task, key)?.number ?? Infinity;
+  return task?.attempts.some((other) => other.state === 'running' && other.number > attemptNumber) === true;
 }
 
 /** Whether a `skein run` could have been interrupted without this machine being notified. */
@@ -259,14 +280,13 @@ function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAt
   // A rejection would exclude this machine from the job even after its pause.
   if (outcome.type === 'rejected' && codeOf(outcome.reason) === 'run.ownerRunsNothing')
     return { type: 'returned', reason: english(msg('machine.handedBack')) };
-  const isOnce = !traitsOf(work.spec).mayRepeat;
-  if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
-  if (
-    (stop.signal.reason instanceof PlannedMove && outcome.retryable) ||
-    [leaseLost, callerAway, replaced].some((reason) => reason === stop.signal.reason)
-  )
-    return { type: 'returned', reason: outcome.reason };
-  return isOnce ? { ...outcome, unstarted: true } : outcome;
+  const runsAtMostOnce = !traitsOf(work.spec).mayRepeat;
+  if (outcome.type !== 'broken' || (runsAtMostOnce && state !== 'fetching')) return outcome;
+  const stopReason: unknown = stop.signal.reason;
+  const wasMoved = stopReason instanceof PlannedMove && outcome.retryable;
+  const wasStoppedBlamelessly = [leaseLost, callerAway, replaced].some((reason) => reason === stopReason);
+  if (wasMoved || wasStoppedBlamelessly) return { type: 'returned', reason: outcome.reason };
+  return runsAtMostOnce ? { ...outcome, unstarted: true } : outcome;
 }
 
 export const isAttemptOpen = ({ state }: Pick<JobStore, 'state'>, key: AttemptKey): boolean =>

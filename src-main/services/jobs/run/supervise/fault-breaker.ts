@@ -7,12 +7,14 @@ const faultPause = { firstMs: 2_000, longestMs: 30_000 };
 /** A fault that has not recurred for this long is no longer shown. */
 const shownMs = 10 * 60_000;
 
-/** A circuit breaker: after a fault of its own, such as a failing disk, this machine takes no tasks for a growing time. */
+/**
+ * A circuit breaker: after a fault of its own, such as a failing disk, this machine takes no tasks for a growing time.
+ */
 export class LocalFaultBreaker {
   readonly #clock: Clock;
   readonly #changed: () => void;
-  #last: { readonly message: Text; readonly at: Instant } | null = null;
-  #pauses = 0;
+  #lastFault: { readonly message: Text; readonly at: Instant } | null = null;
+  #pauseCount = 0;
   #cancelPause: (() => void) | null = null;
 
   constructor(clock: Clock, changed: () => void) {
@@ -26,23 +28,27 @@ export class LocalFaultBreaker {
 
   /** The last fault's message; null once a task has run to completion again. */
   get message(): Text | null {
-    return this.#last !== null && this.#clock.now() - this.#last.at < shownMs ? this.#last.message : null;
+    return this.#lastFault !== null && this.#clock.now() - this.#lastFault.at < shownMs
+      ? this.#lastFault.message
+      : null;
   }
 
   record(message: Text): void {
-    this.#last = { message, at: this.#clock.now() };
+    this.#lastFault = { message, at: this.#clock.now() };
     if (this.isPaused) return;
-    this.#cancelPause = this.#clock.setTimer(backoffMs(faultPause, ++this.#pauses), () => {
+    this.#pauseCount += 1;
+    this.#cancelPause = this.#clock.setTimer(backoffMs(faultPause, this.#pauseCount), () => {
       this.#cancelPause = null;
       this.#changed();
     });
     this.#changed();
   }
 
+  /** Call when a task has run to completion. Resets the backoff, unless a pause is in progress. */
   clear(): void {
     if (!this.isPaused) {
-      this.#last = null;
-      this.#pauses = 0;
+      this.#lastFault = null;
+      this.#pauseCount = 0;
     }
   }
 

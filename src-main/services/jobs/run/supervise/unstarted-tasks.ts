@@ -12,9 +12,12 @@ import { mayHandBackLegacy } from '../../log/legacy-jobs.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { SupervisedAttempt } from './attempt-supervisor.ts';
 
-/** Until a task has been here this long, little more is known than when it was assigned. */
+/** A task is not moved before it has been here this long, because little can have changed since it was assigned. */
 const settleMs = 1_000;
-/** Reviews follow the logs' events. Estimates also change as time passes, which matters most while a slot is idle somewhere. */
+/**
+ * How soon the waiting attempts are reviewed. Events in the logs cause a review. Estimates also change as time passes,
+ * which matters most while a slot is idle on some machine.
+ */
 const reviewMs = { afterEvent: 200, withIdleSlot: 1_000, otherwise: 2_000 };
 
 interface UnstartedTasksOptions {
@@ -28,11 +31,14 @@ interface UnstartedTasksOptions {
 
 type Attempt = Pick<SupervisedAttempt, 'work' | 'stop' | 'isLegacy'>;
 
-/** The attempts on this machine that wait for their inputs or for a slot. Hands back those that are better off elsewhere. */
+/**
+ * The attempts on this machine that wait for their inputs or for a slot. Hands back those that are better off
+ * elsewhere.
+ */
 export class UnstartedTasks {
   readonly #options: UnstartedTasksOptions;
-  /** In the order of their arrival. */
-  readonly #since = new Map<Attempt, Instant>();
+  /** When each attempt arrived, oldest first. */
+  readonly #arrivedAt = new Map<Attempt, Instant>();
   readonly #timer: EarliestTimer;
   readonly #unsubscribe: () => void;
 
@@ -40,30 +46,30 @@ export class UnstartedTasks {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => this.#poll());
     this.#unsubscribe = options.stores.onEvent(() => {
-      if (this.#since.size > 0) this.#timer.onTick(reviewMs.afterEvent);
+      if (this.#arrivedAt.size > 0) this.#timer.onTick(reviewMs.afterEvent);
     });
   }
 
   add(attempt: Attempt): void {
-    this.#since.set(attempt, this.#options.clock.now());
+    this.#arrivedAt.set(attempt, this.#options.clock.now());
     this.#timer.within(settleMs);
   }
 
   delete(attempt: Attempt): void {
-    this.#since.delete(attempt);
+    this.#arrivedAt.delete(attempt);
   }
 
   /** Whether a slot stands idle until this attempt's inputs have arrived. */
   isAwaited(attempt: Attempt): boolean {
     let free = this.#options.freeSlots();
-    for (const other of this.#since.keys()) {
+    for (const other of this.#arrivedAt.keys()) {
       free -= other.work.spec.slots;
       if (free < 0 || other === attempt) break;
     }
     return free >= 0;
   }
 
-  /** Called when the attempt has its inputs and a slot. Aborts it if it should move after all; afterwards it never does. */
+  /** Called when the attempt has its inputs and a slot. This is the last chance to hand it back. */
   beforeStart(attempt: Attempt): void {
     if (traitsOf(attempt.work.spec).mayPrefetch && this.#mayMove(attempt))
       this.#review(attempt.work.key.job, [attempt], attempt);
@@ -77,32 +83,37 @@ export class UnstartedTasks {
 
   #mayMove(attempt: Attempt): boolean {
     if (attempt.isLegacy && !mayHandBackLegacy(attempt.work)) return false;
-    return this.#options.clock.now() - (this.#since.get(attempt) ?? Infinity) >= settleMs;
+    return this.#options.clock.now() - (this.#arrivedAt.get(attempt) ?? Infinity) >= settleMs;
   }
 
   #poll(): void {
-    if (this.#since.size === 0) return;
-    const movable = [...this.#since.keys()].filter((attempt) => this.#mayMove(attempt));
+    if (this.#arrivedAt.size === 0) return;
+    const movable = [...this.#arrivedAt.keys()].filter((attempt) => this.#mayMove(attempt));
     const now = this.#options.clock.now();
-    const unsettled = [...this.#since.values()].find((since) => now - since < settleMs);
+    const unsettled = [...this.#arrivedAt.values()].find((arrivedAt) => now - arrivedAt < settleMs);
     if (unsettled !== undefined) this.#timer.within(Math.max(reviewMs.afterEvent, unsettled + settleMs - now));
     this.#timer.onTick(hasIdleSlot(this.#options.view.placement()) ? reviewMs.withIdleSlot : reviewMs.otherwise);
     for (const [job, attempts] of Map.groupBy(movable, ({ work }) => work.key.job)) this.#review(job, attempts);
   }
 
+  /**
+   * Hands back those of a job's `attempts` that would run sooner elsewhere, or whose job has lost its turn. `starting`
+   * is the attempt that is about to start, if any.
+   */
   #review(id: JobId, attempts: readonly Attempt[], starting?: Attempt): void {
     const { self, view } = this.#options;
     const placement = view.placement();
     const job = placement.tasks.record(id);
     if (job === undefined) return;
-    const logged = new Map(placement.tasks.runningOn(self).map((live) => [nameOf(live.key), live]));
-    // Above this index, no other machine could get the task's inputs.
+    const logged = new Map(placement.tasks.runningOn(self).map((live) => [attemptId(live.key), live]));
+    // From this index on, no other machine could get the task's inputs.
     const startable = view.startableTasks(job);
     if (attempts.every(({ work }) => work.key.index >= startable)) return;
-    const moves = planMoves(placement, job, starting && logged.get(nameOf(starting.work.key)));
+    const startingInLog = starting === undefined ? undefined : logged.get(attemptId(starting.work.key));
+    const moves = planMoves(placement, job, startingInLog);
     const mustYield = starting === undefined && hasLostTurn(placement, job, self);
     for (const attempt of attempts) {
-      const live = logged.get(nameOf(attempt.work.key));
+      const live = logged.get(attemptId(attempt.work.key));
       if (live === undefined || live.key.index >= startable) continue;
       if (moves.has(live)) attempt.stop.abort(new PlannedMove(msg('run.soonerElsewhere')));
       else if (mustYield && !this.isAwaited(attempt)) attempt.stop.abort(new PlannedMove(msg('run.lostTurn')));
@@ -110,4 +121,4 @@ export class UnstartedTasks {
   }
 }
 
-const nameOf = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
+const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;

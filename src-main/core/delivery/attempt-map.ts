@@ -42,8 +42,13 @@ export class AttemptNumberMap {
     if (!(index >= 0 && index < tasksPerLongJobMax)) return;
     if (!this.has(name)) this.#size += 1;
     this.#grow(index);
-    if (number === 1) this.#first[index] = value;
-    else this.#laterAttempts.set(index, (this.#laterAttempts.get(index) ?? new Map<string, number>()).set(name, value));
+    if (number === 1) {
+      this.#first[index] = value;
+    } else {
+      const later = this.#laterAttempts.get(index) ?? new Map<string, number>();
+      later.set(name, value);
+      this.#laterAttempts.set(index, later);
+    }
   }
 
   delete(name: string): void {
@@ -62,10 +67,16 @@ export class AttemptNumberMap {
   /** Yields the names in task order, omitting the first `skip`. */
   *names(skip = 0): Generator<string, undefined> {
     if (this.#size === 0) return;
-    let passed = 0;
+    let seen = 0;
     for (let index = 0; index < this.#first.length; index++) {
-      if (this.#first[index] !== 0 && passed++ >= skip) yield attemptName(index, 1);
-      for (const name of this.#laterAttempts.get(index)?.keys() ?? []) if (passed++ >= skip) yield name;
+      if (this.#first[index] !== 0) {
+        seen += 1;
+        if (seen > skip) yield attemptName(index, 1);
+      }
+      for (const name of this.#laterAttempts.get(index)?.keys() ?? []) {
+        seen += 1;
+        if (seen > skip) yield name;
+      }
     }
   }
 
@@ -82,8 +93,8 @@ export class AttemptNumberMap {
 
   #grow(index: number): void {
     if (index < this.#first.length) return;
-    const longer = new Float64Array(Math.min(tasksPerLongJobMax, 2 * index + 1));
-    longer.set(this.#first);
-    this.#first = longer;
+    const grown = new Float64Array(Math.min(tasksPerLongJobMax, 2 * index + 1));
+    grown.set(this.#first);
+    this.#first = grown;
   }
 }

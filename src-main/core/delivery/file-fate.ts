@@ -3,6 +3,7 @@
  * form of job uses these rules, and `docs/reference/file-fates.md` is generated from them.
  */
 
+/** The inputs of the rules. "Here" is the file's path on the submitter. An absent flag counts as false. */
 export interface FileFacts {
   /** What the task did. `cached` is an ignored file that an earlier command left on the worker, and `extended` one that has grown. */
   readonly returned: 'created' | 'edited' | 'unchanged' | 'deleted' | 'cached' | 'extended';
@@ -20,10 +21,10 @@ export interface FileFacts {
   readonly overwrite?: boolean;
   /** The job is expected to edit its inputs: it runs in a project, or `--output` or `--state` names them. */
   readonly editsInputs?: boolean;
-  /** No output pattern limits what the task returns. */
-  readonly isUnnamed?: boolean;
-  /** In a project: `--output` names the file, or it is an earlier result that was too large to send. */
-  readonly isExpected?: boolean;
+  /** The task returns every file that it created or changed, and not only those that `--output` names. */
+  readonly returnsCreatedFiles?: boolean;
+  /** In a project: the file was not sent, and `--output` names it or it is an earlier result too large to send. */
+  readonly isExpectedOutput?: boolean;
   /** In a project: the file came back earlier, the user has changed it, and it was not sent. */
   readonly isEditedResult?: boolean;
 
@@ -32,11 +33,12 @@ export interface FileFacts {
   /** The task appended to a file of the user's that it was not given. */
   readonly lacksOldLines?: boolean;
   /** The file is a log that the command does not name, so its program may have appended to it. */
-  readonly mayBeHistory?: boolean;
+  readonly mayBeAppendedLog?: boolean;
+  /** The file would land among the settings in the user's home folder, and `--output` does not name it. */
   readonly isHomeSetting?: boolean;
   /** The file belongs to a database that is open here, or was when its program crashed. */
   readonly isOpenDatabase?: boolean;
-  /** Another result of this task has a name that this system cannot tell from it. */
+  /** Another result of this task has a name that this file system treats as the same name. */
   readonly isNameTaken?: boolean;
 
   readonly hasTaskFailed?: boolean;
@@ -46,10 +48,14 @@ export interface FileFacts {
   readonly lacksResults?: boolean;
   /** The task returned the file under a name that differs only in letter case, which this disk ignores. */
   readonly isRespelled?: boolean;
+  /** The task deleted a folder that is not empty here. */
   readonly isFolderInUse?: boolean;
-  /** Another task deleted a file with the same content, and neither made anything of its own. */
+  /** Another task deleted a file with the same content, and neither task returned any results. */
   readonly isTwin?: boolean;
-  /** The file has no successor, and the command names a folder outside the one that was sent. */
+  /**
+   * The task may have moved the file out of the folder that was sent: the command names a folder outside it, and no
+   * result has the file's content or base name.
+   */
   readonly mayHaveLeft?: boolean;
   /** The user has run `skein apply`. */
   readonly isConfirmed?: boolean;
@@ -69,13 +75,17 @@ export type KeepReason =
   | 'moved-outside'
   | 'not-empty';
 
+/**
+ * What to do with the file. `beside` saves the result under another name, whereas `set-aside` renames the existing file
+ * and gives the result its name. `discard` drops the result and tells the user, and `none` does nothing silently.
+ */
 export type Fate =
   | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' | 'discard' }
   | { readonly action: 'beside'; readonly reason: BesideReason }
   | { readonly action: 'keep'; readonly reason: KeepReason };
 
 interface Rule {
-  /** The condition in the words of the manual. */
+  /** The condition as the manual prints it. */
   readonly when: string;
   readonly holds: (facts: FileFacts) => boolean | undefined;
   readonly fate: Fate;
@@ -85,153 +95,157 @@ const act = (action: Exclude<Fate, { reason: unknown }>['action']): Fate => ({ a
 const beside = (reason: BesideReason): Fate => ({ action: 'beside', reason });
 const keep = (reason: KeepReason): Fate => ({ action: 'keep', reason });
 
-/** For a file or link that the task returned. The first rule that holds decides. */
+/** The rules for a file or link that the task returned. The first rule that holds decides. */
 export const resultRules: readonly Rule[] = [
   {
     when: 'it is a hidden file or folder in your home folder, and `--output` does not name it',
-    holds: (f) => f.isHomeSetting,
+    holds: (facts) => facts.isHomeSetting,
     fate: beside('setting'),
   },
   {
     when: 'you have deleted the input, and the task did not change it',
-    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrite && f.returned === 'unchanged',
+    holds: (facts) =>
+      facts.here === 'nothing' && facts.isFromHere && !facts.overwrite && facts.returned === 'unchanged',
     fate: act('none'),
   },
   {
     when: 'you have deleted the input, and the job has no `--overwrite`',
-    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrite,
+    holds: (facts) => facts.here === 'nothing' && facts.isFromHere && !facts.overwrite,
     fate: beside('input-gone'),
   },
   {
     when: 'the task [only added lines](inputs-and-results.md#appended-lines)',
-    holds: (f) => f.isAppend && !f.isNameTaken && f.here !== 'folder',
+    holds: (facts) => facts.isAppend && !facts.isNameTaken && facts.here !== 'folder',
     fate: act('append'),
   },
   {
     when: 'the task appended to a file that it was not given',
-    holds: (f) => f.lacksOldLines,
+    holds: (facts) => facts.lacksOldLines,
     fate: beside('old-lines'),
   },
   {
     when: 'the name is free, or the file already has this content',
-    holds: (f) => f.here === 'nothing' || f.here === 'returned',
+    holds: (facts) => facts.here === 'nothing' || facts.here === 'returned',
     fate: act('write'),
   },
   {
     when: 'another result of the task has the same name on this system',
-    holds: (f) => f.isNameTaken,
+    holds: (facts) => facts.isNameTaken,
     fate: beside('existing'),
   },
   {
     when: 'the task left its input as it was, and yours has changed since',
-    holds: (f) => f.returned === 'unchanged' && f.isRecent && (f.isUnnamed || !f.overwrite),
+    holds: (facts) =>
+      facts.returned === 'unchanged' && facts.isRecent && (facts.returnsCreatedFiles || !facts.overwrite),
     fate: act('none'),
   },
   {
     when: 'the file belongs to an SQLite database that is open here',
-    holds: (f) => f.isOpenDatabase && f.returned !== 'unchanged',
+    holds: (facts) => facts.isOpenDatabase && facts.returned !== 'unchanged',
     fate: beside('in-use'),
   },
   {
     when: 'another task of the job has written the file, and the job has `--apply` or no `--output`',
-    holds: (f) => f.producer === 'sibling' && (f.apply || f.isUnnamed),
+    holds: (facts) => facts.producer === 'sibling' && (facts.apply || facts.returnsCreatedFiles),
     fate: beside('sibling'),
   },
   {
     when: 'your file is the version that the task was given, and the job is a project, or has `--apply`, `--overwrite` or an `--output` or `--state` that names it',
-    holds: (f) => f.here === 'given' && (f.apply || f.overwrite || f.editsInputs),
+    holds: (facts) => facts.here === 'given' && (facts.apply || facts.overwrite || facts.editsInputs),
     fate: act('replace'),
   },
   {
     when: 'a later run of the same job has written the file',
-    holds: (f) => f.producer === 'later-run',
+    holds: (facts) => facts.producer === 'later-run',
     fate: beside('existing'),
   },
   {
     when: 'you have saved the file since the job was submitted, or another job has and this one has no `--output`',
-    holds: (f) => f.isRecent && (f.producer === undefined || (f.isUnnamed && f.producer !== 'earlier-run')),
+    holds: (facts) =>
+      facts.isRecent &&
+      (facts.producer === undefined || (facts.returnsCreatedFiles && facts.producer !== 'earlier-run')),
     fate: beside('existing'),
   },
   {
     when: 'an ignored file of yours is in the way, and the run did not write the worker’s version',
-    holds: (f) => f.returned === 'cached' && f.producer === undefined,
+    holds: (facts) => facts.returned === 'cached' && facts.producer === undefined,
     fate: act('discard'),
   },
   {
     when: 'an ignored file of yours is in the way, and the run only extended the worker’s version',
-    holds: (f) => f.returned === 'extended' && f.producer === undefined,
+    holds: (facts) => facts.returned === 'extended' && facts.producer === undefined,
     fate: beside('existing'),
   },
   {
     when: 'you have changed an earlier result in a project, it was not sent, and the job has no `--overwrite`',
-    holds: (f) => f.isEditedResult && !f.overwrite,
+    holds: (facts) => facts.isEditedResult && !facts.overwrite,
     fate: beside('edited'),
   },
   {
     when: 'a folder or a `.log` file of yours, which the command does not name, is in the way',
-    holds: (f) => f.here === 'folder' || (f.mayBeHistory && f.producer === undefined),
+    holds: (facts) => facts.here === 'folder' || (facts.mayBeAppendedLog && facts.producer === undefined),
     fate: beside('existing'),
   },
   {
     when: 'the job has `--overwrite`, or is a project that did not send the file, and `--output` names it or it is this task’s large earlier result',
-    holds: (f) => f.overwrite || f.isExpected,
+    holds: (facts) => facts.overwrite || facts.isExpectedOutput,
     fate: act('replace'),
   },
   {
     when: 'an earlier attempt of the task has written the file',
-    holds: (f) => f.producer === 'this-task',
+    holds: (facts) => facts.producer === 'this-task',
     fate: act('replace'),
   },
   {
     when: 'the file is an earlier result that nobody has edited',
-    holds: (f) => f.producer !== undefined,
+    holds: (facts) => facts.producer !== undefined,
     fate: act('set-aside'),
   },
-  { when: 'the task left its input as it was', holds: (f) => f.returned === 'unchanged', fate: act('none') },
+  { when: 'the task left its input as it was', holds: (facts) => facts.returned === 'unchanged', fate: act('none') },
   { when: 'any other file is in the way', holds: () => true, fate: beside('existing') },
 ];
 
-/** For an input that the task deleted or renamed. Without `--apply`, they say what `skein apply` would do. */
+/** The rules for an input that the task deleted or renamed. Without `--apply`, they say what `skein apply` would do. */
 export const deletionRules: readonly Rule[] = [
-  { when: 'the task failed', holds: (f) => f.hasTaskFailed, fate: keep('task-failed') },
+  { when: 'the task failed', holds: (facts) => facts.hasTaskFailed, fate: keep('task-failed') },
   {
     when: 'the file was not sent from this path, lies behind a link, or the job has `--into` or `--split`',
-    holds: (f) => !f.isFromHere,
+    holds: (facts) => !facts.isFromHere,
     fate: keep('not-from-here'),
   },
-  { when: 'the file is gone here too', holds: (f) => f.here === 'nothing', fate: act('none') },
-  { when: 'only the letter case of its name has changed', holds: (f) => f.isRespelled, fate: act('rename') },
+  { when: 'the file is gone here too', holds: (facts) => facts.here === 'nothing', fate: act('none') },
+  { when: 'only the letter case of its name has changed', holds: (facts) => facts.isRespelled, fate: act('rename') },
   {
     when: 'your file is no longer the version that the task was given',
-    holds: (f) => f.here !== 'given',
+    holds: (facts) => facts.here !== 'given',
     fate: keep('changed'),
   },
   {
     when: 'the file belongs to an SQLite database that is open here',
-    holds: (f) => f.isOpenDatabase,
+    holds: (facts) => facts.isOpenDatabase,
     fate: keep('in-use'),
   },
   {
     when: 'a file that the task created or changed, ignored ones included, is not here under its own name',
-    holds: (f) => f.lacksResults,
+    holds: (facts) => facts.lacksResults,
     fate: keep('results-missing'),
   },
   {
     when: 'other tasks were given the file too, and the job has not succeeded',
-    holds: (f) => f.isStillNeeded,
+    holds: (facts) => facts.isStillNeeded,
     fate: keep('still-needed'),
   },
   {
     when: 'another task deleted a file with the same content, neither returned anything, and you have not run `skein apply`',
-    holds: (f) => f.isTwin && !f.isConfirmed,
+    holds: (facts) => facts.isTwin && !facts.isConfirmed,
     fate: keep('twins'),
   },
   {
     when: 'the command names a folder outside the one that was sent, no result has the file’s content or its name with another ending, and you have not run `skein apply`',
-    holds: (f) => f.mayHaveLeft && !f.isConfirmed,
+    holds: (facts) => facts.mayHaveLeft && !facts.isConfirmed,
     fate: keep('moved-outside'),
   },
-  { when: 'it is a folder that is not empty here', holds: (f) => f.isFolderInUse, fate: keep('not-empty') },
+  { when: 'it is a folder that is not empty here', holds: (facts) => facts.isFolderInUse, fate: keep('not-empty') },
   { when: 'otherwise', holds: () => true, fate: act('delete') },
 ];
 

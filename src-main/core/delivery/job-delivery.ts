@@ -16,30 +16,42 @@ import {
   type ResultState,
 } from './result-states.ts';
 
-/** A job is held while more than this waits in the home, or more than the second if the home is short of space. */
+/** A job is held while more than this many bytes of its results wait in the submitter's home. */
 export const backlogBytesMax = 1_024 ** 3;
+/** The limit that applies instead if the home is short of space. */
 export const shortBacklogBytesMax = 16 * 1_024 ** 2;
-/** So many results of any size may be on their way into a folder that works. */
+/** The home is short of space unless it has room for this many times the backlog. */
+const headroomFactor = 4;
+/** This many results of any size may wait without the job being held, as long as no placement has failed. */
 export const burstResultsMax = 4;
-/** What a result counts at least, which bounds their number too. */
+/** Each result counts as at least this size, so that the limits in bytes also bound the number of results. */
 const resultBytesMin = 16 * 1_024;
 const placementsMax = 64;
 const pollMs = 1_000;
 const retryBackoff = { firstMs: 1_000, longestMs: 60_000 };
 
 /**
- * Takes the results of one job from the end of their tasks into their folder, and holds the job while they cannot get there.
- * `Reason` is an error for the user, which is only passed on.
+ * The state machine that takes each result of one job from the end of its task into the results folder, and holds the
+ * job (starts no more tasks) while results cannot be written. It does no I/O: `step` takes an input and returns
+ * effects, which `services/files/results/result-delivery.ts` carries out. `Reason` is an error for the user, which is
+ * only passed on. See "Delivery" in docs/protocols/files.md.
  */
 export class JobDelivery<Reason> {
   #results = new ResultStates();
-  /** The order of the `queued` results, as two stacks, and the blocked ones that this round of retries has not reached. */
+  /**
+   * `arrived` and `next` are two stacks that form a FIFO queue of the `queued` results. `retries` has the blocked
+   * results that the current round of retries has not reached yet.
+   */
   readonly #order = { arrived: new Array<string>(), next: new Array<string>(), retries: new Array<string>() };
-  /** For each result in `placing`, the state that it came from, and whether it has `ended` again since. */
+  /**
+   * For each result in `placing`: its previous state, and whether another `ended` input has come since the placement
+   * began.
+   */
   readonly #placements = new Map<string, { readonly from: ResultState | undefined; isStale: boolean }>();
   readonly #reasons = new Map<BlockedState, Reason>();
   /** The timers and requests that have not been answered. */
   readonly #outstanding = new Set<DeliveryTimer | 'home' | 'record'>();
+  /** `owned`: delivery has held the job. `taken-over`: the user has held it since, so delivery must not release it. */
   #hold: 'none' | 'owned' | 'taken-over' = 'none';
   #retries = 0;
   #isHomeShort = false;
@@ -50,6 +62,7 @@ export class JobDelivery<Reason> {
     return this.#results;
   }
 
+  /** The number of pending results. At least 1 until the job's record has been read, since it may name more. */
   get pending(): number {
     return this.#results.count(...pendingStates) || Number(this.#outstanding.has('record'));
   }
@@ -58,7 +71,7 @@ export class JobDelivery<Reason> {
     return this.#hold === 'owned';
   }
 
-  /** The latest error of this kind, until every result that had it has got past it. */
+  /** The latest error of this kind. It is cleared once no result is blocked by it or being retried after it. */
   reasonFor(state: BlockedState): Reason | undefined {
     return this.#reasons.get(state);
   }
@@ -66,13 +79,13 @@ export class JobDelivery<Reason> {
   step(input: DeliveryInput<Reason>, job: JobStatus): readonly DeliveryEffect[] {
     if (this.#isClosed) return [];
     this.#effects = [];
-    const before = this.#results.bytes;
+    const bytesBefore = this.#results.bytes;
     this.#apply(input);
     this.#startPlacements();
     this.#watchBlocked();
     const { bytes } = this.#results;
-    if (bytes > before && this.#exceeds(shortBacklogBytesMax))
-      this.#request('home', { type: 'check-home', bytes: 4 * Math.min(bytes, backlogBytesMax) });
+    if (bytes > bytesBefore && this.#hasBacklogOver(shortBacklogBytesMax))
+      this.#request('home', { type: 'check-home', bytes: headroomFactor * Math.min(bytes, backlogBytesMax) });
     this.#adjustHold(job);
     return this.#effects;
   }
@@ -176,10 +189,13 @@ export class JobDelivery<Reason> {
     else this.#results.set(name, outcome.type === 'obsolete' ? undefined : outcome.type);
   }
 
+  /** Clears the errors that no longer block any result, and sets the timers for those that do. */
   #watchBlocked(): void {
-    for (const state of this.#reasons.keys())
-      if (this.#results.count(state) === 0 && ![...this.#placements.values()].some(({ from }) => from === state))
-        this.#reasons.delete(state);
+    for (const state of this.#reasons.keys()) {
+      if (this.#results.count(state) > 0) continue;
+      const isBeingRetried = [...this.#placements.values()].some(({ from }) => from === state);
+      if (!isBeingRetried) this.#reasons.delete(state);
+    }
     if (this.#reasons.size === 0) this.#retries = 0;
     if (this.#results.count(...blockedStates) > 0)
       this.#request('retry', {
@@ -192,6 +208,7 @@ export class JobDelivery<Reason> {
   }
 
   #timerFired(timer: DeliveryTimer): void {
+    // A poll stays outstanding until `folder-checked` answers it.
     if (timer === 'poll') this.#effects.push({ type: 'check-folder' });
     else this.#outstanding.delete(timer);
     if (timer !== 'retry') return;
@@ -203,26 +220,28 @@ export class JobDelivery<Reason> {
     if (this.#order.retries.length === 0) this.#order.retries = [...this.#results.names(...blockedStates)].reverse();
   }
 
-  #exceeds(bytes: number): boolean {
+  #hasBacklogOver(bytes: number): boolean {
     const isBacklog = this.#reasons.size > 0 || this.#results.count(...backlogStates) > burstResultsMax;
     return isBacklog && this.#results.bytes > bytes;
   }
 
+  /** Holds the job while its results cannot be placed or pile up, and releases it afterwards. */
   #adjustHold({ isHeld, hasWaitingTasks, hasEnded }: JobStatus): void {
     if (this.#outstanding.has('hold')) return;
     if (this.#hold === 'taken-over') return this.#request('hold', { type: 'disown-hold' });
     const isFolderUnusable = this.#reasons.has('no-folder') || this.#reasons.has('no-space');
-    if (isFolderUnusable || this.#exceeds(this.#isHomeShort ? shortBacklogBytesMax : backlogBytesMax)) {
+    if (isFolderUnusable || this.#hasBacklogOver(this.#isHomeShort ? shortBacklogBytesMax : backlogBytesMax)) {
       if (isHeld || !hasWaitingTasks) return;
       this.#hold = 'owned';
       return this.#request('hold', { type: 'hold' });
     }
-    // After a restart, what blocks the results is only known once each has been tried.
+    // After a restart, it is not known whether results are blocked until each has been tried.
     const isSettled = this.#results.count('locating', 'queued', 'placing') === 0 && !this.#outstanding.has('home');
-    // The log refuses to release a job that has ended, so that waits for a retry.
+    // The log refuses to release a job that has ended, so the release waits until its tasks are retried.
     if (this.#hold === 'owned' && isSettled && !hasEnded) this.#request('hold', { type: 'release' });
   }
 
+  /** Emits the effect unless the same request is still unanswered. */
   #request(key: DeliveryTimer | 'home', effect: DeliveryEffect): void {
     if (!this.#outstanding.has(key)) this.#effects.push(effect);
     this.#outstanding.add(key);

@@ -1,12 +1,14 @@
+/** The inputs and effects of the delivery state machine in `job-delivery.ts`. */
 import type { BlockedState } from './result-states.ts';
 
-/** What the log says about the job at the time of an input. */
+/** The job's state in the log at the time of an input. */
 export interface JobStatus {
   readonly isHeld: boolean;
   readonly hasWaitingTasks: boolean;
   readonly hasEnded: boolean;
 }
 
+/** Where an attempt's results are. `home` is the submitter's blob store, and `folder` the results folder. */
 export type ResultLocation =
   | { readonly at: 'home'; readonly bytes: number }
   /** `nowhere`: the attempt has no results. */
@@ -21,11 +23,11 @@ export type DeliveryTimer = 'retry' | 'poll' | 'hold';
 
 /** `name` is an `attemptName`. */
 export type DeliveryInput<Reason> =
-  /** Until `opened`, there may be results that no input has named yet. */
+  /** The job's record is being read. Until `opened`, there may be results that no input has named yet. */
   | { readonly type: 'opening' }
   /** The job's record has been read. It says whether delivery held the job before a restart. */
   | { readonly type: 'opened'; readonly ownsHold: boolean }
-  /** The attempt has decided its task. Repeated when its files arrive or are joined. */
+  /** The attempt has ended, and its result counts for its task. Sent again when its files arrive or are joined. */
   | { readonly type: 'ended'; readonly name: string }
   | { readonly type: 'located'; readonly name: string; readonly location: ResultLocation }
   /** The worker has agreed to send a deferred result. */

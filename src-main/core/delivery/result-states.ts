@@ -1,3 +1,4 @@
+/** The states that a task's results pass through on the submitter, and a compact table of them for `JobDelivery`. */
 import type { TaskRange } from '../../../shared/domain/task-activity.ts';
 import { AttemptNumberMap, parseAttemptName } from './attempt-map.ts';
 
@@ -16,14 +17,20 @@ const states = [...unplacedStates, 'placed'] as const;
 export type ResultState = (typeof states)[number];
 
 const radix = states.length + 1;
-/** Keeps the packed number exact, whatever size a worker reports. */
+/** Sizes are capped so that the packed number stays an exact integer, whatever size a worker reports. */
 const bytesMax = 2 ** 40;
 
-/** The state and size of each result of a job, by attempt name. Both share one number, because there may be a million. */
+/**
+ * The state and size of each result of a job, by attempt name. A job may have a million results, so both are packed
+ * into one number: `bytes * radix + (index in states) + 1`.
+ */
 export class ResultStates {
   readonly #packed = new AttemptNumberMap();
   readonly #counts = new Map<ResultState | undefined, number>();
-  /** No earlier task has a result in that state, so that a search need not pass all that are placed. */
+  /**
+   * For each state, a task index below which no result has that state. Searches start there, and skip the placed
+   * results.
+   */
   readonly #searchFrom = new Map<ResultState | undefined, number>();
   #bytes = 0;
 
@@ -56,21 +63,25 @@ export class ResultStates {
     return wanted.includes(this.get(name));
   }
 
-  /** In task order. */
+  /** The attempts whose results are in one of the `wanted` states, in task order. */
   *names(...wanted: readonly ResultState[]): Generator<string, undefined> {
     for (const index of this.#tasks(wanted))
       for (const name of this.#packed.ofTask(index)) if (this.is(name, ...wanted)) yield name;
   }
 
-  /** The tasks with pending results. If that takes more than `max` ranges, the last one includes other tasks. */
+  /**
+   * The tasks with pending results, as ranges of indices. If more than `max` ranges are needed, the last one is widened
+   * and includes other tasks too.
+   */
   pendingRanges(max: number): TaskRange[] {
-    const ranges: [number, number][] = [];
-    let left = this.count(...pendingStates);
+    const ranges: [first: number, last: number][] = [];
+    let remaining = this.count(...pendingStates);
     for (const index of this.#tasks(pendingStates)) {
-      const last = ranges.at(-1);
-      if (last !== undefined && (last[1] === index - 1 || ranges.length >= max)) last[1] = index;
+      const range = ranges.at(-1);
+      if (range !== undefined && (range[1] === index - 1 || ranges.length >= max)) range[1] = index;
       else ranges.push([index, index]);
-      if (--left === 0) break;
+      remaining -= 1;
+      if (remaining === 0) break;
     }
     return ranges;
   }
@@ -88,6 +99,7 @@ export class ResultStates {
     return this.#searchFrom.get(state) ?? Infinity;
   }
 
+  /** Adds a result to the totals, or subtracts it. */
   #tally(name: string, sign: 1 | -1): void {
     const state = this.get(name);
     this.#counts.set(state, (this.#counts.get(state) ?? 0) + sign);

@@ -42,12 +42,12 @@ async function listFolder(input: string): Promise<Folder> {
       throw usageError(msg('files.notAFolder', { path }), msg('files.giveParentFolder'));
     const found = await readdir(path, { withFileTypes: true });
     // Hidden entries are rarely wanted, and home folders are full of them.
-    const shown = found
+    const visible = found
       .filter((entry) => !entry.name.startsWith('.'))
       .map((entry) => ({ name: entry.name, folder: entry.isDirectory() }))
       .sort((left, right) => Number(right.folder) - Number(left.folder) || compareText(left.name, right.name));
     const entries = await Promise.all(
-      shown.slice(0, entriesMax).map(async (entry) => ({
+      visible.slice(0, entriesMax).map(async (entry) => ({
         ...entry,
         // A file may disappear between the listing and this stat.
         bytes: entry.folder ? 0 : ((await stat(join(path, entry.name)).catch(() => null))?.size ?? 0),
@@ -55,7 +55,7 @@ async function listFolder(input: string): Promise<Folder> {
     );
     const writable = await succeeds(access(path, constants.W_OK));
     const parent = dirname(path);
-    return { path, parent: parent === path ? null : parent, writable, entries, total: shown.length };
+    return { path, parent: parent === path ? null : parent, writable, entries, total: visible.length };
   } catch (error) {
     if (error instanceof FailureError) throw error;
     throw folderFailure(path, error);

@@ -63,8 +63,8 @@ export function createResultsService(
       const peer = requirePeer(holder);
       return peer.jobInfo.inputsOf((await locateResults(peer, selector)).job, from);
     },
-    apply: (asked) => changeFolder(requirePeer(holder), 'apply', asked),
-    undo: (asked) => changeFolder(requirePeer(holder), 'undo', asked),
+    apply: (request) => changeFolder(requirePeer(holder), 'apply', request),
+    undo: (request) => changeFolder(requirePeer(holder), 'undo', request),
     reveal: async ({ selector }) => {
       const { folder } = await locateResults(requirePeer(holder), selector);
       if (folder !== null && (await fileManager?.show(folder)) === true) return {};
@@ -99,6 +99,7 @@ export function createResultsService(
   };
 }
 
+/** Serves a browser's download. The ticket, which `results.download` has signed, says which results it may have. */
 export const createResultDownload =
   (holder: PeerHolder<ResultsDependencies>, clock: Clock): ResultDownload =>
   async (ticket) => {
@@ -120,7 +121,7 @@ async function locateResults(peer: ResultsDependencies, selector: string): Promi
   if (job.submitter !== peer.self) return { job, folder: null, reader: peer.remoteResults.readerOf(job) };
   const results = await JobResults.of(peer, job);
   if (results !== null)
-    return { job, folder: results.folder, reader: createLocalResultsReader(results, { changed: true }) };
+    return { job, folder: results.folder, reader: createLocalResultsReader(results, { includeChanged: true }) };
   const message = msg('results.locationForgotten', { id: job.id });
   throw failureError('not-found', message, msg('results.lookInJobFolder'));
 }
@@ -131,9 +132,9 @@ const sign = (text: string): string => createHmac('sha256', signingKey).update(t
 
 function verifyTicket(ticket: string, now: number): ResultSelection | null {
   const [text = '', signature = ''] = ticket.split('.');
-  const shown = Buffer.from(signature);
-  const own = Buffer.from(sign(text));
-  if (shown.length !== own.length || !timingSafeEqual(shown, own)) return null;
+  const presented = Buffer.from(signature);
+  const expected = Buffer.from(sign(text));
+  if (presented.length !== expected.length || !timingSafeEqual(presented, expected)) return null;
   const { data } = ticketSchema.safeParse(parseJson(Buffer.from(text, 'base64url').toString('utf8')));
   return data !== undefined && data.until > now ? data.wanted : null;
 }

@@ -26,7 +26,7 @@ test('optional settings may be forbidden, but not on a failing disk', () => {
 });
 
 test('an unreadable record is reported once and read again', async () => {
-  const job = { id: 1, record: null, waits: '' } as OwnJob;
+  const job = { id: 1, record: null, waitReason: '' } as OwnJob;
   const shown: string[] = [];
   let reads = 0;
   const options = {
@@ -36,9 +36,9 @@ test('an unreadable record is reported once and read again', async () => {
     replica: { state: () => ({ tasks: { job: () => job } }) },
     clock: { setTimer: (_: number, fire: () => void) => queueMicrotask(fire) },
     logger: { warn: () => undefined },
-    changed: () => shown.push(english(job.waits)),
+    changed: () => shown.push(english(job.waitReason)),
   } as unknown as DeliveryIoOptions;
   const io = new DeliveryIo(options, new AbortController().signal, () => undefined);
   expect(await Promise.all([io.locate(job, 'a'), io.locate(job, 'b')])).toEqual([{ at: 'folder' }, { at: 'folder' }]);
-  expect([reads, shown, job.waits]).toEqual([3, ['/a: EIO'], '']);
+  expect([reads, shown, job.waitReason]).toEqual([3, ['/a: EIO'], '']);
 });

@@ -44,7 +44,7 @@ it.each([
   const { entries } = unwrapResult(await selectFiles([expandPattern(pattern, item)], options));
   const links = entries.map(({ path }) => link(path));
   expect(links.length).toBeGreaterThan(0);
-  expect(partitionRequestedOutputs(links, [pattern], item)).toEqual({ asked: links, strange: [] });
+  expect(partitionRequestedOutputs(links, [pattern], item)).toEqual({ requested: links, unrequested: [] });
 });
 
 it.each([
@@ -56,7 +56,7 @@ it.each([
     ['a.txt.exe', '.b'],
   ],
 ])('rejects files that %j does not match', (patterns, wanted, others) => {
-  const { asked, strange } = partitionRequestedOutputs([...others, ...wanted].map(link), patterns, item);
-  expect(asked.map(({ path }) => path)).toEqual(wanted);
-  expect(strange.map(({ path }) => path)).toEqual(others);
+  const { requested, unrequested } = partitionRequestedOutputs([...others, ...wanted].map(link), patterns, item);
+  expect(requested.map(({ path }) => path)).toEqual(wanted);
+  expect(unrequested.map(({ path }) => path)).toEqual(others);
 });

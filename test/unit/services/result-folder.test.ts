@@ -35,7 +35,7 @@ describe('results', () => {
   const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
 
   const firstResults = async () => ({
-    isUnnamed: false,
+    returnsCreatedFiles: false,
     submittedAt: Infinity,
     umask: 0o022,
     given: () => undefined,
@@ -64,11 +64,11 @@ describe('results', () => {
     const results = new ResultFolder(folder, {
       store,
       mutex: new KeyedMutex(),
-      from: 'job 7',
+      producerName: 'job 7',
       overwrite: true,
       platform: 'linux',
       ...(await firstResults()),
-      isUnnamed: true,
+      returnsCreatedFiles: true,
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
     await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
@@ -86,7 +86,7 @@ describe('results', () => {
     const results = new ResultFolder(folder, {
       store,
       mutex: new KeyedMutex(),
-      from: 'job 7',
+      producerName: 'job 7',
       overwrite: false,
       platform: 'linux',
       ...(await firstResults()),
@@ -109,11 +109,11 @@ describe('results', () => {
         { type: 'folder', path: 'cache', mode: 0o555, modifiedMs: null },
         await file('cache/one', 'one'),
       ];
-      const place = async (from: string) => {
+      const place = async (producerName: string) => {
         const results = new ResultFolder(folder, {
           store,
           mutex: new KeyedMutex(),
-          from,
+          producerName,
           overwrite: false,
           platform: 'linux',
           ...(await firstResults()),
@@ -141,7 +141,7 @@ describe('results', () => {
       const windows = new ResultFolder(folder, {
         store,
         mutex: new KeyedMutex(),
-        from: 'job 7',
+        producerName: 'job 7',
         overwrite: true,
         platform: 'win32',
         ...(await firstResults()),

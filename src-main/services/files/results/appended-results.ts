@@ -10,46 +10,54 @@ import { isSameContent, sameBytes } from '../manifests/compare-files.ts';
 import { compileGlobMatcher } from '../paths/glob-matcher.ts';
 import { composed } from '../../../os/composed-names.ts';
 
-type Rule = 'merged' | 'kept' | null;
+/**
+ * `merged`: the task's new lines are added to the user's file. `kept`: the same if the file was sent to the task; if it
+ * was not, the user's file is never replaced. See `AppendedFiles`.
+ */
+type AppendRule = 'merged' | 'kept' | null;
 
-const rules = new WeakMap<AppendedFiles, (path: string) => Rule>();
+const compiledRules = new WeakMap<AppendedFiles, (path: string) => AppendRule>();
 
-/** Null if the job is not known to append to this path. */
-export function appendRuleFor(files: AppendedFiles | undefined, path: string): Rule {
+/** Returns null if the job's command line does not show that it appends to this path. */
+export function appendRuleFor(files: AppendedFiles | undefined, path: string): AppendRule {
   if (files === undefined) return null;
-  const ruleFor = rules.get(files) ?? compileRules(files);
-  rules.set(files, ruleFor);
+  const ruleFor = compiledRules.get(files) ?? compileRules(files);
+  compiledRules.set(files, ruleFor);
   return ruleFor(path) ?? ruleFor(composed(path));
 }
 
-function compileRules(files: AppendedFiles): (path: string) => Rule {
+function compileRules(files: AppendedFiles): (path: string) => AppendRule {
   const merged = new Set(files.merged);
   const kept = new Set(files.kept);
-  const names = files.kept.flatMap((path) => (path.startsWith('*/') ? compileGlobMatcher(path.slice(2)) : []));
+  const namePatterns = files.kept.flatMap((path) => (path.startsWith('*/') ? compileGlobMatcher(path.slice(2)) : []));
+  // A pattern of nothing but stars and slashes would exempt every name, so it is ignored.
   const replaced = files.replaced.filter((path) => /[^*/]/.test(path)).map((path) => compileGlobMatcher(path));
   return (path) => {
     if (merged.has(path)) return 'merged';
-    const mayBeMeant =
-      names.some((matches) => matches(posix.basename(path))) && !replaced.some((matches) => matches(path));
-    return kept.has(path) || mayBeMeant ? 'kept' : null;
+    const matchesByName =
+      namePatterns.some((matches) => matches(posix.basename(path))) && !replaced.some((matches) => matches(path));
+    return kept.has(path) || matchesByName ? 'kept' : null;
   };
 }
 
-/** Where one task's lines begin in each file. Placement is repeated after a crash, a full disk or a retry. */
+/**
+ * Records where one task's lines begin in each file. Placement is repeated after a crash, a full disk or a retry, and
+ * must not append the lines twice.
+ */
 export interface AppendJournal {
   offsetOf(path: string): number | undefined;
-  /** On disk when it resolves. */
+  /** The offset is on disk when this resolves. */
   record(path: string, offset: number, text?: AddedText): Promise<void>;
 }
 
-/** The offsets of one job's appends. */
+/** The offset at which each task of a job has appended to each file, rebuilt from the submission record. */
 export class AppendOffsets {
-  readonly #byTask = new Map<string, number>();
-  readonly #latest = new Map<string, string>();
+  readonly #offsets = new Map<string, number>();
+  readonly #latestKeyByPath = new Map<string, string>();
   readonly #texts = new Map<number, AppendedTexts>();
 
   of(task: number, path: string): number | undefined {
-    return this.#byTask.get(`${task} ${path}`);
+    return this.#offsets.get(`${task} ${path}`);
   }
 
   /** Empty for the records of releases up to 0.6. */
@@ -62,15 +70,16 @@ export class AppendOffsets {
   }
 
   add(task: number, path: string, offset: number): void {
-    // The previous task wrote nothing, and must not take these lines for its own.
-    const previous = this.#latest.get(path) ?? '';
-    if (this.#byTask.get(previous) === offset) this.#byTask.delete(previous);
-    this.#byTask.set(`${task} ${path}`, offset);
-    this.#latest.set(path, `${task} ${path}`);
+    // If the previous task recorded the same offset, it never wrote its lines. Forget that offset, or a repeat of its
+    // placement could mistake this task's lines for its own.
+    const previous = this.#latestKeyByPath.get(path) ?? '';
+    if (this.#offsets.get(previous) === offset) this.#offsets.delete(previous);
+    this.#offsets.set(`${task} ${path}`, offset);
+    this.#latestKeyByPath.set(path, `${task} ${path}`);
   }
 }
 
-/** What a task added to the file that it was sent; null if it also changed what was there. */
+/** Returns the part that a task appended to the file that it was sent; null if it also changed the existing content. */
 export async function addedPart(result: StagedFile, sent: StagedFile, store: ContentStore): Promise<StagedFile | null> {
   const isExtended = result.bytes >= sent.bytes && (await isSameContent({ ...result, bytes: sent.bytes }, sent, store));
   return isExtended ? { ...result, at: result.at + sent.bytes, bytes: result.bytes - sent.bytes } : null;
@@ -90,6 +99,7 @@ export async function appendedBytes(
   return blob !== null && (await sameBytes({ path, at: offset }, { path: blob, at: part.at }, bytes)) ? bytes : 0;
 }
 
+/** Marks the results that were appended to a file, for the ledger. */
 export const withAppendMarks = (
   results: readonly PlacedResult[],
   { appendOffsets }: { readonly appendOffsets: Pick<AppendOffsets, 'of'> },

@@ -1,4 +1,7 @@
-/** The sentences about what a job has changed in its folder, and what it has not. */
+/**
+ * Formats the summary that users see when a job has ended: which files it changed in its folder, and which it left
+ * alone and why.
+ */
 import { flagsForAll, formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { sentences, type Text } from '../../../../shared/language/message.ts';
@@ -6,7 +9,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { ChangeNotice, LeftReason, Settlement } from '../../../formats/change-log.ts';
 import { undoDays } from '../history/undo-store.ts';
 
-const reasons = {
+const reasonMessages = {
   changed: 'changes.becauseChanged',
   conflict: 'changes.becauseConflict',
   'in-use': 'changes.becauseInUse',
@@ -25,7 +28,7 @@ const reasons = {
   renamed: 'changes.becauseRenamed',
 } as const;
 
-const messages = {
+const noticeMessages = {
   'to-edit': 'changes.toEdit',
   'to-delete': 'changes.toDelete',
   deleted: 'changes.deleted',
@@ -44,16 +47,17 @@ const messages = {
   header: 'changes.header',
 } as const;
 
-const undoable: ReadonlySet<ChangeNotice['kind']> = new Set(['replaced', 'renamed', 'deleted']);
+const undoableKinds: ReadonlySet<ChangeNotice['kind']> = new Set(['replaced', 'renamed', 'deleted']);
 
+/** Says why `apply` or `undo` left a file as it is. `causes` are the files that the reason is about. */
 export const describeLeft = (job: JobId, reason: LeftReason, causes: readonly string[] = []): Text =>
-  msg(reasons[reason], { job, causes: formatNameList(causes), days: undoDays });
+  msg(reasonMessages[reason], { job, causes: formatNameList(causes), days: undoDays });
 
 export const describeNotice = (
   job: JobId,
   { kind, names, count, reason = 'changed', causes, patterns = names }: ChangeNotice,
 ): Text =>
-  msg(messages[kind], {
+  msg(noticeMessages[kind], {
     job,
     count,
     names: formatNameList(names, count),
@@ -61,9 +65,10 @@ export const describeNotice = (
     flags: flagsForAll('--output', patterns),
   });
 
+/** The lines of a job's summary. The last one about a change that can be undone also says how to undo it. */
 export function describeChanges(job: JobId, { notices = [], isUndone }: Partial<Settlement> = {}): readonly Text[] {
   if (isUndone === true) return [msg('changes.undone', { job })];
-  const lastUndoable = notices.findLast(({ kind }) => undoable.has(kind));
+  const lastUndoable = notices.findLast(({ kind }) => undoableKinds.has(kind));
   // Results that could not be written are the job's error instead.
   return notices
     .filter(({ kind }) => kind !== 'not-written')

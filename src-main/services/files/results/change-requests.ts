@@ -1,4 +1,7 @@
-/** Answers `results.apply` and `results.undo`. */
+/**
+ * Handles the API calls `results.apply` and `results.undo`: selects the job, checks that its folder may be changed now,
+ * has `FolderChanges` make the changes, and formats the report.
+ */
 import { type ChangeReportView, reportedFilesMax } from '../../../../shared/contract/results.ts';
 import { failureError, usageError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -10,7 +13,7 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
 import { undoDays } from '../history/undo-store.ts';
 import { describeLeft } from './change-notices.ts';
-import type { ChangeAction } from './folder-changes.ts';
+import type { ChangeAction, ChangeOutcome } from './folder-changes.ts';
 import type { JobResultsDependencies } from './job-results.ts';
 
 interface ChangeRequestInput {
@@ -19,15 +22,15 @@ interface ChangeRequestInput {
   readonly dryRun?: boolean | undefined;
 }
 
+interface ChangeFolderDependencies extends JobResultsDependencies {
+  readonly membership: MembershipSet;
+  readonly clock: Clock;
+}
+
+const undoMs = undoDays * 24 * 3_600_000;
+
 export async function changeFolder(
-  {
-    self,
-    replica,
-    delivery,
-    membership,
-    submissions,
-    clock,
-  }: JobResultsDependencies & { readonly membership: MembershipSet; readonly clock: Clock },
+  { self, replica, delivery, membership, submissions, clock }: ChangeFolderDependencies,
   action: ChangeAction,
   request: ChangeRequestInput,
 ): Promise<Unrendered<ChangeReportView>> {
@@ -38,6 +41,7 @@ export async function changeFolder(
     const { name } = nodeRef(membership, job.submitter);
     throw failureError('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
   }
+
   const { pending = 0, deferred, error = '' } = delivery.stateOf(id) ?? {};
   if (pending > 0 && error !== '')
     throw failureError('precondition-failed', error, msg('changes.removeFirst', { job: id }));
@@ -53,24 +57,30 @@ export async function changeFolder(
       msg('changes.notFetched', { job: id }),
       msg('changes.fetchFirst', { job: id }),
     );
+
   const outcome = await delivery.change(id, job, { action, isPreview: dryRun, cwd });
   if (outcome === null) {
-    const record = job && (await submissions.read(job.manifest));
-    // Releases up to 0.6 kept no log.
-    if (job === null || clock.wall() - job.submittedAt > undoDays * 24 * 3_600_000 || record?.sentFrom === undefined)
+    const record = job === null ? null : await submissions.read(job.manifest);
+    const hasExpired = job === null || clock.wall() - job.submittedAt > undoMs;
+    // Releases up to 0.6 recorded neither `sentFrom` nor a change log.
+    if (hasExpired || record?.sentFrom === undefined)
       throw failureError(
         'not-found',
         msg('changes.notOnRecord', { job: id }),
         msg('changes.keptFor', { days: undoDays }),
       );
   }
+  return formatReport(id, outcome);
+}
+
+function formatReport(id: JobId, outcome: ChangeOutcome | null): Unrendered<ChangeReportView> {
   const { folder = '', done = [], left = [] } = outcome ?? {};
   return {
     job: id,
     folder,
-    files: done.slice(0, reportedFilesMax).map(({ name, action: what, isFolder, newName }) => ({
+    files: done.slice(0, reportedFilesMax).map(({ name, action, isFolder, newName }) => ({
       path: readableName(name) + (isFolder ? '/' : ''),
-      action: what,
+      action,
       ...(newName !== undefined && { to: readableName(newName) }),
     })),
     fileCount: done.length,
@@ -81,6 +91,7 @@ export async function changeFolder(
   };
 }
 
+/** Without a selector, the job is the one that last changed the folder `cwd`. */
 async function selectedJob(
   { self, replica, delivery }: Pick<JobResultsDependencies, 'self' | 'replica' | 'delivery'>,
   { selector, cwd }: ChangeRequestInput,
@@ -93,7 +104,7 @@ async function selectedJob(
     const message = msg('changes.nothingToUndo', { folder: readableName(cwd) });
     throw failureError('not-found', message, msg('changes.keptFor', { days: undoDays }));
   }
-  // The copies outlive the job's place in the list.
+  // A number is not looked up, because a job can still be undone after it has left the list of jobs.
   if (/^\d+$/.test(selector)) return jobId(Number(selector));
   const { job, index } = parseJobSelector(replica.state(), self, selector);
   if (index !== null) throw usageError(msg('changes.wholeJobsOnly', { selector }), msg('changes.nameTheJob', { job }));

@@ -18,7 +18,7 @@ import { readOutputList } from '../manifests/manifest-codec.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
 import { createFolder } from '../writer/create-folder.ts';
 import { taskEndedBy } from './attempt-names.ts';
-import { absenceOf, freeBytesAt, knownPartOf } from './destination.ts';
+import { absenceOf, freeBytesAt, knownExistingPartOf } from './destination.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
@@ -28,7 +28,10 @@ import type { RecordedAttempt } from './submission-records.ts';
 
 const concurrentPlacementsMax = 4;
 const rereadMs = 5_000;
-/** Less than this is noise from other programs, and no reason to try a full disk again early. */
+/**
+ * A full disk is retried early only if at least this much has been freed. Smaller changes are noise from other
+ * programs.
+ */
 const freedBytesMin = 1_024 ** 2;
 const fullDiskCodes: ReadonlySet<unknown> = new Set(['disk-full', 'ENOSPC', 'EDQUOT']);
 
@@ -37,22 +40,25 @@ type Outcome = PlacementOutcome<DeliveryProblem>;
 export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOptions {
   /** Returns the blobs that the store must retain, not counting this attempt's results. */
   readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
-  /** Called when a write to the home has failed, so that a full disk gives up its reserve. */
+  /** Called when a write to the home has failed, so that the space reserved for a full disk is released. */
   readonly reportNoSpace?: () => Promise<unknown>;
   readonly clock: Clock;
   readonly changed: () => void;
   readonly folderCreated?: () => void;
 }
 
-/** Carries out the effects of `JobDelivery` on the disks and in the log. Errors become outcomes. */
+/**
+ * Carries out the effects of the `JobDelivery` state machine: finds results, writes them to their folder, and holds or
+ * releases the job. Errors are returned as outcomes for the state machine, and not thrown.
+ */
 export class DeliveryIo {
   readonly placer: ResultPlacer;
   readonly pieces: PieceResults;
   readonly changes: FolderChanges;
   readonly #options: DeliveryIoOptions;
   readonly #stopping: AbortSignal;
-  readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
-  readonly #freeWhenFull = new WeakMap<OwnJob, number>();
+  readonly #placements = new ConcurrencyLimiter(concurrentPlacementsMax);
+  readonly #freeBytesWhenFull = new WeakMap<OwnJob, number>();
   readonly #reading = new WeakMap<OwnJob, Promise<void>>();
 
   constructor(options: DeliveryIoOptions, stopping: AbortSignal, onJoined: (task: Task) => void) {
@@ -63,7 +69,10 @@ export class DeliveryIo {
     this.changes = new FolderChanges(options, this.placer, (...postponed) => this.#placePostponed(...postponed));
   }
 
-  /** A lost record is replaced when results arrive. An unreadable one is waited for, since only it tells what has been delivered. */
+  /**
+   * Loads `job.record`. It stays null if the record is lost, and a new one is written when results arrive. An
+   * unreadable record is retried until it can be read, because only it says which results have been delivered.
+   */
   async findRecord(job: OwnJob): Promise<void> {
     if (job.record !== null) return;
     const reading = this.#reading.get(job) ?? this.#readRecord(job).finally(() => this.#reading.delete(job));
@@ -79,30 +88,38 @@ export class DeliveryIo {
         job.record ??= await records.read(job.manifest);
         break;
       } catch (error) {
-        if (job.waits === reason) continue;
-        job.waits = reason = readFailure((error as NodeJS.ErrnoException).path ?? job.manifest, error).message;
+        const isAlreadyShown = job.waitReason === reason;
+        if (isAlreadyShown) continue;
+        reason = readFailure((error as NodeJS.ErrnoException).path ?? job.manifest, error).message;
+        job.waitReason = reason;
         logger.warn('could not read the record of a job', { job: job.id, reason });
         changed();
       }
     } while ((await pause(clock, rereadMs, this.#stopping)) && replica.state().tasks.job(job.id) !== null);
-    if (job.waits === reason) job.waits = '';
+    if (job.waitReason === reason) job.waitReason = '';
   }
 
   async locate(job: OwnJob, name: string): Promise<ResultLocation> {
     await this.findRecord(job);
     if (job.record?.delivered.has(name) === true) return { at: 'folder' };
     const isReceived = (): boolean => job.record?.received.has(name) === true;
-    const askWorker = (error: unknown): false => {
+    const treatAsMissing = (error: unknown): false => {
       this.#options.logger.warn('could not read stored results', { job: job.id, attempt: name, reason: String(error) });
       return false;
     };
-    const isStored = isReceived() || (await this.#isInStore(this.#task(job, name)?.outputs?.manifest).catch(askWorker));
+    const isStored =
+      isReceived() || (await this.#isInStore(this.#task(job, name)?.outputs?.manifest).catch(treatAsMissing));
+
+    // The task may have been retried, or its results may have arrived, while the store was being read.
     const task = this.#task(job, name);
     if (task === null) return { at: 'nowhere' };
-    // Pieces leave the home by themselves when it is short of space.
-    if (isStored || isReceived())
-      return { at: 'home', bytes: job.record?.splits === undefined ? (task.outputs?.bytes ?? 0) : 0 };
+    if (isStored || isReceived()) {
+      // Pieces of a split file do not count as backlog, because they are moved out of a home that is short of space.
+      const isPiece = job.record?.splits !== undefined;
+      return { at: 'home', bytes: isPiece ? 0 : (task.outputs?.bytes ?? 0) };
+    }
     if (!isExpected(job, task)) return { at: 'nowhere' };
+    // `place` will report that these results are no longer on record.
     if (isForgotten(job, name)) return { at: 'home', bytes: 0 };
     return { at: isDeferred(job.spec, task.outputs) ? 'worker-until-fetched' : 'worker' };
   }
@@ -111,29 +128,35 @@ export class DeliveryIo {
     await this.findRecord(job);
     const task = this.#task(job, name);
     if (task === null) return { type: 'obsolete' };
-    if (!hasRecord(job) || isForgotten(job, name)) return forgotten(job.id);
+    if (!hasRecord(job) || isForgotten(job, name)) return forgottenOutcome(job.id);
     return this.#place(job, task, name).catch((error: unknown) => this.#describeFailure(job, name, error));
   }
 
+  /** Whether a missing folder is back, or a full disk has gained space. */
   async hasFolderRecovered(job: OwnJob): Promise<boolean> {
     if (job.record === null || (await absenceOf(job.record)) !== null) return false;
-    if (job.machine.results.count('no-folder') > 0) return true;
-    return (await freeBytesAt(job.record.folder)) >= (this.#freeWhenFull.get(job) ?? Infinity) + freedBytesMin;
+    if (job.stateMachine.results.count('no-folder') > 0) return true;
+    return (await freeBytesAt(job.record.folder)) >= (this.#freeBytesWhenFull.get(job) ?? Infinity) + freedBytesMin;
   }
 
+  /** Returns whether it succeeded. Ownership is recorded before a hold, and cleared after a release. */
   async changeHold(job: OwnJob, change: 'hold' | 'release' | 'disown-hold'): Promise<boolean> {
     const { replica } = this.#options;
     const held = change === 'hold';
     if (held && job.record?.ownsHold !== true && !(await this.#recordHold(job, true))) return false;
-    const logged = replica.state().tasks.job(job.id);
-    if (logged !== null && change !== 'disown-hold') {
-      const priority = priorityOf(logged) ?? null;
-      if (!(await replica.propose({ type: 'job-arranged', job: job.id, by: 'Skein', held, priority })).ok) return false;
+    const loggedJob = replica.state().tasks.job(job.id);
+    if (loggedJob !== null && change !== 'disown-hold') {
+      const priority = priorityOf(loggedJob) ?? null;
+      const answer = await replica.propose({ type: 'job-arranged', job: job.id, by: 'Skein', held, priority });
+      if (!answer.ok) return false;
     }
     return held || this.#recordHold(job, false);
   }
 
-  /** A hold that is not recorded would never be released after a restart, so it waits for the next try. */
+  /**
+   * A hold that is not recorded would never be released after a restart. So if this fails, the hold waits for the next
+   * try.
+   */
   async #recordHold({ manifest }: OwnJob, isOwned: boolean): Promise<boolean> {
     const isRecorded = await succeeds(this.#options.records.recordHold(manifest, isOwned));
     if (!isRecorded) await this.#options.reportNoSpace?.();
@@ -147,16 +170,23 @@ export class DeliveryIo {
     if (job.record.splits !== undefined) await this.#prepareFolder(job);
     if (!(await this.pieces.isReady(job, attempt, this.#stopping)))
       return { type: this.#task(job, name) === null ? 'obsolete' : 'joining' };
+
     const list = (await records.listOf(manifest, name)) ?? task.outputs?.manifest;
-    if (list === undefined) return forgotten(job.id);
+    if (list === undefined) return forgottenOutcome(job.id);
     const worker = task.attempts.at(-1)?.node;
     const isFromWindows = worker !== undefined && runsWindows(replica.state(), worker);
-    const placed = await this.#gate.run(async () => {
-      if (this.#stopping.aborted || !job.machine.results.is(name, 'placing')) return null;
+    const placed = await this.#placements.run(async () => {
+      if (this.#stopping.aborted || !job.stateMachine.results.is(name, 'placing')) return null;
       await this.#prepareFolder(job);
-      return this.placer.place(job, { ...attempt, list, isFromWindows, kept: () => keptBesides({ manifest, name }) });
+      return this.placer.place(job, {
+        ...attempt,
+        list,
+        isFromWindows,
+        retainedBlobs: () => keptBesides({ manifest, name }),
+      });
     });
     if (placed === null) return { type: 'obsolete' };
+
     await records.recordRemarks(manifest, placed.remarks);
     await records.recordDelivered(manifest, name);
     store.placed(placed.contents);
@@ -178,11 +208,12 @@ export class DeliveryIo {
     await records.recordRemarks(manifest, await this.placer.placePostponed(job, task, paths));
   }
 
+  /** Creates the results folder if it has never existed. Throws if it has, and is missing now. */
   async #prepareFolder({ manifest, record }: ResultsJob): Promise<void> {
     const absence = await absenceOf(record);
     if (absence !== null) throw new FolderAbsentError(absence);
     if (record.existing === record.folder) return;
-    await createFolder(record.folder, record.umask, knownPartOf(record));
+    await createFolder(record.folder, record.umask, knownExistingPartOf(record));
     this.#options.folderCreated?.();
     await this.#options.records.recordFolderCreated(manifest);
   }
@@ -198,10 +229,11 @@ export class DeliveryIo {
     if (absence !== null) return { type: 'no-folder', reason: absence, bytes };
     const failure = error instanceof FailureError ? error.failure : null;
     const reason = failure?.message ?? formatPlacementError(error);
-    const type = fullDiskCodes.has((failure ?? (error as NodeJS.ErrnoException)).code) ? 'no-space' : 'unwritable';
-    if (job.machine.reasonFor(type) === undefined)
+    const code = failure === null ? (error as NodeJS.ErrnoException).code : failure.code;
+    const type = fullDiskCodes.has(code) ? 'no-space' : 'unwritable';
+    if (job.stateMachine.reasonFor(type) === undefined)
       logger.warn('outputs could not be placed', { job: job.id, attempt: name, reason });
-    if (type === 'no-space') this.#freeWhenFull.set(job, await freeBytesAt(job.record.folder));
+    if (type === 'no-space') this.#freeBytesWhenFull.set(job, await freeBytesAt(job.record.folder));
     return { type, reason: { reason, hint: '' }, bytes };
   }
 
@@ -226,7 +258,7 @@ class FolderAbsentError extends Error {
   }
 }
 
-const forgotten = (job: JobId): Outcome => ({
+const forgottenOutcome = (job: JobId): Outcome => ({
   type: 'unwritable',
   reason: { reason: msg('results.submissionForgotten', { job }), hint: '' },
   bytes: 0,

@@ -1,4 +1,4 @@
-/** What users are told about the delivery of a job's results. */
+/** Turns the delivery state of a job into what its status shows: counts of results, the current error, and remarks. */
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
@@ -40,7 +40,9 @@ const summarizeDeferred = (tasks: readonly Task[]): NonNullable<ResultDeliverySt
   expiresAt: tasks.reduce((first, task) => Math.min(first, expiryOfDeferred(task)), Infinity),
 });
 
-/** Read from the log, so that they go away with a retry. */
+/**
+ * Why the pieces of split files could not be joined. The reasons are read from the log, so that a retry clears them.
+ */
 function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 'record'>): readonly Text[] {
   if (tasks.job(id)?.counts.failed === 0) return [];
   return (record?.splits ?? []).flatMap(({ first }) => {
@@ -49,34 +51,48 @@ function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 
   });
 }
 
-/** A conflict must fail a job with `--apply`, even if the log has not taken the rejection of its tasks. */
+/**
+ * A conflict between tasks must fail a job with `--apply`, even if the rejection of those tasks did not reach the log.
+ */
 function unrejectedConflict(job: Job | null, record: OwnJob['record']): Text | undefined {
-  const conflict =
-    // After a retry, the last settlement says nothing about the new attempts.
-    record?.apply === true && job?.counts.failed === 0 && !needsSettling(job, record)
-      ? record.settlement?.notices.find(({ kind }) => kind === 'conflict')
-      : undefined;
-  return conflict && msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });
+  if (record?.apply !== true || job?.counts.failed !== 0) return undefined;
+  // After a retry, the last settlement says nothing about the new attempts.
+  if (needsSettling(job, record)) return undefined;
+  const conflict = record.settlement?.notices.find(({ kind }) => kind === 'conflict');
+  if (conflict === undefined) return undefined;
+  return msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });
 }
 
 function unwrittenResults({ id, record }: Pick<OwnJob, 'id' | 'record'>): Text | undefined {
   const notice = record?.settlement?.notices.find(({ kind }) => kind === 'not-written');
-  return notice && describeNotice(id, notice);
+  return notice === undefined ? undefined : describeNotice(id, notice);
 }
 
+/** The most serious problem with a job's results; empty if there is none. */
+function deliveryError({ id, record, stateMachine, waitReason }: OwnJob, loggedJob: Job | null): Text {
+  const blocked = stateMachine.reasonFor('no-space') ?? stateMachine.reasonFor('unwritable');
+  if (blocked !== undefined) return blocked.reason;
+  if (stateMachine.results.count('lost') > 0) return msg('results.lostWithMachine');
+  return unrejectedConflict(loggedJob, record) ?? unwrittenResults({ id, record }) ?? waitReason;
+}
+
+/** An ended job that has not been settled counts as one pending result, so that `skein wait` waits for that too. */
+function countPending({ record, stateMachine }: OwnJob, loggedJob: Job | null): number {
+  if (stateMachine.pending > 0) return stateMachine.pending;
+  return loggedJob !== null && record !== null && needsSettling(loggedJob, record) ? 1 : 0;
+}
+
+/** Returns null for a job that returns whatever files its tasks create, as long as there is nothing to show. */
 export function describeDelivery(
-  { id, spec, record, machine, waits }: OwnJob,
+  job: OwnJob,
   deferred: readonly Task[],
   tasks: TaskTableView,
 ): ResultDeliveryState | null {
-  const logged = tasks.job(id);
-  const pending = machine.pending || Number(logged !== null && record !== null && needsSettling(logged, record));
+  const { id, spec, record } = job;
+  const loggedJob = tasks.job(id);
+  const pending = countPending(job, loggedJob);
   const delivered = record?.delivered.size ?? 0;
-  const error =
-    (machine.reasonFor('no-space') ?? machine.reasonFor('unwritable'))?.reason ??
-    (machine.results.count('lost') > 0
-      ? msg('results.lostWithMachine')
-      : (unrejectedConflict(logged, record) ?? unwrittenResults({ id, record }) ?? waits));
+  const error = deliveryError(job, loggedJob);
   if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
   return {
     delivered,
@@ -93,17 +109,17 @@ export function describeDelivery(
 
 /** Why the job or its results wait for their folder; null if they do not. */
 export function describeFolderWait(
-  { machine, record }: OwnJob,
+  { stateMachine, record }: OwnJob,
   { arranged, counts, endedAt }: Job,
 ): DeliveryProblem | null {
-  const absence = machine.reasonFor('no-folder');
+  const absence = stateMachine.reasonFor('no-folder');
   if (absence !== undefined) return absence;
   const path = (): string => readableName(record?.folder ?? '');
-  if (machine.reasonFor('no-space') !== undefined)
+  if (stateMachine.reasonFor('no-space') !== undefined)
     return { reason: msg('results.diskFull', { path: path() }), hint: msg('files.freeSpace') };
-  if (endedAt !== null) return machine.reasonFor('unwritable') ?? null;
-  if (!machine.ownsHold || arranged?.held !== true || counts.waiting === 0) return null;
-  return { reason: msg('results.backlog', { path: path() }), hint: machine.reasonFor('unwritable')?.reason ?? '' };
+  if (endedAt !== null) return stateMachine.reasonFor('unwritable') ?? null;
+  if (!stateMachine.ownsHold || arranged?.held !== true || counts.waiting === 0) return null;
+  return { reason: msg('results.backlog', { path: path() }), hint: stateMachine.reasonFor('unwritable')?.reason ?? '' };
 }
 
 const firstRemarks = (remarks: Text[]): Text[] =>

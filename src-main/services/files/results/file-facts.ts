@@ -1,4 +1,7 @@
-/** Looks at results and at the files that have their names, for the rules in `core/delivery/file-fate.ts`. */
+/**
+ * Compares each result with the file that is at its path on the submitter, and collects the `FileFacts` from which
+ * `core/delivery/file-fate.ts` decides what to do. Nothing here writes to the folder.
+ */
 import type { StagedEntry, StagedFile, StagedLink } from '../../../../shared/domain/task.ts';
 import type { FileFacts } from '../../../core/delivery/file-fate.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -15,60 +18,82 @@ import { type AppendJournal, addedPart, appendRuleFor } from './appended-results
 import type { LocatedResult } from './result-paths.ts';
 import type { TaskChanges } from './task-changes.ts';
 
-/** The unedited result that a path holds. */
+/** The task that wrote a file, if that file is an earlier result that nobody has edited. */
 export interface Producer {
   /** As in `job 81` or `task 81.3`. */
   readonly name: string;
   readonly relation: NonNullable<FileFacts['producer']>;
-  /** Whether the same command would make it again, so that it needs no copy. */
+  /** Whether the same command would produce the file again, so that undo needs no copy of it. */
   readonly isRepeatable: boolean;
 }
 
-/** What decides about one task's results, besides the files themselves. */
+/** Which results are appended to the user's files instead of replacing them. */
+interface AppendPolicy extends AppendJournal {
+  /** The files that the command line appends to, as with `>>`. */
+  readonly files: AppendedFiles | undefined;
+  /** Whether an input that has only grown counts as appended to, although the command line does not show it. */
+  readonly treatsGrowthAsAppend: (path: string) => boolean;
+}
+
+/** The job's options and the look-ups that decide the fate of one task's results. */
 export interface ResultPolicy {
   readonly store: ContentStore;
   readonly overwrite: boolean;
   readonly apply?: boolean;
-  /** Whether the worker chose the paths, because no pattern named them. Such results replace an input only in a project or with `apply`. */
-  readonly isUnnamed: boolean;
+  /**
+   * Whether the task returns every file that it created or changed, and not only those that `--output` names. Such
+   * results replace an input only in a project or with `apply`.
+   */
+  readonly returnsCreatedFiles: boolean;
   /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
   readonly project?: { readonly namedOutputs: ReadonlySet<string>; readonly resultsStayed?: boolean } | undefined;
   /** Whether the inputs were at their own paths in this folder, so that a missing one has been deleted or moved. */
-  readonly heldInputs?: boolean;
+  readonly wereInputsInFolder?: boolean;
   /** The folder of `--state`, whose files are meant to change. */
   readonly state?: string | undefined;
-  /** `files` are those that the command's text shows it to append to. `byBytes` selects the inputs that count if they have only grown. */
-  readonly appends?:
-    | (AppendJournal & { readonly files: AppendedFiles | undefined; readonly byBytes: (path: string) => boolean })
-    | undefined;
-  /** Whether the job names no log, so that one among its results may be a program's own, which it has appended to. */
+  /** Absent if this task's new lines must not be appended to any file. */
+  readonly appends?: AppendPolicy | undefined;
+  /** Whether the job names no log file. A `.log` result may then be one that the program appends to by itself. */
   readonly hasUnknownLogs?: boolean;
   /** Submission time by this machine's clock. */
   readonly submittedAt: number;
   readonly changes: TaskChanges;
   /** The input that the task had at this path. */
   given(name: string): StagedEntry | undefined;
-  /** The same with a hash of its own. */
+  /** The version of that input, with the hash of its content instead of that of a shared blob. */
   givenVersion(name: string): Version | undefined;
-  /** By path, for those of the files that are results. */
+  /** Returns the producer of each file that is an unedited earlier result, by path. */
   producersOf(files: ReadonlyMap<string, Found>): Promise<ReadonlyMap<string, Producer>>;
-  /** Those of these paths to which an earlier result was delivered. */
+  /** Returns the paths to which an earlier result was delivered. */
   deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }
 
+/** A result together with everything that `examine` has found out about it. */
 export interface Findings extends LocatedResult {
   readonly facts: FileFacts;
-  /** A large file has no version if its size rules out that it is the result or the input. */
+  /**
+   * The file at the result's path. A large file is not hashed, and has no version, if its size matches neither the
+   * result nor the input.
+   */
   readonly found: Found;
   readonly producer: Producer | undefined;
   /** The lines that the task added to its input, if they can be added here. */
   readonly added: AddedPart | null;
+  /** Whether the file at the path is still the version that the task was given. */
   readonly isGivenVersion: boolean;
 }
 
+/** The range of a result's blob that the task appended to its input. */
 export type AddedPart = StagedFile & { readonly text: AddedText & { readonly isLines: boolean } };
 
-/** Throws on file system errors. */
+/** The facts about an existing file that are looked up for all results at once. */
+interface ExistingFileFacts {
+  readonly producer: Producer | undefined;
+  readonly isOpenDatabase: boolean;
+  readonly isEditedResult: boolean;
+}
+
+/** Returns the findings in the order of `results`. Throws on file system errors. */
 export async function examine(results: readonly LocatedResult[], policy: ResultPolicy): Promise<readonly Findings[]> {
   const found = await findAtPaths(results, policy);
   const files = new Map([...found].filter(([, { stat }]) => stat?.type === 'file'));
@@ -77,18 +102,19 @@ export async function examine(results: readonly LocatedResult[], policy: ResultP
     policy.store.userFiles.areOpenDatabases([...files.keys()]),
   ]);
   const databases = new Set([...files.keys()].filter((_, index) => areOpen[index]));
-  const others = policy.project === undefined ? [] : [...files.keys()].filter((path) => !producers.has(path));
-  const editedResults = others.length === 0 ? new Set() : await policy.deliveredAmong(others);
+  const withoutProducer = policy.project === undefined ? [] : [...files.keys()].filter((path) => !producers.has(path));
+  const editedResults = withoutProducer.length === 0 ? new Set() : await policy.deliveredAmong(withoutProducer);
+
   const findings: Findings[] = [];
   for (const result of results) {
     const { path } = result;
     const here = found.get(path) ?? { stat: null, version: null };
-    const known = {
+    const existing = {
       producer: producers.get(path),
       isOpenDatabase: databases.has(path),
       isEditedResult: editedResults.has(path),
     };
-    findings.push(await findingsOf(result, here, known, policy));
+    findings.push(await findingsOf(result, here, existing, policy));
   }
   return findings;
 }
@@ -99,12 +125,13 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
   const toHash: { path: string; bytes: number }[] = [];
   for (const [index, { entry, path }] of results.entries()) {
     const stat = stats[index];
-    // This throws the error that explains it.
+    // The path could not be inspected. `lstat` throws the error that says why.
     if (stat === undefined) await lstat(toFsPath(path));
-    const sizes = [entry, policy.given(entry.path)].map((each) => (each?.type === 'file' ? each.bytes : null));
-    if (stat?.type === 'file' && (stat.bytes <= pieceBytes || sizes.includes(stat.bytes)))
-      toHash.push({ path, bytes: stat.bytes });
+    if (stat?.type !== 'file') continue;
+    const sizes = [entry, policy.given(entry.path)].map((file) => (file?.type === 'file' ? file.bytes : null));
+    if (stat.bytes <= pieceBytes || sizes.includes(stat.bytes)) toHash.push({ path, bytes: stat.bytes });
   }
+
   const hashes = await userFiles.hash(toHash);
   const hashByPath = new Map(toHash.map(({ path }, index) => [path, hashes[index] ?? undefined]));
   return new Map(
@@ -118,11 +145,7 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
 async function findingsOf(
   result: LocatedResult,
   found: Found,
-  {
-    producer,
-    isOpenDatabase,
-    isEditedResult,
-  }: Pick<Findings, 'producer'> & Record<'isOpenDatabase' | 'isEditedResult', boolean>,
+  { producer, isOpenDatabase, isEditedResult }: ExistingFileFacts,
   policy: ResultPolicy,
 ): Promise<Findings> {
   const { changes, appends, project, state } = policy;
@@ -130,37 +153,41 @@ async function findingsOf(
   const { stat = null } = found;
   const given = policy.given(entry.path);
   const givenVersion = policy.givenVersion(entry.path);
-  const isGivenVersion = given !== undefined && (await holds(path, found, given, givenVersion, policy.store));
-  const isReturned = await holds(path, found, entry, changes.versionOf(entry), policy.store);
-  // A copy by hard link counts as a change too.
+  const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, policy.store));
+  const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), policy.store);
+  // This uses the change time (ctime), so a new hard link to the file counts as a change too.
   const isRecent = stat !== null && stat.changedMs > policy.submittedAt && !changes.isAsJobLeftIt(path, found);
   const sibling = changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
+
   const rule = returned === 'cached' ? null : appendRuleFor(appends?.files, entry.path);
-  const isMerged = rule !== null || (appends?.byBytes(entry.path) === true && sibling !== 'wrote' && stat !== null);
-  const added = isMerged ? await addedText(entry, policy) : null;
+  const mayBeAppend =
+    rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
+  const added = mayBeAppend ? await addedText(entry, policy) : null;
+
   const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
-  const isNamed = project?.namedOutputs.has(entry.path) === true;
+  const isNamedOutput = project?.namedOutputs.has(entry.path) === true;
+  const isUnsentEarlierResult = project?.resultsStayed === true && relation === 'earlier-run';
+  const isInStateFolder = state !== undefined && entry.path.startsWith(`${state}/`);
   const facts: FileFacts = {
     returned,
     here: kindOfPath(stat, isReturned, isGivenVersion),
     producer: sibling !== null && !isRecent ? 'sibling' : relation,
     isRecent,
     isFromHere:
-      policy.heldInputs === true &&
+      policy.wereInputsInFolder === true &&
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
     apply: policy.apply === true,
     overwrite: policy.overwrite,
-    editsInputs:
-      !policy.isUnnamed || project !== undefined || (state !== undefined && entry.path.startsWith(`${state}/`)),
-    isUnnamed: policy.isUnnamed,
-    isExpected: given === undefined && (isNamed || (project?.resultsStayed === true && relation === 'earlier-run')),
+    editsInputs: !policy.returnsCreatedFiles || project !== undefined || isInStateFolder,
+    returnsCreatedFiles: policy.returnsCreatedFiles,
+    isExpectedOutput: given === undefined && (isNamedOutput || isUnsentEarlierResult),
     isEditedResult: isEditedResult && given === undefined,
     isAppend: added !== null && (stat === null || stat.type === 'file'),
     lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, policy)),
-    mayBeHistory: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
+    mayBeAppendedLog: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
     isHomeSetting: result.isHomeSetting,
     isOpenDatabase,
     isNameTaken: result.isNameTaken,
@@ -182,8 +209,11 @@ function kindOfResult(entry: StagedFile | StagedLink, returned: Version, given?:
   return entry.type === 'file' && isSameVersion(returned, given) ? 'unchanged' : 'edited';
 }
 
-/** Whether a path has the content of a file or link. Release 0.1 gave large files another kind of hash. */
-export async function holds(
+/**
+ * Whether the file or link at `path` has the content of `entry`. Large files are also compared byte by byte, because
+ * release 0.1 gave them another kind of hash.
+ */
+export async function hasContentOf(
   path: string,
   { stat, version }: Found,
   entry: StagedEntry,
@@ -197,17 +227,25 @@ export async function holds(
   );
 }
 
-/** Without a rule from the command's text, only whole lines at the end of a file that was not empty count. */
+/**
+ * Returns the part that the task appended to a file; null if the result is not an append. Unless the command line shows
+ * that it appends to the file, only whole lines at the end of a non-empty input count.
+ */
 export async function addedText(entry: StagedEntry, policy: ResultPolicy): Promise<AddedPart | null> {
   const { store, appends } = policy;
   if (entry.type !== 'file' || appends === undefined) return null;
   const given = policy.given(entry.path);
   const rule = entry.leftover === 'untouched' ? null : appendRuleFor(appends.files, entry.path);
-  if (rule === null && (given?.type !== 'file' || given.bytes === 0 || entry.bytes <= given.bytes)) return null;
-  // It begins with lines that an earlier command has left in the workspace.
+  const hasGrown = given?.type === 'file' && given.bytes > 0 && entry.bytes > given.bytes;
+  if (rule === null && !hasGrown) return null;
+  // The result begins with lines that an earlier command has left in the workspace.
   if (rule === 'merged' && entry.leftover === 'extended') return null;
-  const part = given?.type === 'file' ? await addedPart(entry, given, store) : rule === 'merged' ? entry : null;
+
+  let part: StagedFile | null = null;
+  if (given?.type === 'file') part = await addedPart(entry, given, store);
+  else if (rule === 'merged') part = entry;
   if (part === null) return null;
+
   const blob = await store.pathOf(part.hash);
   if (blob === null && part.bytes > 0) return null;
   const text = await describeText({ path: blob ?? '', at: part.at, bytes: part.bytes });
@@ -224,7 +262,7 @@ async function lacksOldLines(
   if (entry.type !== 'file') return false;
   if (stat.type === 'link') return true;
   if (policy.given(entry.path) !== undefined || producer === 'this-task') return false;
-  // A workspace may still have them from an earlier command.
+  // The worker's workspace may have kept the user's lines from an earlier command.
   return (
     entry.leftover !== 'extended' ||
     stat.bytes > entry.bytes ||

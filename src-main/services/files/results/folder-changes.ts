@@ -1,4 +1,8 @@
-/** What follows the delivery of a job's results: its deletions and its summary, and later `apply` and `undo`. */
+/**
+ * Changes a job's results folder after its results have been delivered. When the job ends, it is "settled": with
+ * `--apply` its moves and deletions are carried out, and in any case a summary of its changes is recorded. `skein
+ * apply` and `skein undo` run here too.
+ */
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
@@ -47,7 +51,7 @@ export type ChangeAction = 'apply' | 'undo';
 export interface ChangeRequest {
   readonly action: ChangeAction;
   readonly isPreview: boolean;
-  /** Where the user is. The job's folder may have become this one, or one above it. */
+  /** The user's working directory. If the job's folder has been moved, it may be this folder or one above it. */
   readonly cwd?: string | undefined;
 }
 
@@ -58,7 +62,7 @@ export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
 /** Writes the results of a job's attempt that delivery has postponed. */
 type PlacePostponed = (job: ResultsJob, attempt: string, paths: ReadonlySet<string>) => Promise<void>;
 
-/** A retry or a late result needs another settlement. */
+/** A fingerprint of how far a job has got. A retry or a late result changes it, so that the job is settled again. */
 export const progressOf = ({ counts }: Job, { delivered }: SubmissionHistory): string =>
   [counts.succeeded, delivered.size].join();
 
@@ -69,9 +73,12 @@ export class FolderChanges {
   readonly #options: FolderChangesOptions;
   readonly #placer: Pick<ResultPlacer, 'locks' | 'forget'>;
   readonly #placePostponed: PlacePostponed;
-  readonly #jobs = new KeyedMutex();
-  /** One job's deletions may rely on a file that another is about to delete. */
-  readonly #folders = new KeyedMutex();
+  readonly #jobMutex = new KeyedMutex();
+  /**
+   * Jobs in the same folder are settled one at a time: one job's deletions may rely on a file that another is about to
+   * delete.
+   */
+  readonly #folderMutex = new KeyedMutex();
 
   constructor(
     options: FolderChangesOptions,
@@ -87,19 +94,19 @@ export class FolderChanges {
   async recover(): Promise<void> {
     const { undo, store } = this.#options;
     for (const log of await undo.withParkedFiles())
-      await this.#jobs.run(String(log.job), () => new FolderWriter(log, store).recover([]));
+      await this.#jobMutex.run(String(log.job), () => new FolderWriter(log, store).recover([]));
   }
 
   /** Call when the job has ended and its results are delivered. With `--apply`, this moves and deletes files, and fails the tasks that conflict. */
-  settle(own: ResultsJob): Promise<void> {
+  settle(submitted: ResultsJob): Promise<void> {
     const { replica, records, logger } = this.#options;
-    const { id, manifest, record } = own;
-    return this.#jobs.run(String(id), async () => {
+    const { id, manifest, record } = submitted;
+    return this.#jobMutex.run(String(id), async () => {
       const job = replica.state().tasks.job(id);
       if (job === null || !needsSettling(job, record)) return;
       const settling = { progress: progressOf(job, record) };
-      const notices = await this.#folders
-        .run(record.folder, () => this.#settle(own, job, settling))
+      const notices = await this.#folderMutex
+        .run(record.folder, () => this.#settle(submitted, job, settling))
         .catch((error: unknown): readonly ChangeNotice[] => {
           logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
           return noticesOf(record.apply === true ? 'not-written' : 'not-edited', [record.folder], {
@@ -110,29 +117,40 @@ export class FolderChanges {
     });
   }
 
-  /** `job` is null if it is no longer listed. Returns null if nothing is on record. Throws if the folder is gone, and on disk errors. */
+  /**
+   * Applies or undoes a job's changes. `job` is null if the job is no longer listed. Returns null if no changes are on
+   * record. Throws if the folder is gone, and on disk errors.
+   */
   run(id: JobId, job: Job | null, { action, isPreview, cwd }: ChangeRequest): Promise<ChangeOutcome | null> {
     const { records, undo, replica } = this.#options;
-    return this.#jobs.run(String(id), async () => {
-      const record = job && (await records.read(job.manifest));
-      const own = job && record && { ...job, record };
-      const log = own ? await this.#logOf(own) : (await undo.list()).find((stored) => stored.job === id)?.log;
-      const history = log && (await FolderHistory.of(log));
-      if (log === undefined || history === undefined || history.isEmpty) return null;
-      const run = this.#runOn(await this.#locate(log, history, cwd, record?.mount), history, isPreview);
+    return this.#jobMutex.run(String(id), async () => {
+      const record = job === null ? null : await records.read(job.manifest);
+      const submitted = job === null || record === null ? null : { ...job, record };
+      const log =
+        submitted === null
+          ? (await undo.list()).find((stored) => stored.job === id)?.log
+          : await this.#logOf(submitted);
+      if (log === undefined) return null;
+      const history = await FolderHistory.of(log);
+      if (history.isEmpty) return null;
+
+      const locatedLog = await this.#locate(log, history, cwd, record?.mount);
+      const run = this.#newRun(locatedLog, history, { isPreview });
       const recordSettled = async (settlement: Omit<Settlement, 'progress'>): Promise<void> => {
-        if (!own || isPreview) return;
-        const progress = progressOf(replica.state().tasks.job(id) ?? own, own.record);
-        await records.recordSettled(own.manifest, { ...settlement, progress });
+        if (submitted === null || isPreview) return;
+        const progress = progressOf(replica.state().tasks.job(id) ?? submitted, submitted.record);
+        await records.recordSettled(submitted.manifest, { ...settlement, progress });
       };
+
       if (action === 'undo') {
         await recordSettled({ notices: [], isUndone: true });
         await undoChanges(run);
       } else {
+        const canWriteResults = submitted !== null && run.log.folder === log.folder;
         await applyChanges(run, {
           isRequested: true,
           hasJobSucceeded: (history) => Promise.resolve(job === null ? history.hasSucceeded : hasSucceeded(job)),
-          writeResults: own && run.log.folder === log.folder ? this.#resultWriter(own) : undefined,
+          writeResults: canWriteResults ? this.#resultWriter(submitted) : undefined,
         });
         await recordSettled({ notices: this.#summarize(id, run) });
       }
@@ -140,22 +158,28 @@ export class FolderChanges {
     });
   }
 
-  /** See `latestChangeIn`. */
+  /** The job that last changed the folder `cwd`. See `latestChangeIn`. */
   async latestIn(cwd: string): Promise<JobId | null> {
     const { undo, store } = this.#options;
     return latestChangeIn(await realFolder(cwd), undo, store);
   }
 
-  /** `settling.progress` follows the tasks that this rejects. */
-  async #settle(own: ResultsJob, job: Job, settling: { progress: string }): Promise<readonly ChangeNotice[]> {
-    const { id, record } = own;
+  /**
+   * Returns the job's summary. Updates `settling.progress` if it rejects tasks, because that changes the job's
+   * progress.
+   */
+  async #settle(submitted: ResultsJob, job: Job, settling: { progress: string }): Promise<readonly ChangeNotice[]> {
+    const { id, record } = submitted;
     const current = (): Job => this.#options.replica.state().tasks.job(id) ?? job;
     await requirePresent(record);
-    const log = await this.#logOf(own);
+    const log = await this.#logOf(submitted);
     const history = await FolderHistory.of(log);
-    const texts = this.#superseded(id, record);
-    const superseded = texts.length === 0 ? [] : await removeSupersededLines(this.#runOn(log, history, false), texts);
-    const run = this.#runOn(log, history, record.apply !== true);
+    const texts = this.#supersededTexts(id, record);
+    const superseded =
+      texts.length === 0 ? [] : await removeSupersededLines(this.#newRun(log, history, { isPreview: false }), texts);
+
+    // Without `--apply`, the run only finds out what `skein apply` would do.
+    const run = this.#newRun(log, history, { isPreview: record.apply !== true });
     await applyChanges(run, {
       isRequested: false,
       hasJobSucceeded: async ({ collisions }) => {
@@ -163,8 +187,9 @@ export class FolderChanges {
           settling.progress = progressOf(current(), record);
         return hasSucceeded(current());
       },
-      writeResults: this.#resultWriter(own),
+      writeResults: this.#resultWriter(submitted),
     });
+
     if (hasSucceeded(current()) && run.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
     return [...noticesOf('superseded', superseded), ...this.#summarize(id, run)];
   }
@@ -177,13 +202,14 @@ export class FolderChanges {
     });
   }
 
-  #resultWriter(own: ResultsJob): ApplyOptions['writeResults'] {
+  /** Returns the callback that writes postponed results when their inputs cannot be moved after all. */
+  #resultWriter(submitted: ResultsJob): ApplyOptions['writeResults'] {
     let isStale = true;
     return ({ attempt = '' }, paths) => {
-      // The moves have added to the log since delivery read it.
-      if (isStale) this.#placer.forget(own.record);
+      // The moves have added lines to the change log, so the placer must read it again.
+      if (isStale) this.#placer.forget(submitted.record);
       isStale = false;
-      return this.#placePostponed(own, attempt, paths);
+      return this.#placePostponed(submitted, attempt, paths);
     };
   }
 
@@ -191,14 +217,14 @@ export class FolderChanges {
     return this.#options.undo.logOf(id, manifest, await realFolder(record.folder));
   }
 
-  #runOn(log: ChangeLog, history: FolderHistory, isPreview: boolean): ChangeRun {
+  #newRun(log: ChangeLog, history: FolderHistory, { isPreview }: { readonly isPreview: boolean }): ChangeRun {
     return new ChangeRun(log, history, { store: this.#options.store, mutex: this.#placer.locks, isPreview });
   }
 
-  /** The log for the place where the job's folder is now. Throws if it is nowhere to be found. */
+  /** Returns the change log for the job's folder at its current location. Throws if the folder cannot be found. */
   async #locate(log: ChangeLog, history: FolderHistory, cwd?: string, mount?: string) {
     const located = await locateFolder(log, history, this.#options.store, {
-      cwd: cwd && (await realFolder(cwd)),
+      cwd: cwd ? await realFolder(cwd) : cwd,
       mount,
     });
     if (located === null) {
@@ -209,21 +235,22 @@ export class FolderChanges {
     return located;
   }
 
-  /** The earlier lines of the tasks that have added new ones to the same file. */
-  #superseded(id: JobId, { superseded = [], appendOffsets, appended }: SubmissionHistory): AppendedTexts {
+  /** The lines that earlier runs of these tasks appended, in the files to which the tasks have now appended again. */
+  #supersededTexts(id: JobId, { superseded = [], appendOffsets, appended }: SubmissionHistory): AppendedTexts {
     const { tasks } = this.#options.replica.state();
     const replaced = superseded.flatMap(([index, texts]) =>
       tasks.task(id, index)?.state === 'succeeded'
         ? texts.filter(({ path }) => appendOffsets.of(index, path) !== undefined)
         : [],
     );
-    // A file that only one task writes may have been written anew, and merely have grown.
+    // If only one task wrote a file and the command line shows no append, the task may have rewritten it with more
+    // content. Its earlier lines then stay.
     return [...Map.groupBy(replaced, ({ path }) => path)].flatMap(([path, texts]) =>
       texts.length > 1 || appendRuleFor(appended, path) !== null ? texts : [],
     );
   }
 
-  /** Returns whether any task has failed by it. */
+  /** Fails the tasks that wrote a file in conflict with another task. Returns whether any task was rejected. */
   async #rejectConflicts(id: JobId, collisions: FolderHistory['collisions']): Promise<boolean> {
     const { replica } = this.#options;
     const conflicts = collisions.filter(({ isConflict }) => isConflict);

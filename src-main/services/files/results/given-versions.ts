@@ -14,8 +14,9 @@ interface InputOrigin {
 }
 
 /**
- * The versions of inputs by name, with hashes of their own. The blob of a small input may have left the store. The user's file then
- * stands in for it, if its times show that it is unchanged.
+ * Returns the versions of a task's inputs by name, for comparison with its results. Small files share a blob, so each
+ * is hashed separately. If that blob has been evicted from the store, the user's file is hashed instead, provided that
+ * its times show that it has not changed since the submission.
  */
 export async function givenVersions(
   inputs: readonly StagedEntry[],
@@ -23,6 +24,7 @@ export async function givenVersions(
 ): Promise<ReadonlyMap<string, Version>> {
   const hashed = await ownHashes(store, inputs);
   const versions = new Map(inputs.map((input) => [input.path, entryVersion(hashed.get(input) ?? input)]));
+
   const evicted = inputs.flatMap((input) =>
     input.type === 'file' && input.bytes <= packedFileBytesMax && !hashed.has(input) ? input : [],
   );
@@ -32,10 +34,9 @@ export async function givenVersions(
   );
   for (const [index, input] of evicted.entries()) {
     const { stat, version } = found[index] ?? {};
-    const isAsSubmitted =
-      stat && input.modifiedMs !== null && isAsWritten(stat, input) && stat.changedMs <= submittedAt;
-    if (isAsSubmitted && version?.type === 'file')
-      versions.set(input.path, entryVersion({ ...input, hash: version.hash }));
+    if (stat === null || stat === undefined || version?.type !== 'file') continue;
+    const isAsSubmitted = input.modifiedMs !== null && isAsWritten(stat, input) && stat.changedMs <= submittedAt;
+    if (isAsSubmitted) versions.set(input.path, entryVersion({ ...input, hash: version.hash }));
   }
   return versions;
 }

@@ -1,4 +1,7 @@
-/** A job as its user sees it: input files with their progress and results, rather than tasks. */
+/**
+ * Lists a job by input file instead of by task, each file with its progress and results, for the job's page. Also finds
+ * jobs by the name of an input file.
+ */
 import * as z from 'zod/mini';
 import { taskStatusKinds, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
 import { type Job, type Task, liveTaskStates } from '../../../core/tasks/job.ts';
@@ -16,7 +19,7 @@ import type { ManifestStore } from '../manifests/manifest-store.ts';
 import { decidingAttemptName } from './attempt-names.ts';
 import { JobResults, type JobResultsDependencies } from './job-results.ts';
 
-/** A page ends with the file whose results bring it to this length. */
+/** A page ends after the file that brings it to this many rows. Each result takes one row. */
 const rowsPerPage = 50;
 const searchedJobsMax = 1_000;
 const matchesMax = 20;
@@ -44,20 +47,22 @@ export interface InputFilesDependencies extends JobResultsDependencies {
   readonly progress: { of(job: JobId, task: number): { readonly percent: number } | null };
 }
 
+/** An input file and the range of tasks that work on it. A split file has one task per piece. */
 interface FileTasks extends Pick<SplitFile, 'first' | 'count'> {
   readonly name: string;
   readonly bytes: number;
 }
 
-/** A page asks every second, and sorting 100,000 names takes about that long. */
+/** Cached because the window asks every second, and sorting 100,000 names takes about that long. */
 const sortedFiles = new WeakMap<JobManifest, readonly FileTasks[]>();
 
+/** The job's input files, sorted by name. */
 export function filesInOrder(
   manifest: JobManifest,
   splits: readonly SplitFile[] = z.array(splitFileSchema).safeParse(manifest.splits).data ?? [],
 ): readonly FileTasks[] {
-  const known = sortedFiles.get(manifest);
-  if (known !== undefined) return known;
+  const cached = sortedFiles.get(manifest);
+  if (cached !== undefined) return cached;
   const splitAt = new Map(splits.map((split) => [split.first, split]));
   const files: FileTasks[] = [];
   let next = 0;
@@ -65,26 +70,22 @@ export function filesInOrder(
     if (first < next || file === undefined) continue;
     const split = splitAt.get(first);
     // In a project, `file` is relative to the folder in which the command runs.
-    const own =
+    const input =
       split?.source ?? [...filesOf(inputs), ...unread].find(({ path }) => path === file || path.endsWith(`/${file}`));
     next = first + (split?.count ?? 1);
-    files.push({ name: named?.['_label'] ?? readableName(file), bytes: own?.bytes ?? 0, first, count: next - first });
+    files.push({ name: named?.['_label'] ?? readableName(file), bytes: input?.bytes ?? 0, first, count: next - first });
   }
-  sortedFiles.set(
-    manifest,
-    files.sort((one, other) => naturalOrder.compare(one.name, other.name)),
-  );
+  files.sort((left, right) => naturalOrder.compare(left.name, right.name));
+  sortedFiles.set(manifest, files);
   return files;
 }
 
-/** The files of another machine's job have no results. */
+/** One page of a job's input files. For another machine's job, they are listed without results. */
 export async function inputFilesPage(peer: InputFilesDependencies, job: Job, from: number): Promise<InputFile[]> {
   const [results, manifest] = await Promise.all([JobResults.of(peer, job), peer.manifests.read(job.manifest)]);
   if (manifest === null) return [];
-  const files = filesInOrder(
-    manifest,
-    results === null ? undefined : (await peer.submissions.read(job.manifest))?.splits,
-  );
+  const record = results === null ? null : await peer.submissions.read(job.manifest);
+  const files = filesInOrder(manifest, record?.splits);
   const table = peer.replica.state().tasks;
   const page: InputFile[] = [];
   let rows = 0;
@@ -93,9 +94,10 @@ export async function inputFilesPage(peer: InputFilesDependencies, job: Job, fro
     // Another machine's manifest may not match its job.
     if (tasks.length === 0) continue;
     const progress = progressOf(peer, job, tasks);
-    const delivered = (
-      await Promise.all(tasks.map(async (task) => results?.filesOfAttempt(decidingAttemptName(task)) ?? []))
-    ).flat();
+    const resultsByTask = await Promise.all(
+      tasks.map(async (task) => results?.filesOfAttempt(decidingAttemptName(task)) ?? []),
+    );
+    const delivered = resultsByTask.flat();
     page.push({ name, bytes, ...progress, results: delivered });
     rows += Math.max(1, delivered.length);
     if (rows >= rowsPerPage) break;
@@ -103,6 +105,7 @@ export async function inputFilesPage(peer: InputFilesDependencies, job: Job, fro
   return page;
 }
 
+/** Combines the states of the tasks of one file. */
 function progressOf(
   { membership, progress, statusOf }: InputFilesDependencies,
   job: Job,
@@ -110,15 +113,12 @@ function progressOf(
 ): Pick<InputFile, 'task' | 'state' | 'status' | 'percent' | 'machines'> {
   const rank = ({ state }: Task): number => statePrecedence.indexOf(state);
   const { index, state } = tasks.reduce((best, task) => (rank(task) < rank(best) ? task : best));
-  const percents = tasks.map((task) =>
-    task.state === 'succeeded'
-      ? 100
-      : task.state === 'running'
-        ? progress.of(task.job, task.index)?.percent
-        : undefined,
-  );
+  const percents = tasks.map((task) => {
+    if (task.state === 'succeeded') return 100;
+    return task.state === 'running' ? progress.of(task.job, task.index)?.percent : undefined;
+  });
   const workers = tasks.flatMap((task) => (liveTaskStates.has(task.state) ? (task.attempts.at(-1)?.node ?? []) : []));
-  // Finished pieces wait for the others, and say nothing about the file.
+  // While some pieces are unfinished, only those determine the file's status.
   const deciding = tasks.filter((task) =>
     finalTaskStates.has(state) ? task.state === state : !finalTaskStates.has(task.state),
   );
@@ -128,11 +128,12 @@ function progressOf(
     state,
     status: { kind: taskStatusKinds.find((kind) => kinds.has(kind)) ?? 'waiting' },
     percent:
-      tasks.length === 1 ? percents[0] : percents.reduce((sum: number, each = 0) => sum + each, 0) / tasks.length,
+      tasks.length === 1 ? percents[0] : percents.reduce((sum: number, percent = 0) => sum + percent, 0) / tasks.length,
     machines: [...new Set(workers)].map((node) => nodeRef(membership, node).name),
   };
 }
 
+/** Finds this machine's jobs that have an input file whose name contains `text`. */
 export async function findJobsByFile(
   { replica, delivery, store }: JobResultsDependencies,
   text: string,
@@ -144,7 +145,7 @@ export async function findJobsByFile(
   const matches = [];
   for (const { id, manifest } of jobs.slice(0, searchedJobsMax)) {
     if (signal.aborted || matches.length === matchesMax) break;
-    // Not through the cache of manifests, which running jobs need.
+    // Bypass the manifest cache, so that a search does not evict the manifests of running jobs.
     const read = await readManifest(store, manifest).catch(fallbackOnFailure(null));
     const file = read?.items.find((item) => fold(item.file ?? '').includes(wanted))?.file;
     if (file !== undefined) matches.push({ job: id, file: readableName(file) });

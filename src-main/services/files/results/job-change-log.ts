@@ -9,25 +9,33 @@ import { pathKey } from '../ledger/runs.ts';
 import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
 import type { Step } from '../writer/steps.ts';
 
-/** Bounds the memory of a job with a million tasks. Later files are told from the user's own by the ledger. */
-const writersMax = 200_000;
+/**
+ * Bounds the memory of a job with a million tasks. Beyond this many paths, only the ledger tells the job's results from
+ * the user's own files.
+ */
+const writtenPathsMax = 200_000;
 /** A crash can have left temporary files only for the last steps that were logged. */
 const interruptedStepsMax = 20_000;
 
-interface Writer {
+interface WrittenPath {
   /** The task that first wrote the path. */
   readonly task: number;
   readonly isAppend: boolean;
-  /** What the job last left there; undefined if it has appended, which gives no known version. */
-  readonly left: Version | null | undefined;
+  /** The version that the job last wrote; undefined after an append, because the resulting version is not known. */
+  readonly lastVersion: Version | null | undefined;
 }
 
-/** What the deliveries of one job share: its log, its writer, and which task has written which path. */
+/**
+ * The state that all tasks of a job share while their results are delivered: the change log that undo reads, the writer
+ * for the results folder, and an index of which task wrote which path. The index is rebuilt from the log after a
+ * restart.
+ */
 export class JobChangeLog {
   readonly log: ChangeLog;
   readonly writer: FolderWriter;
+  /** Whether the shared inputs have been logged as the sources of all tasks' results. That is needed only once. */
   hasSharedSources = false;
-  readonly #writers = new Map<string, Writer>();
+  readonly #writtenPaths = new Map<string, WrittenPath>();
   #unloggedWorkdir: string | undefined;
 
   private constructor(log: ChangeLog, store: ContentStore) {
@@ -43,61 +51,69 @@ export class JobChangeLog {
     return opened;
   }
 
-  writerOf(name: string): Writer | undefined {
-    return this.#writers.get(pathKey(name));
+  writtenAt(name: string): WrittenPath | undefined {
+    return this.#writtenPaths.get(pathKey(name));
   }
 
-  /** Whether nobody has saved the file since the job wrote it. A large one that has not been read is judged by its size and time. */
+  /**
+   * Whether the file is still as the job wrote it. A large file that has not been hashed is judged by its size and
+   * time.
+   */
   isAsLeft(name: string, { stat, version }: Found): boolean {
-    const writer = this.writerOf(name);
-    if (writer === undefined) return false;
-    const { left } = writer;
-    if (left === undefined) return true;
-    if (version === null && stat && left?.type === 'file') return isAsWritten(stat, left);
-    return version !== null && isSameVersion(version, left);
+    const written = this.writtenAt(name);
+    if (written === undefined) return false;
+    const { lastVersion } = written;
+    if (lastVersion === undefined) return true;
+    if (version === null && stat && lastVersion?.type === 'file') return isAsWritten(stat, lastVersion);
+    return version !== null && isSameVersion(version, lastVersion);
   }
 
-  /** Call before the first line is written. */
+  /** Logs the job's working directory, once. Call this before any other line is written. */
   async begin(): Promise<void> {
     const workdir = this.#unloggedWorkdir;
     this.#unloggedWorkdir = undefined;
     if (workdir !== undefined) await succeeds(this.log.add([{ kind: 'workdir', path: workdir }]));
   }
 
-  async take(steps: readonly Step[], kept: PlacingOptions['kept']): Promise<Outcomes> {
+  async runSteps(steps: readonly Step[], retainedBlobs: PlacingOptions['kept']): Promise<Outcomes> {
     await this.begin();
-    const outcomes = await this.writer.run(steps, kept);
-    for (const [{ lines }, { type }] of outcomes) if (type === 'done') for (const line of lines) this.#note(line);
+    const outcomes = await this.writer.run(steps, retainedBlobs);
+    for (const [step, outcome] of outcomes) {
+      if (outcome.type !== 'done') continue;
+      for (const line of step.lines) this.#track(line);
+    }
     return outcomes;
   }
 
+  /** Rebuilds the index from the log, and cleans up after steps that a crash may have interrupted. */
   async #read(): Promise<void> {
-    /** The paths of the last steps, each with its writer before that step. */
-    const latest = new Map<string, Writer | undefined>();
+    /** The paths of the last steps, oldest first, each with its index entry before that step. */
+    const latest = new Map<string, WrittenPath | undefined>();
     for await (const line of this.log.read()) {
       if (line.kind === 'skipped' && line.later === undefined) this.#restore(line.path, latest.get(line.path));
       if (line.kind === 'placed' || line.kind === 'appended') {
         latest.delete(line.path);
-        latest.set(line.path, this.writerOf(line.path));
+        latest.set(line.path, this.writtenAt(line.path));
       }
       if (latest.size > interruptedStepsMax) latest.delete(latest.keys().next().value ?? '');
-      this.#note(line);
+      this.#track(line);
     }
     if (latest.size > 0) await this.writer.recover([...latest.keys()]);
   }
 
-  #restore(name: string, writer: Writer | undefined): void {
-    if (writer === undefined) this.#writers.delete(pathKey(name));
-    else this.#writers.set(pathKey(name), writer);
+  /** Takes back the index entry of a step that was logged but then skipped. */
+  #restore(name: string, previous: WrittenPath | undefined): void {
+    if (previous === undefined) this.#writtenPaths.delete(pathKey(name));
+    else this.#writtenPaths.set(pathKey(name), previous);
   }
 
-  #note(line: ChangeLine): void {
+  #track(line: ChangeLine): void {
     if (line.kind === 'sources' && line.task === undefined) this.hasSharedSources = true;
     if (line.kind !== 'placed' && line.kind !== 'appended') return;
-    const left = line.kind === 'placed' ? line.after : undefined;
-    const writer = this.writerOf(line.path);
-    if (writer !== undefined) this.#writers.set(pathKey(line.path), { ...writer, left });
-    else if (this.#writers.size < writersMax)
-      this.#writers.set(pathKey(line.path), { task: line.task, isAppend: line.kind === 'appended', left });
+    const lastVersion = line.kind === 'placed' ? line.after : undefined;
+    const written = this.writtenAt(line.path);
+    if (written !== undefined) this.#writtenPaths.set(pathKey(line.path), { ...written, lastVersion });
+    else if (this.#writtenPaths.size < writtenPathsMax)
+      this.#writtenPaths.set(pathKey(line.path), { task: line.task, isAppend: line.kind === 'appended', lastVersion });
   }
 }

@@ -30,13 +30,15 @@ interface JobInfoOptions extends InputFilesDependencies {
 }
 
 /**
- * Tells every member that may read a job which files it works on. The submitter knows most; without it, the manifest has the
- * names. Nothing is requested until somebody looks at a job.
+ * Exchanges descriptions of jobs between machines, for the window: which folder and files a job works on, and a
+ * template for submitting a similar job. Any member that may read a job can ask its submitter. If the submitter is
+ * offline, the file names come from the manifest. Nothing is requested until a user looks at a job.
  */
 export class JobInfo {
   readonly #options: JobInfoOptions;
   /** The submitters' answers, by manifest. */
   readonly #sources = new Map<ContentHash, JobSource | null>();
+  /** The fallback for `#sources`, derived from the manifests themselves. */
   readonly #fromManifests = new Map<ContentHash, JobSource | null>();
   /** When each running or failed background request may be repeated. */
   readonly #retryAt = new Map<NodeId | ContentHash, number>();
@@ -48,7 +50,8 @@ export class JobInfo {
       const sources = [];
       for (const id of jobs) {
         const job = this.#ownJob(id, peer);
-        sources.push(job && (delivery.sourceOf(id) ?? (await submissions.read(job.manifest))?.source ?? null));
+        if (job === null) sources.push(null);
+        else sources.push(delivery.sourceOf(id) ?? (await submissions.read(job.manifest))?.source ?? null);
       }
       return { sources };
     });
@@ -64,13 +67,16 @@ export class JobInfo {
     rpc.serve(requests.jobTemplate, async ({ job: id }, { peer }) => {
       const job = this.#ownJob(id, peer);
       if (job === null) return null;
-      const { data: asked } = submissionSchema.safeParse(await submissions.readRequest(job.manifest));
+      const { data: submission } = submissionSchema.safeParse(await submissions.readRequest(job.manifest));
       const manifest = await manifests.read(job.manifest);
-      return asked && manifest ? templateOf(asked, job.spec, manifest) : null;
+      return submission && manifest ? templateOf(submission, job.spec, manifest) : null;
     });
   }
 
-  /** What is known now. Views are refreshed when the submitter has answered. */
+  /**
+   * Returns what is known now, and asks the submitter in the background if necessary. Views are refreshed when it
+   * answers.
+   */
   sourceOf(job: Job): JobSource | undefined {
     if (job.submitter === this.#options.self) return this.#options.delivery.sourceOf(job.id);
     if (this.#lacksSource(job) && this.#canAsk(job.submitter))
@@ -78,7 +84,10 @@ export class JobInfo {
     return this.#sources.get(job.manifest) ?? this.#fromManifests.get(job.manifest) ?? undefined;
   }
 
-  /** Gets the names of a job's tasks for its page, also on a machine that ran none of them. */
+  /**
+   * Fetches a job's manifest in the background, so that its page can name the tasks even on a machine that ran none of
+   * them.
+   */
   loadNames(job: Job): void {
     const { self, manifests, exchange, isConnected } = this.#options;
     if (job.submitter === self || !mayReadJob(job, self) || this.#fromManifests.has(job.manifest)) return;
@@ -96,14 +105,11 @@ export class JobInfo {
     });
   }
 
+  /** One page of a job's input files. If the submitter does not answer, they are listed without their results. */
   async inputsOf(job: Job, from: number): Promise<{ files: InputFile[]; lacksResults?: true }> {
     if (job.submitter === this.#options.self) return { files: await inputFilesPage(this.#options, job, from) };
-    return (
-      (await this.#ask(requests.listInputs, job, { ask: 'inputs', job: job.id, from })) ?? {
-        files: await inputFilesPage(this.#options, job, from),
-        lacksResults: true,
-      }
-    );
+    const answer = await this.#ask(requests.listInputs, job, { ask: 'inputs', job: job.id, from });
+    return answer ?? { files: await inputFilesPage(this.#options, job, from), lacksResults: true };
   }
 
   async templateOf(job: Job): Promise<JobTemplate | undefined> {
@@ -111,6 +117,7 @@ export class JobInfo {
     return template === null ? undefined : receivedTemplate(template);
   }
 
+  /** Returns the job if this machine has submitted it and `reader` may read it. */
   #ownJob(id: JobId, reader: NodeId): Job | null {
     const job = this.#options.replica.state().tasks.job(id);
     return job?.submitter === this.#options.self && mayReadJob(job, reader) ? job : null;
@@ -149,9 +156,10 @@ export class JobInfo {
       ask: 'sources',
       jobs: jobs.map(({ id }) => id),
     });
-    for (const [at, { manifest }] of jobs.entries()) this.#sources.set(manifest, sources[at] ?? null);
+    for (const [index, { manifest }] of jobs.entries()) this.#sources.set(manifest, sources[index] ?? null);
   }
 
+  /** Starts `load`, unless one with the same key is running or has failed within `retryMs`. */
   #inBackground(key: NodeId | ContentHash, load: () => Promise<void>): void {
     const { clock, logger, changed } = this.#options;
     if (clock.wall() < (this.#retryAt.get(key) ?? 0)) return;

@@ -46,7 +46,10 @@ export interface JobResultsDependencies {
   readonly submissions: SubmissionRecords;
 }
 
-/** Locates the results of one of this machine's jobs in its results folder. */
+/**
+ * Finds the delivered results of one of this machine's jobs in its results folder, and checks whether they are
+ * unchanged, changed or gone. It is used to list, read and archive results.
+ */
 export class JobResults {
   readonly folder: string;
   readonly #dependencies: JobResultsDependencies;
@@ -69,10 +72,11 @@ export class JobResults {
   async page(from: number): Promise<ResultPage> {
     /** Keyed by path on disk, because tasks may have overwritten each other's files. */
     const files = new Map<string, ResultFile>();
-    let at = from;
+    let position = from;
     for (const name of this.#history.delivered.names(from)) {
-      if (at === from + tasksPerPageMax || files.size >= filesPerPage) return { files: [...files.values()], next: at };
-      at += 1;
+      if (position === from + tasksPerPageMax || files.size >= filesPerPage)
+        return { files: [...files.values()], next: position };
+      position += 1;
       for (const file of await this.filesOfAttempt(name)) files.set(file.place, file);
     }
     return { files: [...files.values()], next: null };
@@ -113,8 +117,8 @@ export class JobResults {
     for (const name of this.#history.received.ofTask(task).toReversed()) {
       if (!this.#history.delivered.has(name)) continue;
       const attempt = await this.#attemptResults(name);
-      const file = filesOf(await this.#entriesOf(attempt)).find((each) => each.path === path);
-      const found = file === undefined ? null : await this.#locate(attempt, file, { isNeeded: true });
+      const file = filesOf(await this.#entriesOf(attempt)).find((candidate) => candidate.path === path);
+      const found = file === undefined ? null : await this.#locate(attempt, file, { throwsOnReadError: true });
       if (found !== null && found.state !== 'gone') return found;
     }
     const message = msg('results.notInFolder', {
@@ -133,14 +137,14 @@ export class JobResults {
     const { index, number } = parseAttemptName(name);
     const { id, taskCount, manifest } = this.#job;
     const task = this.#dependencies.replica.state().tasks.task(id, index);
-    // An attempt whose results were rejected has still succeeded, and its files are not in a folder of their own.
+    // An attempt whose results were rejected has still succeeded, so its files are not in a "(failed)" subfolder.
     const failed =
       task === null ||
       decidingNumber(task) !== number ||
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
     const job = { id, taskCount, manifest, record: this.#history };
-    const own = await this.#dependencies.delivery.ownFolder(job, { index, failed });
-    return { name, index, folder: join(this.folder, own ?? '') };
+    const subfolder = await this.#dependencies.delivery.ownFolder(job, { index, failed });
+    return { name, index, folder: join(this.folder, subfolder ?? '') };
   }
 
   /** Returns no entries if the result list was evicted to free disk space. */
@@ -150,18 +154,19 @@ export class JobResults {
   }
 
   /**
-   * Looks for an entry under its conflict name, which it has if another file came before or after it, and then under
-   * its own name. `isNeeded` makes a failed read throw a FailureError; a mere listing goes on.
+   * Looks for an entry first under its conflict name, such as `a (from job 7).txt`, which it has if it was saved beside
+   * another file or set aside for a later one. Then looks under its own name. Without `throwsOnReadError`, an
+   * unreadable path counts as missing.
    */
   async #locate(
     { index, folder }: AttemptResults,
     entry: StagedEntry,
-    { isNeeded = false } = {},
+    { throwsOnReadError = false } = {},
   ): Promise<LocatedEntry> {
     const wanted = join(folder, sanitizePath(entry.path, process.platform));
     const { id, taskCount } = this.#job;
     for (const place of [conflictName(wanted, formatProducer({ job: id, taskCount }, index)), wanted]) {
-      const found = await lstat(toFsPath(place)).catch(isNeeded ? nullIfNotFound(place) : () => null);
+      const found = await lstat(toFsPath(place)).catch(throwsOnReadError ? nullIfNotFound(place) : () => null);
       if (found === null || !isOfType(entry, found)) continue;
       return { entry, place, bytes: found.size, state: isUnmodified(entry, found) ? 'there' : 'changed' };
     }

@@ -4,15 +4,16 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder, realPath } from '../paths/real-path.ts';
-import { homeConfiguration, repository } from './result-paths.ts';
+import { homeSettingsName, repositoryFolderName } from './result-paths.ts';
 import { lstat } from '../paths/read-only-fs.ts';
 
 const isLink = async (path: string): Promise<boolean> =>
   (await lstat(toFsPath(path)).catch(() => null))?.isSymbolicLink() === true;
 
 /**
- * The links through which results may be written, with their targets. The user has named each as an input, and so has made its
- * folder a part of the job. Targets that hold settings or hooks are left out.
+ * Finds, at submission, the symlinks to folders through which results may be written, as pairs of link and target.
+ * Results normally never follow a link, but the user has named each of these as an input. Targets that contain the home
+ * folder, or lie in its settings or in a repository's `.git` or `.hg`, are left out.
  */
 export async function linkedInputs(
   cwd: string,
@@ -25,10 +26,11 @@ export async function linkedInputs(
     if (type !== 'folder' || !named.has(path) || !(await isLink(join(cwd, path)))) continue;
     const target = await realPath(join(cwd, path));
     const home = await realFolder(homedir());
-    if (target === null || target === home || pathWithin(target, home) !== null) continue;
-    if (homeConfiguration.test(pathWithin(home, target)?.split('/')[0] ?? '')) continue;
-    if (!target.split(/[\\/]/).some((name) => repository.test(name)))
-      links.push([join(await realFolder(cwd), path), target]);
+    if (target === null) continue;
+    const containsHome = target === home || pathWithin(target, home) !== null;
+    const isInSettings = homeSettingsName.test(pathWithin(home, target)?.split('/')[0] ?? '');
+    const isInRepository = target.split(/[\\/]/).some((name) => repositoryFolderName.test(name));
+    if (!containsHome && !isInSettings && !isInRepository) links.push([join(await realFolder(cwd), path), target]);
   }
   return links.length === 0 ? undefined : links;
 }

@@ -1,3 +1,4 @@
+/** The per-job state that `result-delivery.ts`, `delivery-io.ts` and `delivery-view.ts` share. */
 import type { Text } from '../../../../shared/language/message.ts';
 import type { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { priorityOf, Task } from '../../../core/tasks/job.ts';
@@ -10,23 +11,30 @@ export interface DeliveryProblem {
   readonly hint: Text;
 }
 
-/** A job of this machine that returns files. The states of its results are in `machine` and nowhere else. */
+/** A job that this machine has submitted and that returns files. Only `stateMachine` has the states of its results. */
 export interface OwnJob extends Omit<ResultsJob, 'record'> {
-  readonly machine: JobDelivery<DeliveryProblem>;
+  readonly stateMachine: JobDelivery<DeliveryProblem>;
+  /** Null until the record has been read, and if it is lost. */
   record: SubmissionHistory | null;
   /** Why this machine accepts no further results of the job; empty if it does. */
-  waits: Text;
+  waitReason: Text;
   /** The job's progress when it was last compared with the log. */
   caughtUpTo?: string;
-  /** The progress at which its changes were last settled. */
-  settling?: string | undefined;
-  /** Tells a user's hold from a change of priority, which repeats the current hold. */
+  /** The job's progress (see `progressOf`) when the current settlement started, so that it does not start twice. */
+  settlingAt?: string | undefined;
+  /**
+   * The last known priority. A change of priority repeats the job's current hold, and must not count as a hold by the
+   * user.
+   */
   priority: ReturnType<typeof priorityOf>;
 }
 
 export const hasRecord = (job: OwnJob): job is OwnJob & ResultsJob => job.record !== null;
 
-/** Whether the log promises results of a finished task. It has no result lists of long jobs. */
+/**
+ * Whether the log says that a finished task has results. It has no result lists for long jobs, so there every success
+ * counts.
+ */
 export const isExpected = (job: OwnJob, { outputs, state }: Task): boolean =>
   outputs !== null || (isLongJob(job) && state === 'succeeded');
 

@@ -1,3 +1,7 @@
+/**
+ * If the tasks of a job would overwrite each other's results, each gets its own subfolder. This file detects that case
+ * and names the subfolders.
+ */
 import { posix } from 'node:path';
 import type { CompactElementList, TaskItem } from '../../../../shared/domain/task.ts';
 import { expandPlaceholders, lineOf, namesInBraces } from '../../common/placeholders.ts';
@@ -43,10 +47,10 @@ export function perTaskOutputPatterns(
 ): readonly string[] | null {
   const placeholder = items.every(({ file }) => file !== undefined) ? 'stem' : 'index';
   if (placeholder === 'index' && items.some((item) => lineOf(item) !== undefined)) return null;
-  const written = patterns.map((pattern) =>
+  const rewritten = patterns.map((pattern) =>
     outputsCollide([pattern], items) ? pattern.replace(/(?<!\*)\*(?!\*)/, `*{${placeholder}}*`) : pattern,
   );
-  return outputsCollide(written, items) ? null : written;
+  return outputsCollide(rewritten, items) ? null : rewritten;
 }
 
 /**
@@ -68,7 +72,7 @@ export function taskFolderNames(items: readonly TaskSubject[]): readonly string[
     const names = items.map((item) => toPortableName(strategy(item)));
     if (new Set(names.map((name) => name.toLowerCase())).size === items.length) return names;
   }
-  return items.map((item, at) => `${toPortableName(item.file ?? lineOf(item) ?? '')} ${at}`);
+  return items.map((item, position) => `${toPortableName(item.file ?? lineOf(item) ?? '')} ${position}`);
 }
 
 /** Names the results folder of a long job's task without comparing it to the others: the index makes it unique. */

@@ -15,7 +15,7 @@ import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionHistory } from './submission-records.ts';
 
-/** Starting a tool takes longer than checking a result. */
+/** Results are checked in batches, because starting the checking tool takes longer than checking one result. */
 const batchSize = 16;
 
 interface PieceChecksOptions {
@@ -26,12 +26,16 @@ interface PieceChecksOptions {
 }
 
 interface FileChecks {
+  /** The tasks whose results have arrived and have not been checked. */
   readonly waiting: Task[];
-  /** By attempt. */
+  /** The names of the attempts whose results have passed. */
   readonly passed: Set<string>;
 }
 
-/** Verifies the results of pieces in batches, and fails only the tasks at fault. What cannot be verified now is left to the join. */
+/**
+ * Checks the results of a split file's pieces as they arrive, before they are joined, and fails only the tasks whose
+ * results are bad. Results that cannot be checked now are left to the join.
+ */
 export class PieceChecks {
   readonly #options: PieceChecksOptions;
   readonly #files = new WeakMap<SubmissionHistory, Map<number, FileChecks>>();
@@ -40,20 +44,24 @@ export class PieceChecks {
     this.#options = options;
   }
 
-  /** Notes a task's result. The first is due at once, because it shows whether the command suits pieces at all. */
-  isDue(job: ResultsJob, split: SplitFile, task: Task): boolean {
+  /**
+   * Queues a task's result, and returns whether the queue should be checked now. The first result is checked at once,
+   * because it shows whether the command works on pieces at all.
+   */
+  enqueue(job: ResultsJob, split: SplitFile, task: Task): boolean {
     const { waiting, passed } = this.#checksOf(job, split);
     const hasEnded = this.#options.replica.state().tasks.job(job.id)?.endedAt !== null;
     const isFirstPiece = task.index === split.first + (split.firstPieceAt ?? 0);
-    return waiting.push(task) >= batchSize || passed.size === 0 || isFirstPiece || hasEnded;
+    waiting.push(task);
+    return waiting.length >= batchSize || passed.size === 0 || isFirstPiece || hasEnded;
   }
 
-  /** Checks these tasks, or else those that were noted. Returns false if it has failed any. */
+  /** Checks `tasks`, or the queued tasks if none are given. Returns false if it has rejected any. */
   async run(job: ResultsJob, split: SplitFile, signal: AbortSignal, tasks?: readonly Task[]): Promise<boolean> {
-    if (split.isBeingCut === true || split.isWhole === true || hasPatterns(job)) return true;
+    if (split.isBeingCut === true || split.isWhole === true || hasOutputGlobs(job)) return true;
     const { waiting, passed } = this.#checksOf(job, split);
-    const noted = waiting.splice(0);
-    const due = (tasks ?? noted).filter((task) => {
+    const queued = waiting.splice(0);
+    const due = (tasks ?? queued).filter((task) => {
       const name = decidingAttemptName(task);
       return task.state === 'succeeded' && !passed.has(name) && !job.record.spilled.has(name);
     });
@@ -72,6 +80,7 @@ export class PieceChecks {
       if (!isPermanent(error) || signal.aborted) return true;
       if (tasks.length === 1)
         return !(await succeeds(rejectResults(replica, job.id, tasks, joinFailure(split, error))));
+      // The batch has failed. Check each result alone, to find the bad ones.
       const verdicts: boolean[] = [];
       for (const task of tasks) verdicts.push(await this.#check(job, split, [task], signal));
       return verdicts.every(Boolean);
@@ -86,7 +95,7 @@ export class PieceChecks {
   }
 }
 
-export const hasPatterns = ({ spec }: ResultsJob): boolean => spec.outputs.some((output) => /[*?[]/.test(output));
+export const hasOutputGlobs = ({ spec }: ResultsJob): boolean => spec.outputs.some((output) => /[*?[]/.test(output));
 
 export const joinFailure = ({ source }: SplitFile, { failure }: FailureError): Text =>
   msg('split.joinFailed', { name: readableName(basename(source.absolute)), reason: failure.message });

@@ -17,7 +17,7 @@ import { inPieceOrder, splitFileOf } from '../pieces/file-format.ts';
 import type { Pieces } from '../pieces/pieces.ts';
 import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
 import { absenceOf } from './destination.ts';
-import { hasPatterns, isPermanent, joinFailure, PieceChecks } from './piece-checks.ts';
+import { hasOutputGlobs, isPermanent, joinFailure, PieceChecks } from './piece-checks.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords } from './submission-records.ts';
@@ -57,13 +57,14 @@ export class PieceResults {
   ): Promise<boolean> {
     if (splitFileOf(job.record.splits, attempt.index) === undefined) return true;
     const joinOrSpill = async (): Promise<boolean> => {
-      // Its cut may have ended while this waited.
+      // Look the file up again: cutting it may have finished while this call waited for its turn.
       const split = splitFileOf(job.record.splits, attempt.index);
       if (split === undefined || (await this.#join(job, split, attempt.index, signal))) return true;
       const task = taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name);
       if (task === null || split.isWhole === true) return false;
       await this.#cancelIfUnjoinable(job, attempt.name);
-      if (this.#checks.isDue(job, split, task)) await this.#checks.run(job, split, signal);
+      const isCheckDue = this.#checks.enqueue(job, split, task);
+      if (isCheckDue) await this.#checks.run(job, split, signal);
       if (taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name)?.state === 'succeeded')
         await this.#spill(job, split, attempt.name);
       return false;
@@ -73,16 +74,22 @@ export class PieceResults {
     return true;
   }
 
-  /** Deletes the spilled results of the file whose joined results belong to this task, or of all files of a job. */
+  /**
+   * Deletes the spilled results of the file whose first task is `index`; without `index`, those of all files of the
+   * job.
+   */
   async discard(job: ResultsJob, index?: number): Promise<void> {
     for (const split of job.record.splits ?? [])
-      if (split.first === (index ?? split.first)) await succeeds(removeTree(spillFolder(job, split)));
+      if (index === undefined || split.first === index) await succeeds(removeTree(spillFolder(job, split)));
   }
 
-  /** Unless the patterns can give each piece's result its own name, the first result shows whether the rest is worth computing. */
+  /**
+   * Cancels the job if this result is of a kind that cannot be joined, since the other pieces would be computed in
+   * vain. With output globs, each piece's result may have its own name and need no joining.
+   */
   async #cancelIfUnjoinable(job: ResultsJob, name: string): Promise<void> {
     const { pieces, replica, records } = this.#options;
-    if (hasPatterns(job) || (await pieces.canJoin(await this.#resultsOf(job, name)))) return;
+    if (hasOutputGlobs(job) || (await pieces.canJoin(await this.#resultsOf(job, name)))) return;
     const reason = msg('split.cannotJoin');
     await records.recordRemarks(job.manifest, [reason, msg('split.runWhole')]);
     await replica.propose({
@@ -94,6 +101,7 @@ export class PieceResults {
     });
   }
 
+  /** Moves a piece's results to the hidden folder at their destination, if the home has no space to join the file. */
   async #spill(job: ResultsJob, split: SplitFile, name: string): Promise<void> {
     const { records, pieces, takes } = this.#options;
     if (job.record.spilled.has(name)) return;
@@ -109,7 +117,7 @@ export class PieceResults {
     return readOutputList(store, (await records.listOf(manifest, name)) ?? []);
   }
 
-  /** A joined file outside the store is forgotten in a restart, and then has to be joined again. */
+  /** Whether a joined file has to be joined again: one that was joined outside the store is forgotten in a restart. */
   async #isLost(job: ResultsJob, name: string): Promise<boolean> {
     const { store } = this.#options;
     if (job.record.delivered.has(name)) return false;
@@ -118,6 +126,7 @@ export class PieceResults {
     return false;
   }
 
+  /** Joins the file if all its pieces have arrived. Returns whether it is joined, now or from before. */
   async #join(job: ResultsJob, split: SplitFile, index: number, signal: AbortSignal): Promise<boolean> {
     const { id, manifest, record } = job;
     const { replica, records, store, pieces, takes } = this.#options;
@@ -126,23 +135,28 @@ export class PieceResults {
     if (first?.state !== 'succeeded' || (table.job(id)?.counts.succeeded ?? 0) < split.count) return false;
     const isJoined = record.joined.has(decidingAttemptName(first));
     if (isJoined && (index !== split.first || !(await this.#isLost(job, decidingAttemptName(first))))) return true;
+
     const { tasks } = table.tasksPage(id, split.first, split.count);
     if (!tasks.every((task) => task.state === 'succeeded' && record.received.has(decidingAttemptName(task))))
       return false;
     if (!isJoined && !(await this.#checks.run(job, split, signal, tasks))) return false;
-    const names = (split.isWhole === true ? tasks.slice(-1) : inPieceOrder(tasks, split.firstPieceAt)).map(
-      decidingAttemptName,
-    );
-    const earlier = isJoined ? await records.listsBeforeJoin(manifest, new Set(names)) : null;
+
+    const orderedTasks = split.isWhole === true ? tasks.slice(-1) : inPieceOrder(tasks, split.firstPieceAt);
+    const names = orderedTasks.map(decidingAttemptName);
+    const listsBeforeJoin = isJoined ? await records.listsBeforeJoin(manifest, new Set(names)) : null;
     const results: StagedEntry[] = [];
-    for (const name of names)
-      results.push(
-        ...(await (earlier === null ? this.#resultsOf(job, name) : readOutputList(store, earlier.get(name) ?? []))),
-      );
-    const isOutside =
+    for (const name of names) {
+      const entries =
+        listsBeforeJoin === null
+          ? await this.#resultsOf(job, name)
+          : await readOutputList(store, listsBeforeJoin.get(name) ?? []);
+      results.push(...entries);
+    }
+    const joinsOutsideHome =
       isJoined || names.some((name) => record.spilled.has(name)) || !(await takes(2 * totalFileBytes(results)));
+
     const hold = store.hold();
-    const remarks = new Array<Text>();
+    const remarks: Text[] = [];
     try {
       // A home that was restored from a backup does not know how the cut ended.
       if (split.isBeingCut === true) throw failureError('precondition-failed', msg('split.notScanned'));
@@ -150,10 +164,10 @@ export class PieceResults {
         results,
         split,
         { hold, signal, remark: (text) => remarks.push(text) },
-        isOutside ? spillFolder(job, split) : undefined,
+        joinsOutsideHome ? spillFolder(job, split) : undefined,
       );
       await records.recordRemarks(manifest, remarks);
-      // What one piece's task did to its input stands for all.
+      // The deleted and withheld files of the first piece's task stand for those of all pieces.
       const list = (await records.listOf(manifest, decidingAttemptName(first))) ?? [];
       const absent = (await readDifference(store, list)).filter(isAbsent);
       await records.recordJoined(manifest, decidingAttemptName(first), [...joined, ...absent]);
@@ -166,6 +180,7 @@ export class PieceResults {
     } finally {
       hold.release();
     }
+
     await expireSoon(
       store,
       filesOf(results).map(({ hash }) => hash),

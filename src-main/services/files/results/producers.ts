@@ -1,10 +1,14 @@
-/** Finds out which tasks have made the files that are in a result's way. */
+/**
+ * Asks the ledger which task wrote a file that is at a result's path, and how that task relates to the one being
+ * delivered. An unedited earlier result may be replaced or set aside, whereas a user's file may not.
+ */
 import { lineageSchema } from '../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { Run } from '../../../formats/ledger.ts';
+import type { PathStat } from '../../../ports/user-files.ts';
 import type { Found } from '../history/read-paths.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { formatProducer, hashOfArgv, type PlacedResult } from '../ledger/runs.ts';
@@ -29,14 +33,16 @@ export class Producers {
     this.#records = records;
   }
 
-  /** By path, for those of the files that are unedited results. */
+  /** Returns the producer of each file that is an unedited result, by path. */
   async of(files: ReadonlyMap<string, Found>, task: DeliveredTask): Promise<ReadonlyMap<string, Producer>> {
-    const described = [...files].flatMap(([path, { stat, version }]) =>
-      stat ? [[path, { ...stat, hash: version?.type === 'file' ? version.hash : undefined }] as const] : [],
-    );
+    const stamps = new Map<string, PathStat & { readonly hash: ContentHash | undefined }>();
+    for (const [path, { stat, version }] of files)
+      if (stat) stamps.set(path, { ...stat, hash: version?.type === 'file' ? version.hash : undefined });
+
     const producers = new Map<string, Producer>();
-    for (const [path, result] of await this.#ledger.files.producersOf(new Map(described))) {
-      // What stayed here for its size may have grown from run to run.
+    for (const [path, result] of await this.#ledger.files.producersOf(stamps)) {
+      // A result that was an input once, and is now too large to send, may have grown from run to run. Running the
+      // command once more would not restore it.
       const mayHaveGrown = task.job.record.resultsStayed === true && result.wasInput;
       producers.set(path, {
         name: english(formatProducer(result.run, result.task)),
@@ -47,37 +53,46 @@ export class Producers {
     return producers;
   }
 
-  /** Those of these paths to which any result has been delivered. */
+  /** Returns the paths to which any result has been delivered. */
   async deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>> {
     return new Set((await this.#ledger.files.at(paths)).keys());
   }
 
-  /** How the task that made `result` stands to the one that is being delivered. */
+  /** How the task that made `result` relates to the task that is being delivered. */
   async #relationOf(result: PlacedResult, { job, run, item, index }: DeliveredTask): Promise<Producer['relation']> {
     if (result.run.id === run.id) return result.task === index ? 'this-task' : 'sibling';
-    const isSameTask = result.run.command === run.command && result.argv === hashOfArgv(job.spec, item);
-    // With `newOnly`, the tasks that were left out count as the job's own. A corrected row takes the place of the old one, whereas a
-    // file's result may outlive that file.
+    const isSameCommand = result.run.command === run.command;
+    const isSameTask = isSameCommand && result.argv === hashOfArgv(job.spec, item);
+
+    // With `newOnly`, the tasks that were left out as up to date count as tasks of this job. For rows, only reused
+    // tasks count, because a corrected row replaces the old one. For files, all count, because a result may outlive its
+    // input file.
     const isLeftOut =
       job.record.newOnly === true &&
       job.record.overwrite === true &&
       job.spec.createdFiles === true &&
-      result.run.command === run.command &&
+      isSameCommand &&
       !isSameTask;
     if (isLeftOut && (item.file !== undefined || (await this.#isReused(job, result)))) return 'sibling';
-    // The steps of overlapping runs are submitted in any order.
-    const theirs = result.run.workflowStartedAt;
-    const ours = run.workflowStartedAt;
-    if (theirs !== undefined && ours !== undefined && theirs !== ours && result.run.name === run.name)
-      return theirs > ours ? 'later-run' : 'earlier-run';
-    if (result.run.command === run.command && result.run.submittedAt > run.submittedAt) return 'later-run';
+
+    // The steps of overlapping workflow runs are submitted in any order, so compare when the runs started.
+    const producerStartedAt = result.run.workflowStartedAt;
+    const startedAt = run.workflowStartedAt;
+    const areDifferentRuns =
+      producerStartedAt !== undefined && startedAt !== undefined && producerStartedAt !== startedAt;
+    if (areDifferentRuns && result.run.name === run.name)
+      return producerStartedAt > startedAt ? 'later-run' : 'earlier-run';
+
+    if (isSameCommand && result.run.submittedAt > run.submittedAt) return 'later-run';
     return isSameTask ? 'earlier-run' : 'other-job';
   }
 
+  /** Whether the job has reused the task that made this result, instead of running it again. */
   async #isReused({ manifest, record }: DeliveredTask['job'], { run, task }: PlacedResult): Promise<boolean> {
     const reused =
       this.#reused.get(record) ?? lineageSchema.safeParse(await this.#records.readRequest(manifest)).data?.reused ?? [];
     this.#reused.set(record, reused);
-    return reused.some((each) => each.run === run.id && each.tasks?.includes(task) !== false);
+    // An entry without `tasks` stands for all tasks of its run.
+    return reused.some((entry) => entry.run === run.id && (entry.tasks === undefined || entry.tasks.includes(task)));
   }
 }

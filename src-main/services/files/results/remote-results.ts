@@ -35,9 +35,8 @@ export class RemoteResults {
       };
     });
     rpc.serve(requests.readResult, async ({ job, task, path, offset, bytesMax }, exchange) => {
-      const { name, bytes, chunks } = await (
-        await this.#readerFor(exchange.peer, job)
-      ).open({ task, path }, { offset, bytesMax });
+      const reader = await this.#readerFor(exchange.peer, job);
+      const { name, bytes, chunks } = await reader.open({ task, path }, { offset, bytesMax });
       await exchange.send(requests.readResult.response, { name, bytes });
       await exchange.writeAll(chunks);
     });
@@ -92,7 +91,7 @@ export class RemoteResults {
     const job = this.#options.replica.state().tasks.job(id);
     const results = job !== null && mayReadJob(job, peer) ? await JobResults.of(this.#options, job) : null;
     if (results === null) throw malformed('a request for results that it may not read');
-    return createLocalResultsReader(results, { changed: false });
+    return createLocalResultsReader(results, { includeChanged: false });
   }
 }
 

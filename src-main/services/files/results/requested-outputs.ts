@@ -1,3 +1,7 @@
+/**
+ * Separates the files that a task was asked to return from any others in its result list. The list comes from a worker,
+ * so the submitter filters it before it downloads or places anything.
+ */
 import { posix } from 'node:path';
 import type { TaskItem, JobManifest, ResultEntry } from '../../../../shared/domain/task.ts';
 import { isAbsent } from '../../../formats/staged-entries.ts';
@@ -10,13 +14,13 @@ import { compileGlobMatcher, type GlobMatcher } from '../paths/glob-matcher.ts';
 export type EditedInputs = (path: string) => boolean;
 
 export const editedInputsOf = (manifest: JobManifest, item: TaskItem): EditedInputs => {
-  const own = new Set(manifest.returnsEdits === true ? inputPathsOf(item) : []);
-  return (path) => manifest.returnsEdits === true && (own.has(path) || sharedByPath(manifest).has(path));
+  const taskInputs = new Set(manifest.returnsEdits === true ? inputPathsOf(item) : []);
+  return (path) => manifest.returnsEdits === true && (taskInputs.has(path) || sharedByPath(manifest).has(path));
 };
 
 /**
- * Splits entries into those that the task's output patterns select, directly or through a parent folder (`asked`), and
- * all others (`strange`). Matching is lenient because the worker's file system may be case-insensitive, and the worker
+ * Splits entries into those that the task's output patterns select, directly or through a parent folder (`requested`), and
+ * all others (`unrequested`). Matching is lenient because the worker's file system may be case-insensitive, and the worker
  * matches names with their invalid bytes replaced.
  */
 export function partitionRequestedOutputs(
@@ -24,22 +28,28 @@ export function partitionRequestedOutputs(
   outputs: readonly string[],
   task: TaskItem,
   isEditedInput: EditedInputs = () => false,
-): { readonly asked: readonly ResultEntry[]; readonly strange: readonly ResultEntry[] } {
-  const tests = elementsOf(task).flatMap((item) =>
+): { readonly requested: readonly ResultEntry[]; readonly unrequested: readonly ResultEntry[] } {
+  const matchers = elementsOf(task).flatMap((item) =>
     outputs.flatMap((output): readonly GlobMatcher[] => {
-      let asPattern: GlobMatcher | undefined;
-      return [
-        isUnder(normalizePattern(expandPlaceholders(output, item))),
-        (path) => (asPattern ??= compileGlobMatcher(normalizePattern(expandPattern(output, item))))(path),
-      ];
+      // The glob is compiled only if the literal match fails for some path.
+      let glob: GlobMatcher | undefined;
+      const matchesGlob: GlobMatcher = (path) => {
+        glob ??= compileGlobMatcher(normalizePattern(expandPattern(output, item)));
+        return glob(path);
+      };
+      return [isUnder(normalizePattern(expandPlaceholders(output, item))), matchesGlob];
     }),
   );
-  const { true: asked = [], false: strange = [] } = Object.groupBy(entries, (entry) =>
-    isAbsent(entry) || isEditedInput(entry.path) || tests.some((test) => test(lossyName(entry.path)))
-      ? 'true'
-      : 'false',
-  );
-  return { asked, strange };
+
+  const requested: ResultEntry[] = [];
+  const unrequested: ResultEntry[] = [];
+  for (const entry of entries) {
+    const isRequested =
+      isAbsent(entry) || isEditedInput(entry.path) || matchers.some((matches) => matches(lossyName(entry.path)));
+    if (isRequested) requested.push(entry);
+    else unrequested.push(entry);
+  }
+  return { requested, unrequested };
 }
 
 const normalizePattern = (pattern: string): string => lossyName(posix.normalize(pattern).replace(/\/$/, ''));

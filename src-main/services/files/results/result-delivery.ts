@@ -27,7 +27,7 @@ import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob }
 import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer } from './result-placer.ts';
 
-/** Larger jobs are compared with the log only once they have ended. */
+/** `#catchUp` compares a job with more tasks than this with the log only once the job has ended. */
 const catchUpTasksMax = 10_000;
 /** Interval between checks whether results held by other machines can still arrive. */
 const sweepMs = 15_000;
@@ -49,19 +49,25 @@ export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly completed?: (job: JobId) => void;
   /** Called when a job is removed from the log, so that its record and output text can be deleted. */
   readonly forgotten: (job: JobId) => Promise<void>;
-  /** Called when a job has left the log although the results of so many tasks were not delivered. */
+  /**
+   * Called when a job has left the log with undelivered results. `tasks` is the number of tasks that they belong to.
+   */
   readonly dropped?: (job: JobId, tasks: number) => void;
 }
 
-/** Runs a `JobDelivery` for each of this machine's jobs: turns the log's events into its inputs, and starts its effects. */
+/**
+ * Delivers the results of the jobs that this machine has submitted. It runs one `JobDelivery` state machine per job,
+ * turns the log's events into its inputs, and has `DeliveryIo` carry out its effects. Other services ask this class how
+ * far a job's results have got.
+ */
 export class ResultDelivery {
   readonly #options: ResultDeliveryOptions;
   readonly #jobs = new Map<JobId, OwnJob>();
   readonly #io: DeliveryIo;
-  readonly #timers = new Set<() => void>();
+  readonly #cancelTimers = new Set<() => void>();
   readonly #stopping = new AbortController();
   readonly #running = new Set<Promise<void>>();
-  /** Jobs that a snapshot left as they were need not be scanned again. */
+  /** Job objects are replaced when they change, so one that is still the same after a snapshot needs no new scan. */
   readonly #scanned = new WeakSet<Job>();
   readonly #sweep: EarliestTimer;
   #unsubscribe: (() => void) | null = null;
@@ -69,7 +75,7 @@ export class ResultDelivery {
   constructor(options: ResultDeliveryOptions) {
     this.#options = options;
     this.#sweep = new EarliestTimer(options.clock, () => void this.#rerunLost());
-    this.#io = new DeliveryIo(options, this.#stopping.signal, (task) => this.#ended(task));
+    this.#io = new DeliveryIo(options, this.#stopping.signal, (task) => this.#onTaskEnded(task));
   }
 
   start(): void {
@@ -82,7 +88,7 @@ export class ResultDelivery {
   async stop(): Promise<void> {
     this.#stopping.abort();
     this.#sweep.stop();
-    for (const cancel of this.#timers) cancel();
+    for (const cancel of this.#cancelTimers) cancel();
     this.#unsubscribe?.();
     const gracePeriod = new AbortController();
     const { clock, logger } = this.#options;
@@ -103,14 +109,14 @@ export class ResultDelivery {
   /** Why a job or its results wait for their folder; null if they do not. */
   reasonOf(id: JobId): DeliveryProblem | null {
     const job = this.#jobs.get(id);
-    const logged = this.#tasks.job(id);
-    return job === undefined || logged === null ? null : describeFolderWait(job, logged);
+    const loggedJob = this.#tasks.job(id);
+    return job === undefined || loggedJob === null ? null : describeFolderWait(job, loggedJob);
   }
 
   /** The finished jobs that must stay in the log, because their results can still be delivered or fetched. */
   owedJobs(): readonly JobId[] {
     const now = this.#options.clock.wall();
-    const isOwed = ({ id, machine: { pending, results } }: OwnJob): boolean =>
+    const isOwed = ({ id, stateMachine: { pending, results } }: OwnJob): boolean =>
       pending > results.count('lost') ||
       (results.count('deferred') > 0 &&
         [...this.#tasksIn(id, 'deferred')].some((task) => expiryOfDeferred(task) > now));
@@ -121,8 +127,13 @@ export class ResultDelivery {
 
   /** The jobs whose results can still be delivered, with the tasks concerned. The jobs share `rangesMax` equally. */
   pendingTasks(rangesMax: number): (readonly [JobId, TaskRange[]])[] {
-    const jobs = [...this.#jobs.values()].filter(({ machine }) => machine.pending > machine.results.count('lost'));
-    return jobs.map(({ id, machine }) => [id, machine.results.pendingRanges(Math.floor(rangesMax / jobs.length))]);
+    const jobs = [...this.#jobs.values()].filter(
+      ({ stateMachine }) => stateMachine.pending > stateMachine.results.count('lost'),
+    );
+    return jobs.map(({ id, stateMachine }) => [
+      id,
+      stateMachine.results.pendingRanges(Math.floor(rangesMax / jobs.length)),
+    ]);
   }
 
   /** Called when a worker has agreed to send its deferred results of a job. Returns the number of tasks they belong to. */
@@ -133,11 +144,14 @@ export class ResultDelivery {
     return tasks.length;
   }
 
+  /** The folder and files that a job works on, for the list of jobs. */
   sourceOf(job: JobId): JobSource | undefined {
     return this.#jobs.get(job)?.record?.source;
   }
 
-  /** Whether results of a job are on their way to its folder. Before `start`, any may be. */
+  /**
+   * Whether results of a job are on their way to its folder. Before `start` this is unknown, and the answer is true.
+   */
   isDelivering(id: JobId): boolean {
     return this.#unsubscribe === null || (this.stateOf(id)?.pending ?? 0) > 0;
   }
@@ -148,10 +162,10 @@ export class ResultDelivery {
     return (state?.pending ?? 0) + (state?.deferred?.tasks ?? 0);
   }
 
-  /** Carries out or takes back what a job has changed in its folder. See `FolderChanges.run`. */
-  async change(...asked: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
-    const [id, , { isPreview }] = asked;
-    const outcome = await this.#io.changes.run(...asked);
+  /** Applies or undoes a job's changes to its folder. See `FolderChanges.run`. */
+  async change(...args: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
+    const [id, , { isPreview }] = args;
+    const outcome = await this.#io.changes.run(...args);
     if (isPreview) return outcome;
     this.#options.delivered?.(id);
     this.#options.changed();
@@ -174,29 +188,29 @@ export class ResultDelivery {
 
   /** Whether an attempt's results are still to be written to their folder. */
   isPending(job: JobId, name: string): boolean {
-    return this.#jobs.get(job)?.machine.results.is(name, ...pendingStates) === true;
+    return this.#jobs.get(job)?.stateMachine.results.is(name, ...pendingStates) === true;
   }
 
   /**
    * Returns the subfolder of the job's results folder that holds an attempt's results; null if they are directly in the
    * job's folder.
    */
-  ownFolder(...wanted: Parameters<ResultPlacer['ownFolder']>): Promise<string | null> {
-    return this.#io.placer.ownFolder(...wanted);
+  ownFolder(...args: Parameters<ResultPlacer['ownFolder']>): Promise<string | null> {
+    return this.#io.placer.ownFolder(...args);
   }
 
   /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
   waits(job: JobId, reason: Text): void {
-    const state = this.#jobs.get(job);
-    if (state === undefined || isSameText(state.waits, reason)) return;
-    state.waits = reason;
+    const ownJob = this.#jobs.get(job);
+    if (ownJob === undefined || isSameText(ownJob.waitReason, reason)) return;
+    ownJob.waitReason = reason;
     this.#options.changed();
   }
 
   /** Called when an attempt's results have arrived, possibly long after it ended. */
   received({ job, index }: AttemptKey): void {
     const task = this.#tasks.task(job, index);
-    if (task !== null) this.#ended(task);
+    if (task !== null) this.#onTaskEnded(task);
   }
 
   /** The indices of the tasks whose results this machine has no record of, and can only get by running them again. */
@@ -218,23 +232,24 @@ export class ResultDelivery {
   }
 
   *#tasksIn(id: JobId, ...states: readonly ResultState[]): Generator<Task, undefined> {
-    for (const name of this.#jobs.get(id)?.machine.results.names(...states) ?? []) {
+    for (const name of this.#jobs.get(id)?.stateMachine.results.names(...states) ?? []) {
       const task = taskEndedBy(this.#tasks, id, name);
       if (task !== null) yield task;
     }
   }
 
+  /** Feeds an input to the job's state machine, and starts the resulting effects. */
   #step(job: OwnJob | undefined, input: Input): void {
     if (job === undefined) return;
-    const logged = this.#tasks.job(job.id);
-    const effects = job.machine.step(input, {
-      isHeld: logged?.arranged?.held === true,
-      hasWaitingTasks: (logged?.counts.waiting ?? 0) > 0,
-      hasEnded: logged?.endedAt !== null,
+    const loggedJob = this.#tasks.job(job.id);
+    const effects = job.stateMachine.step(input, {
+      isHeld: loggedJob?.arranged?.held === true,
+      hasWaitingTasks: (loggedJob?.counts.waiting ?? 0) > 0,
+      hasEnded: loggedJob?.endedAt !== null,
     });
     if (this.#stopping.signal.aborted) return;
     for (const effect of effects) this.#track(job.id, this.#perform(job, effect));
-    if (job.machine.results.count('awaited') > 0) this.#sweep.within(sweepMs);
+    if (job.stateMachine.results.count('awaited') > 0) this.#sweep.within(sweepMs);
   }
 
   async #perform(job: OwnJob, effect: DeliveryEffect): Promise<void> {
@@ -243,21 +258,26 @@ export class ResultDelivery {
       case 'locate': {
         const location = await this.#io.locate(job, effect.name);
         this.#step(job, { type: 'located', name: effect.name, location });
-        return location.at === 'home' ? undefined : changed();
+        if (location.at !== 'home') changed();
+        return;
       }
       case 'place': {
         const outcome = await this.#io.place(job, effect.name);
-        // What a shutdown has interrupted must still count as pending.
+        // A placement that a shutdown has interrupted must still count as pending.
         if (this.#stopping.signal.aborted && outcome.type !== 'placed') return;
         this.#step(job, { type: 'placement-ended', name: effect.name, outcome });
         if (outcome.type === 'placed') delivered?.(job.id);
         this.#reportIfComplete(job.id);
         return changed();
       }
-      case 'check-folder':
-        return this.#step(job, { type: 'folder-checked', hasRecovered: await this.#io.hasFolderRecovered(job) });
-      case 'check-home':
-        return this.#step(job, { type: 'home-checked', isShort: !(await takes(effect.bytes).catch(() => false)) });
+      case 'check-folder': {
+        const hasRecovered = await this.#io.hasFolderRecovered(job);
+        return this.#step(job, { type: 'folder-checked', hasRecovered });
+      }
+      case 'check-home': {
+        const hasSpace = await takes(effect.bytes).catch(() => false);
+        return this.#step(job, { type: 'home-checked', isShort: !hasSpace });
+      }
       case 'hold':
       case 'release':
       case 'disown-hold': {
@@ -270,20 +290,23 @@ export class ResultDelivery {
         return dropped?.(job.id, effect.results);
       case 'set-timer': {
         const cancel = clock.setTimer(effect.afterMs, () => {
-          this.#timers.delete(cancel);
+          this.#cancelTimers.delete(cancel);
           this.#step(job, { type: 'timer', timer: effect.timer });
         });
-        this.#timers.add(cancel);
+        this.#cancelTimers.add(cancel);
       }
     }
   }
 
+  /** Registers background work, so that `stop` waits for it and its errors are logged. */
   #track(job: JobId | null, work: Promise<void>): void {
     const running: Promise<void> = work
       .catch((error: unknown) =>
         this.#options.logger.error('unexpected error while delivering results', { job, reason: String(error) }),
       )
-      .then(() => void this.#running.delete(running));
+      .then(() => {
+        this.#running.delete(running);
+      });
     this.#running.add(running);
   }
 
@@ -294,7 +317,7 @@ export class ResultDelivery {
     const command = event.request?.command;
     if (command?.type === 'tasks-retried' || command?.type === 'results-rejected')
       this.#dropReopened(this.#jobs.get(command.job));
-    if (command?.type === 'job-arranged') this.#arranged(command);
+    if (command?.type === 'job-arranged') this.#onJobArranged(command);
     for (const change of event.events) {
       if (change.type === 'attempt-ended' && change.submitter === self) {
         this.waits(change.key.job, '');
@@ -308,26 +331,26 @@ export class ResultDelivery {
 
   #reportIfComplete(id: JobId): void {
     const job = this.#jobs.get(id);
-    if (job?.machine.pending !== 0 || this.#tasks.job(id)?.endedAt === null) return;
+    if (job?.stateMachine.pending !== 0 || this.#tasks.job(id)?.endedAt === null) return;
     if (hasRecord(job)) this.#io.placer.forget(job.record);
     if (!this.#settle(job)) this.#options.completed?.(id);
   }
 
-  /** Starts what follows the last delivery, if that is due. Returns whether it is under way. */
+  /** Starts to settle an ended job (see `FolderChanges`) if that is due. Returns whether a settlement is under way. */
   #settle(job: OwnJob): boolean {
-    const logged = this.#tasks.job(job.id);
-    if (logged === null || !hasRecord(job) || job.machine.pending > 0 || !needsSettling(logged, job.record))
+    const loggedJob = this.#tasks.job(job.id);
+    if (loggedJob === null || !hasRecord(job) || job.stateMachine.pending > 0 || !needsSettling(loggedJob, job.record))
       return false;
-    const progress = progressOf(logged, job.record);
-    if (job.settling === progress || this.#stopping.signal.aborted) return true;
-    job.settling = progress;
+    const progress = progressOf(loggedJob, job.record);
+    if (job.settlingAt === progress || this.#stopping.signal.aborted) return true;
+    job.settlingAt = progress;
     const { settlement } = job.record;
     const settling = this.#io.changes.settle(job);
     this.#track(
       job.id,
       settling.then(() => {
-        // Unless nothing was recorded, a retry may bring the job to the same progress again.
-        if (job.record.settlement !== settlement) job.settling = undefined;
+        // If a settlement was recorded, allow another: a retry may bring the job to the same progress again.
+        if (job.record.settlement !== settlement) job.settlingAt = undefined;
         this.#options.delivered?.(job.id);
         this.#reportIfComplete(job.id);
         this.#options.changed();
@@ -336,7 +359,7 @@ export class ResultDelivery {
     return true;
   }
 
-  #arranged({ job: id, by, held, priority }: CommandOf<'job-arranged'>): void {
+  #onJobArranged({ job: id, by, held, priority }: CommandOf<'job-arranged'>): void {
     const job = this.#jobs.get(id);
     if (job === undefined) return;
     const isUsersHold = held && by !== 'Skein' && priority === (job.priority ?? null);
@@ -344,35 +367,39 @@ export class ResultDelivery {
     this.#step(job, { type: isUsersHold ? 'held-by-user' : 'job-changed' });
   }
 
-  #ended(task: Task): void {
+  #onTaskEnded(task: Task): void {
     const job = mayHaveResults(task) ? this.#open(task.job) : undefined;
     if (job === undefined) return;
     const name = decidingAttemptName(task);
-    const hasCreatedNothing = task.state === 'succeeded' && job.spec.createdFiles === true;
-    if (!isExpected(job, task) && (hasCreatedNothing || job.record?.received.has(name) === false)) return;
+    if (!isExpected(job, task)) {
+      const hasCreatedNothing = task.state === 'succeeded' && job.spec.createdFiles === true;
+      const hasSentNothing = job.record?.received.has(name) === false;
+      if (hasCreatedNothing || hasSentNothing) return;
+    }
     if (job.record?.delivered.has(name) !== true) this.#step(job, { type: 'ended', name });
   }
 
+  /** Forgets the undelivered results of tasks that have been retried or rejected. */
   #dropReopened(job: OwnJob | undefined): void {
     if (job === undefined) return;
-    for (const name of [...job.machine.results.names(...unplacedStates)])
+    for (const name of [...job.stateMachine.results.names(...unplacedStates)])
       if (taskEndedBy(this.#tasks, job.id, name) === null) this.#step(job, { type: 'reopened', name });
     this.#step(job, { type: 'job-changed' });
   }
 
   /** Picks up tasks that ended while this machine was offline, or before it stopped. */
   #scan(): void {
-    for (const logged of this.#tasks.jobs()) {
-      if (logged.submitter !== this.#options.self || this.#scanned.has(logged)) continue;
-      this.#scanned.add(logged);
-      const job = this.#open(logged.id);
+    for (const loggedJob of this.#tasks.jobs()) {
+      if (loggedJob.submitter !== this.#options.self || this.#scanned.has(loggedJob)) continue;
+      this.#scanned.add(loggedJob);
+      const job = this.#open(loggedJob.id);
       if (job === undefined) continue;
-      job.priority = priorityOf(logged);
+      job.priority = priorityOf(loggedJob);
       this.#dropReopened(job);
-      if (isLongJob(job)) this.#scanLong(job, logged);
+      if (isLongJob(job)) this.#scanLong(job, loggedJob);
       else
         for (const state of deliveredStates)
-          for (const task of this.#tasks.tasksPage(job.id, 0, job.taskCount, state).tasks) this.#ended(task);
+          for (const task of this.#tasks.tasksPage(job.id, 0, job.taskCount, state).tasks) this.#onTaskEnded(task);
     }
   }
 
@@ -380,7 +407,8 @@ export class ResultDelivery {
   #scanLong(job: OwnJob, { id, counts, extraAttempts }: Job): void {
     if (job.record === null) return;
     const { received, waiting } = job.record;
-    if (received.size < counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts)
+    const endedAttempts = counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts;
+    if (received.size < endedAttempts)
       for (const portion of this.#tasks.begunTasks(id))
         for (const task of portion.tasks())
           if (task.state === 'succeeded' && !received.has(decidingAttemptName(task)))
@@ -391,20 +419,20 @@ export class ResultDelivery {
   }
 
   /**
-   * The consensus log's state changes at once, but its events wait for the journal. In between, a task must not appear to have
-   * ended with nothing left to deliver.
+   * Picks up tasks that have ended in the log's state, but whose events have not arrived yet because events wait for
+   * the journal. In between, such a task must not appear to have ended with nothing left to deliver.
    */
   #catchUp(job: OwnJob): void {
-    const { id, record, machine } = job;
-    if (record === null || record.waiting.size === 0 || machine.pending > 0) return;
-    const logged = this.#tasks.job(id);
-    if (logged === null || (logged.endedAt === null && job.taskCount > catchUpTasksMax)) return;
-    const progress = [record.received.size, ...deliveredStates.map((state) => logged.counts[state])].join();
+    const { id, record, stateMachine } = job;
+    if (record === null || record.waiting.size === 0 || stateMachine.pending > 0) return;
+    const loggedJob = this.#tasks.job(id);
+    if (loggedJob === null || (loggedJob.endedAt === null && job.taskCount > catchUpTasksMax)) return;
+    const progress = [record.received.size, ...deliveredStates.map((state) => loggedJob.counts[state])].join();
     if (job.caughtUpTo === progress) return;
     job.caughtUpTo = progress;
     for (const name of record.waiting.names()) {
-      const task = machine.results.is(name, undefined) ? taskEndedBy(this.#tasks, id, name) : null;
-      if (task !== null) this.#ended(task);
+      const task = stateMachine.results.is(name, undefined) ? taskEndedBy(this.#tasks, id, name) : null;
+      if (task !== null) this.#onTaskEnded(task);
     }
   }
 
@@ -417,12 +445,15 @@ export class ResultDelivery {
     const isLost = ({ node, endedAt }: Attempt): boolean =>
       isRemoved?.(node) === true || clock.wall() - (endedAt ?? 0) > retainedResultMsMax;
     for (const [id, job] of this.#jobs) {
-      if (job.machine.results.count('awaited') === 0) continue;
+      if (job.stateMachine.results.count('awaited') === 0) continue;
       this.#sweep.within(sweepMs);
       const findLost = (): Task[] =>
         [...this.#tasksIn(id, 'awaited')].filter(({ attempts }) => attempts.slice(-1).some(isLost));
-      const lost = findLost().length === 0 || (await areOnTheWay?.(id)) === true ? [] : findLost();
+      if (findLost().length === 0 || (await areOnTheWay?.(id)) === true) continue;
+      // Results may have arrived during that request.
+      const lost = findLost();
       if (lost.length === 0) continue;
+
       const indices = lost.slice(0, tasksPerJobMax).map(({ index }) => index);
       if (!traitsOf(job.spec).mayRepeat || job.spec.messages !== undefined) {
         for (const task of lost) this.#step(job, { type: 'lost', name: decidingAttemptName(task) });
@@ -432,27 +463,33 @@ export class ResultDelivery {
     }
   }
 
+  /** Returns the job's delivery state, and creates it on first use. Undefined if the job is unknown or returns no files. */
   #open(id: JobId): OwnJob | undefined {
-    const logged = this.#jobs.has(id) ? null : this.#tasks.job(id);
-    if (logged === null || !returnsFiles(logged.spec)) return this.#jobs.get(id);
-    const { taskCount, manifest, spec, submittedAt } = logged;
+    const opened = this.#jobs.get(id);
+    if (opened !== undefined) return opened;
+    const loggedJob = this.#tasks.job(id);
+    if (loggedJob === null || !returnsFiles(loggedJob.spec)) return undefined;
+
+    const { taskCount, manifest, spec, submittedAt } = loggedJob;
     const job: OwnJob = {
       id,
       taskCount,
       manifest,
       spec,
       submittedAt,
-      machine: new JobDelivery(),
+      stateMachine: new JobDelivery(),
       record: null,
-      waits: '',
-      priority: priorityOf(logged),
+      waitReason: '',
+      priority: priorityOf(loggedJob),
     };
     this.#jobs.set(id, job);
-    if (isDeleted(logged)) this.#step(job, { type: 'job-deleted' });
+    if (isDeleted(loggedJob)) this.#step(job, { type: 'job-deleted' });
     else if (isLongJob(job)) this.#step(job, { type: 'opening' });
+
     const opening = this.#io.findRecord(job).then(() => {
-      if (isLongJob(job)) this.#scanLong(job, this.#tasks.job(id) ?? logged);
+      if (isLongJob(job)) this.#scanLong(job, this.#tasks.job(id) ?? loggedJob);
       this.#step(job, { type: 'opened', ownsHold: job.record?.ownsHold === true });
+      // Called for its effects: it catches up with the log, and settles the job if that is due.
       this.stateOf(id);
       this.#options.changed();
     });

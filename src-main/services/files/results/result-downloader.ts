@@ -63,6 +63,7 @@ export interface ResultDownloaderOptions {
   readonly received?: (key: AttemptKey) => void;
 }
 
+/** The answer to an offer: `ours` accepts it, and `again` asks the sender to retry later. */
 type Verdict =
   /**
    * `list` is the result list hash with which the task ended while this machine was offline; null if the task has not
@@ -95,27 +96,31 @@ export class ResultDownloader {
     exchange: Exchange,
   ): Promise<ResponseOf<typeof requests.offerResults> | void> {
     await this.#waitForLog(key);
-    const validated = this.#verifyListHash(this.#validate(key, exchange.peer, true), offered);
+    const validated = this.#verifyListHash(this.#validate(key, exchange.peer, 'results'), offered);
     const verdict = await this.#withItem(validated, key, exchange.peer);
     if (verdict.type !== 'ours')
       return verdict.type === 'again' ? { again: true } : { refused: english(verdict.reason) };
+
     const { manifest, spec, item, edited, list } = verdict;
     const name = attemptName(key.index, storedAttemptNumber(this.#options.replica.state().tasks, key));
-    if (list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true) {
+    const isAlreadyReceived =
+      list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true;
+    if (isAlreadyReceived) {
       await exchange.send(requests.offerResults.response, { wanted: [] });
       return exchange.send(messages.resultReceipt, { manifest: list, ...summarizeEntries(offered) });
     }
-    const { asked: files, strange } = partitionRequestedOutputs(offered, outputPatterns(spec), item, edited);
-    const remarks = [...formatUnrequestedOutputs(key, strange), ...offer.remarks];
+
+    const { requested: files, unrequested } = partitionRequestedOutputs(offered, outputPatterns(spec), item, edited);
+    const remarks = [...formatUnrequestedOutputs(key, unrequested), ...offer.remarks];
     using hold = this.#options.store.hold();
     try {
       hold.keep(filesOf(files).map((file) => file.hash));
-      const taken = await this.#reservations.use(filesOf(files), async (arrived) => {
+      const receipt = await this.#reservations.use(filesOf(files), async (arrived) => {
         this.#options.waits(key.job, '');
         if (await this.#storeInlineBlob(offer.enclosed, files))
           await exchange.send(requests.offerResults.response, { wanted: [] });
         else if (this.#options.replica.state().levels.can.trees) await this.#fetch(exchange, key, files, arrived);
-        else await this.#receiveLegacy(exchange, files);
+        else await this.#receiveOnOfferStream(exchange, files);
         return recordReceivedResults(
           this.#options,
           { manifest, key, spec, submitter: this.#options.self },
@@ -123,9 +128,9 @@ export class ResultDownloader {
           hold,
         );
       });
-      if (taken === null) this.#options.waits(key.job, formatDiskSpaceNeeded(key, files));
+      if (receipt === null) this.#options.waits(key.job, formatDiskSpaceNeeded(key, files));
       else this.#options.received?.(key);
-      await exchange.send(messages.resultReceipt, taken ?? { again: true });
+      await exchange.send(messages.resultReceipt, receipt ?? { again: true });
     } catch (error) {
       const failure = toFailure(error);
       if (isDiskFailure(failure)) this.#options.waits(key.job, failure.message);
@@ -158,10 +163,10 @@ export class ResultDownloader {
     if (verdict.type !== 'ours') return verdict;
     const { manifests, exchange } = this.#options;
     const { manifest } = verdict;
-    const fetching = () => ({ sources: () => [worker], signal: AbortSignal.timeout(manifestTimeoutMs) });
+    const fetchOptions = () => ({ sources: () => [worker], signal: AbortSignal.timeout(manifestTimeoutMs) });
     const list =
       (await manifests.read(manifest)) ??
-      (await manifests.fetch(manifest, exchange, fetching()).catch(fallbackOnFailure(null)));
+      (await manifests.fetch(manifest, exchange, fetchOptions()).catch(fallbackOnFailure(null)));
     const item = list === null ? undefined : taskItemAt(list, index);
     return list === null || item === undefined
       ? { type: 'refused', reason: msg('results.manifestMissing') }
@@ -208,7 +213,7 @@ export class ResultDownloader {
   }
 
   /** Below feature level 32, the bytes arrive on the offer's own stream. */
-  async #receiveLegacy(exchange: Exchange, files: readonly ResultEntry[]): Promise<void> {
+  async #receiveOnOfferStream(exchange: Exchange, files: readonly ResultEntry[]): Promise<void> {
     const wanted = await this.#missing(files);
     await exchange.send(requests.offerResults.response, { wanted: wanted.map((file) => file.hash) });
     for (const { hash, bytes } of wanted)
@@ -226,7 +231,7 @@ export class ResultDownloader {
   ): Promise<ResponseOf<typeof requests.storeTails>> {
     const tails = received.map(({ key, ...tail }) => {
       const attempt = storedAttemptNumber(this.#options.replica.state().tasks, key);
-      return { key: { ...key, attempt }, tail, verdict: this.#validate(key, peer, false).type };
+      return { key: { ...key, attempt }, tail, verdict: this.#validate(key, peer, 'tails').type };
     });
     await this.#options.tails.store(tails.filter(({ verdict }) => verdict === 'ours'));
     return tails.some(({ verdict }) => verdict === 'again') ? { again: true } : { taken: tails.length };
@@ -245,12 +250,16 @@ export class ResultDownloader {
         cancel();
         resolve();
       };
-      const unsubscribe = replica.onJobEvent(() => (replica.hasReached(key) ? stop() : undefined));
+      const unsubscribe = replica.onJobEvent(() => {
+        if (replica.hasReached(key)) stop();
+      });
       const cancel = clock.setTimer(catchUpMs, stop);
     });
   }
 
-  #validate(key: AttemptKey, from: NodeId, isResult: boolean): Verdict {
+  /** Decides whether the machine `from` may send the results or output tails of this attempt. */
+  #validate(key: AttemptKey, from: NodeId, offered: 'results' | 'tails'): Verdict {
+    const isResult = offered === 'results';
     const { replica, self } = this.#options;
     // The worker may be ahead of this machine in the log.
     if (!replica.hasReached(key)) return { type: 'again' };
@@ -260,8 +269,9 @@ export class ResultDownloader {
       return { type: 'refused', reason: msg('results.notSubmittedHere') };
     const attempt = findAttemptByKey(task, key);
     if (attempt === undefined) return { type: 'refused', reason: msg('results.foreignAttempt') };
-    const counts = isOpen(attempt) || (attempt === task.attempts.at(-1) && mayHaveResults(task));
-    if (isResult && !counts) return { type: 'refused', reason: msg('results.attemptEnded') };
+
+    const isResultWanted = isOpen(attempt) || (attempt === task.attempts.at(-1) && mayHaveResults(task));
+    if (isResult && !isResultWanted) return { type: 'refused', reason: msg('results.attemptEnded') };
     const list = isResult ? (task.outputs?.manifest ?? null) : null;
     if (attempt.node === from || list !== null) return { type: 'ours', manifest: job.manifest, spec: job.spec, list };
     // A copy can only be verified once the log has the hash of the results.
@@ -270,13 +280,15 @@ export class ResultDownloader {
 }
 
 /** The submitter writes this remark itself, so that a worker cannot return unrequested files unnoticed. */
-function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly ResultEntry[]): readonly Text[] {
-  if (strange.length === 0) return [];
-  const names = strange
+function formatUnrequestedOutputs({ job, index }: AttemptKey, unrequested: readonly ResultEntry[]): readonly Text[] {
+  if (unrequested.length === 0) return [];
+  const names = unrequested
     .slice(0, unrequestedNamesMax)
     .map(({ path }) => readableName(path).slice(0, unrequestedNameCharsMax));
   const more =
-    strange.length > names.length ? phrase` ${msg('node.andMore', { count: strange.length - names.length })}` : '';
+    unrequested.length > names.length
+      ? phrase` ${msg('node.andMore', { count: unrequested.length - names.length })}`
+      : '';
   return [msg('results.unrequestedFiles', { job, index, names: names.join(', '), more })];
 }
 

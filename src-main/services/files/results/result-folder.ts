@@ -21,29 +21,40 @@ import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
 import { type Placement, type ResultFate, ResultSteps, type StepRules } from './result-steps.ts';
 
+/** Everything that `ResultFolder` needs to know about the task whose results it places. */
 export interface ResultSource extends StepRules {
-  /** Locks by path, which keep the steps of other tasks and jobs away between deciding about a path and changing it. */
+  /** Locks by path, so that no other task or job changes a path between the decision about it and the write. */
   readonly mutex: KeyedMutex;
 }
 
 const batchFilesMax = 2_048;
-/** A file that changes under Skein's hands this often stays, and the result is saved beside it. */
+/**
+ * If a file changes this often between being examined and being replaced, it stays and the result is saved beside it.
+ */
 const triesMax = 4;
+
+interface Decision {
+  readonly findings: Findings;
+  readonly fate: ResultFate;
+}
 
 /** A result that is still to be placed. */
 interface Pending {
   readonly result: LocatedResult;
-  /** Takes the place of the rules. */
+  /** If set, this is used instead of asking `fateOf`. */
   readonly fate?: ResultFate | undefined;
 }
 
-/** Decides with `fateOf` what becomes of one task's results in a user's folder, and has the writer carry that out. */
+/**
+ * Places one task's results in the user's folder. For each result it finds the path (`result-paths.ts`), examines the
+ * file that is there (`file-facts.ts`), decides with `fateOf`, and runs the steps for that fate (`result-steps.ts`).
+ */
 export class ResultFolder {
   /** Sentences for the user about results that are not where one would expect them. */
   readonly remarks: Text[] = [];
   /** The results whose new lines were added to a file. */
   readonly appended = new Set<StagedEntry>();
-  /** The results that were left out, because their inputs may be moved to their paths. */
+  /** The results that were not written, because they are renamed inputs that may be moved when the job has ended. */
   readonly postponed = new Set<string>();
   readonly #root: string;
   readonly #source: ResultSource;
@@ -54,28 +65,30 @@ export class ResultFolder {
   }
 
   /**
-   * Writes `results` into the existing folder, or into its subfolder `own`. Those among `movable` are postponed if they belong at their
-   * own paths. Throws a FailureError or a file system error.
+   * Writes `results` into the folder, which must exist, or into its `subfolder`. A result named in `movable` is
+   * postponed, unless it has to go to another path than its own. Throws a FailureError or a file system error.
    */
   async place(
     results: readonly StagedEntry[],
-    own: string | null,
+    subfolder: string | null,
     movable: ReadonlySet<string> = new Set(),
   ): Promise<void> {
     const { entries, remarks } = await withLinkFallback(results, this.#root, {
       needsFolder: true,
-      key: shortHash(this.#source.from),
+      key: shortHash(this.#source.producerName),
     });
     this.remarks.push(...remarks);
     const root = await realFolder(this.#root);
     const paths = await ResultPaths.in(root, this.#source, this.remarks);
-    if (own !== null) {
+    if (subfolder !== null) {
       await this.#appendShared(entries, paths);
-      await paths.enter(own);
+      await paths.enter(subfolder);
     }
+
     const folders = new Map<string, StagedFolder>();
     const located: LocatedResult[] = [];
-    for (const entry of entries.filter((each) => !this.appended.has(each))) {
+    for (const entry of entries) {
+      if (this.appended.has(entry)) continue;
       if (entry.type === 'folder') {
         folders.set(await paths.folderFor(entry.path), entry);
         continue;
@@ -86,33 +99,46 @@ export class ResultFolder {
       if (isAtOwnPath && movable.has(entry.path)) this.postponed.add(entry.path);
       else located.push(result);
     }
+
     const steps = new ResultSteps(
       this.#source,
       located.map(({ path }) => path),
     );
-    // Where names differ only in letter case, the later results may find the first one in their way.
-    const alike = [...Map.groupBy(located, ({ path }) => foldName(path)).values()];
-    const firsts = alike.flatMap((group) => group.slice(0, 1));
+    await this.#placeFiles(located, steps);
+    await this.#finishFolders(folders, paths);
+  }
+
+  /**
+   * Results whose names differ only in letter case may be one file on this disk. The first of each such group is placed
+   * in bulk, and the others one by one afterwards.
+   */
+  async #placeFiles(results: readonly LocatedResult[], steps: ResultSteps): Promise<void> {
+    const groups = [...Map.groupBy(results, ({ path }) => foldName(path)).values()];
+    const firsts = groups.flatMap((group) => group.slice(0, 1));
     for (const batch of inBatches(firsts, batchFilesMax)) await this.#placeBatch(batch, steps);
-    for (const [first, ...others] of alike)
+
+    for (const [first, ...others] of groups)
       for (const result of others) {
         const [isSameFile] = await areSameFiles(this.#source.store.userFiles, [[first?.path ?? '', result.path]]);
         await this.#placeBatch([{ ...result, isNameTaken: result.isNameTaken || isSameFile === true }], steps);
       }
-    await this.#finishFolders(folders, paths);
   }
 
-  /** Files that all tasks append to are never in a task's own folder. */
+  /** Appends to the files that all tasks share. These are in the job's folder even if the task has a subfolder. */
   async #appendShared(entries: readonly StagedEntry[], paths: ResultPaths): Promise<void> {
     const shared: LocatedResult[] = [];
     for (const file of filesOf(entries)) {
-      const result = appendRuleFor(this.#source.appends?.files, file.path) === null ? null : await paths.locate(file);
+      if (appendRuleFor(this.#source.appends?.files, file.path) === null) continue;
+      const result = await paths.locate(file);
       if (result !== null) shared.push(result);
     }
     await this.#placeBatch(shared, new ResultSteps(this.#source, []), ({ action }) => action === 'append');
   }
 
-  /** Decides again about the results whose paths were not as expected. Only those with an `isWanted` fate are placed. */
+  /**
+   * Examines and places results, and starts over for those whose paths changed in between. Results whose fate is not
+   * `isWanted` are skipped.
+   */
   #placeBatch(
     results: readonly LocatedResult[],
     steps: ResultSteps,
@@ -125,16 +151,16 @@ export class ResultFolder {
         if (tries > 2 * triesMax) throw keepsChanging(pending);
         const fallback: ResultFate | undefined =
           tries > triesMax ? { action: 'beside', reason: 'existing' } : undefined;
-        const findings = await examine(
+        const examined = await examine(
           pending.map(({ result }) => result),
           this.#source,
         );
-        const decided = findings.map((each, index) => ({
-          findings: each,
-          fate: pending[index]?.fate ?? fallback ?? fateOf(each.facts),
+        const decisions = examined.map((findings, index) => ({
+          findings,
+          fate: pending[index]?.fate ?? fallback ?? fateOf(findings.facts),
         }));
         pending = await this.#carryOut(
-          decided.filter(({ fate }) => isWanted(fate)),
+          decisions.filter(({ fate }) => isWanted(fate)),
           steps,
         );
       }
@@ -142,22 +168,21 @@ export class ResultFolder {
   }
 
   /** Returns the results that need another try. */
-  async #carryOut(
-    decided: readonly { readonly findings: Findings; readonly fate: ResultFate }[],
-    steps: ResultSteps,
-  ): Promise<readonly Pending[]> {
-    const placements: ((typeof decided)[number] & Placement)[] = [];
-    for (const each of decided) placements.push({ ...each, ...(await steps.placementOf(each.findings, each.fate)) });
-    const outcomes = await this.#source.changes.take(placements.flatMap((placement) => placement.steps));
+  async #carryOut(decisions: readonly Decision[], steps: ResultSteps): Promise<readonly Pending[]> {
+    const placements: (Decision & Placement)[] = [];
+    for (const { findings, fate } of decisions)
+      placements.push({ findings, fate, ...(await steps.placementOf(findings, fate)) });
+    const outcomes = await this.#source.changes.runSteps(placements.flatMap((placement) => placement.steps));
+
     const pending: Pending[] = [];
-    for (const { findings, fate, steps: own, remarks } of placements) {
-      const types = own.map((step) => outcomes.get(step)?.type);
+    for (const { findings, fate, steps: resultSteps, remarks } of placements) {
+      const types = resultSteps.map((step) => outcomes.get(step)?.type);
       if (types.includes('no-room')) pending.push({ result: findings, fate: { action: 'beside', reason: 'no-room' } });
       else if (types.some((type) => type !== 'done')) pending.push({ result: findings });
       else {
         this.remarks.push(...remarks);
         if (fate.action === 'append') this.appended.add(findings.entry);
-        const lacksCopy = own.some((step) => isDoneWithoutCopy(outcomes.get(step)));
+        const lacksCopy = resultSteps.some((step) => isDoneWithoutCopy(outcomes.get(step)));
         if (lacksCopy)
           this.remarks.push(msg('results.replacedWithoutCopy', { path: readableName(findings.localName) }));
         if (fate.action !== 'set-aside' && (await this.#hasNewOwner(findings)))
@@ -167,48 +192,50 @@ export class ResultFolder {
     return pending;
   }
 
-  /** Only root can give a file that it has replaced back to another user. */
+  /** Whether replacing another user's file has made this user its owner. Only root can keep the old owner. */
   async #hasNewOwner({ path, found }: Findings): Promise<boolean> {
     const user = process.getuid?.() ?? 0;
     if (user === 0 || !found.stat || found.stat.owner.uid === user) return false;
-    const [now] = await this.#source.store.userFiles.inspect([path]);
-    return now?.owner.uid === user;
+    const [current] = await this.#source.store.userFiles.inspect([path]);
+    return current?.owner.uid === user;
   }
 
   /** Folders get their modes and times last, innermost first: a read-only folder accepts no files, and each new file changes its time. */
   async #finishFolders(folders: ReadonlyMap<string, StagedFolder>, paths: ResultPaths): Promise<void> {
     const { created } = paths;
-    const { changes, store, renamedFolders, ownModes } = this.#source;
+    const { changes, store, renamedFolders, inheritedModes } = this.#source;
     const isNew = (path: string): boolean => created.has(path) || changes.isWrittenByThisTask(path);
     // As with `mkdir -p`, an existing folder is left unchanged, unless it was an input that the task changed.
     const changed = [...folders]
       .filter(([path, entry]) => isNew(path) || this.#source.given(entry.path)?.type === 'folder')
-      .sort(([one], [other]) => other.length - one.length);
+      .sort(([left], [right]) => right.length - left.length);
     const found = await readPaths(
       store.userFiles,
       changed.map(([path]) => path),
     );
+
     const steps: Step[] = [];
     for (const [index, [path, entry]] of changed.entries()) {
-      const now = found[index];
-      if (now?.stat?.type !== 'folder') continue;
+      const current = found[index];
+      if (current?.stat?.type !== 'folder') continue;
       const given = this.#source.given(entry.path);
-      const replaced = given?.type === 'folder' && !created.has(path) ? now.stat.mode : null;
+      const replacedMode = given?.type === 'folder' && !created.has(path) ? current.stat.mode : null;
       const rules =
-        replaced !== null || ownModes?.has(entry.path) === true
+        replacedMode !== null || inheritedModes?.has(entry.path) === true
           ? { umask: 0 }
-          : { umask: this.#source.umask, defaultRights: await paths.defaultRightsFor(path) };
+          : { umask: this.#source.umask, defaultAclBits: await paths.defaultAclBitsFor(path) };
       const renamed = renamedFolders?.get(entry.path);
-      const mode = renamed?.type === 'folder' ? renamed.mode : resultMode(entry, { ...rules, replaced, given });
+      const mode = renamed?.type === 'folder' ? renamed.mode : resultMode(entry, { ...rules, replacedMode, given });
       const step = changes.replacing(
         path,
-        now,
+        current,
         { type: 'folder', mode, modifiedMs: entry.modifiedMs },
         { type: 'copy' },
       );
-      steps.push(mode === now.stat.mode ? { ...step, lines: [] } : step);
+      // A change of only the folder's time is not logged for undo.
+      steps.push(mode === current.stat.mode ? { ...step, lines: [] } : step);
     }
-    await changes.take(steps);
+    await changes.runSteps(steps);
   }
 }
 

@@ -5,51 +5,57 @@ import { msg } from '../../../../shared/language/msg.ts';
 /** The most notices shown about one job's results. */
 export const remarksMax = 20;
 
-/** The notices of more files than this are shown as one. */
+/** If more files than this have the same kind of notice, one sentence sums them up. */
 const separateFilesMax = 3;
 /** Bounds the memory of a job with a million tasks. Later files are not counted. */
 const filesMax = 100_000;
 
+/** The notices of one kind. */
 interface Group extends FileNotice {
   readonly files: Set<string>;
   readonly firstFiles: string[];
-  /** Those of the first files. */
+  /** The notices about the first `separateFilesMax` files. */
   readonly texts: Text[];
+  /** Whether all notices say the same apart from the file's name. */
   isUniform: boolean;
 }
 
-/** The notices about one job's results, by kind, so that many harmless ones cannot hide a loss. */
+/**
+ * Collects the remarks about one job's results for its status. They are grouped by kind and sorted by severity, so that
+ * many harmless ones cannot hide one about lost data.
+ */
 export class ResultNotices {
   readonly #groups = new Map<string, Group>();
   #shown: readonly Text[] | null = null;
 
-  /** Returns false if it changes nothing, and need not be stored. */
+  /** Returns false if the notice adds nothing new, and so need not be stored. */
   add(text: Text): boolean {
     const notice = readFileNotice(english(text));
-    const group = this.#groups.get(notice.kind) ?? this.#open(notice);
+    const group = this.#groups.get(notice.kind) ?? this.#addGroup(notice);
     if (group === null || group.files.size >= filesMax) return false;
     const { files, texts } = group;
     const isNewFile = !files.has(notice.file);
     files.add(notice.file);
     if (isNewFile && files.size <= remarksMax) group.firstFiles.push(notice.file);
     const isListed =
-      files.size <= separateFilesMax && texts.length < remarksMax && !texts.some((each) => isSameText(each, text));
+      files.size <= separateFilesMax && texts.length < remarksMax && !texts.some((listed) => isSameText(listed, text));
     if (isListed) texts.push(text);
     group.isUniform &&= notice.detail === group.detail;
     this.#shown = null;
     return isNewFile || isListed;
   }
 
-  /** The worst first. */
+  /** The sentences for the user, the most severe first. */
   get shown(): readonly Text[] {
-    return (this.#shown ??= severities.flatMap((severity) => this.#groupsOf(severity).flatMap(describe)));
+    this.#shown ??= severities.flatMap((severity) => this.#groupsOf(severity).flatMap(describe));
+    return this.#shown;
   }
 
   #groupsOf(wanted: FileNotice['severity']): Group[] {
     return [...this.#groups.values()].filter(({ severity }) => severity === wanted);
   }
 
-  #open(notice: FileNotice): Group | null {
+  #addGroup(notice: FileNotice): Group | null {
     if (this.#groupsOf(notice.severity).length >= remarksMax) return null;
     const group: Group = { ...notice, files: new Set(), firstFiles: [], texts: [], isUniform: true };
     this.#groups.set(notice.kind, group);

@@ -15,27 +15,27 @@ import { access, constants, lstat, type Stats } from '../paths/read-only-fs.ts';
 import { realPath } from '../paths/real-path.ts';
 import type { TaskChanges } from './task-changes.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import { defaultRightsIn } from './default-rights.ts';
+import { defaultAclBitsIn } from './default-acl.ts';
 import { creationMode } from './result-modes.ts';
 
 /** Entries of a home folder that hold the user's settings and start-up programs. */
-export const homeConfiguration = /^(\.|(AppData|Library)$)/i;
-/** Folders whose files are run as hooks. */
-export const repository = /^\.(git|hg)$/i;
+export const homeSettingsName = /^(\.|(AppData|Library)$)/i;
+/** Version control folders, which contain hooks that get executed. */
+export const repositoryFolderName = /^\.(git|hg)$/i;
 
 export interface PathRules {
   readonly store: ContentStore;
   readonly changes: TaskChanges;
   /** The user-facing name of the results' producer: `job 81`, `task 81.3`. */
-  readonly from: string;
-  /** The links that count as folders while they have these targets. */
+  readonly producerName: string;
+  /** The symlinks that results may be written through, each with the target that it must still have. */
   readonly linkedInputs?: ReadonlyMap<string, string>;
   readonly umask: number;
   /** The platform whose file name rules apply to the folder. */
   readonly platform: NodeJS.Platform;
-  /** Whether the worker chose the paths, because no pattern named them. Such results never land in configuration files. */
-  readonly isUnnamed: boolean;
-  /** What a new folder is like if it is an input that the task has renamed. */
+  /** Whether the task returns files that `--output` does not name. Such results never land in settings or hooks. */
+  readonly returnsCreatedFiles: boolean;
+  /** For each folder that the task has renamed, the version of the user's original, by the new name. */
   readonly renamedFolders?: ReadonlyMap<string, Version> | undefined;
 }
 
@@ -48,11 +48,11 @@ export interface LocatedResult {
   /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
   readonly isNameTaken: boolean;
   readonly isHomeSetting: boolean;
-  /** Those of its folder. */
-  readonly defaultRights: number | undefined;
+  /** The permission bits that the default ACL of the result's folder allows; undefined if it has none. */
+  readonly defaultAclBits: number | undefined;
 }
 
-/** No path leads through an existing symlink, except for `linkedInputs`. */
+/** Resolves the paths of one task's results. No path leads through an existing symlink, except for `linkedInputs`. */
 export class ResultPaths {
   /** The folders that did not exist before. */
   readonly created = new Set<string>();
@@ -60,8 +60,8 @@ export class ResultPaths {
   readonly #remarks: Text[];
   readonly #folders = new Map<string, string>();
   /** The first result at each path, keyed by the path as this platform compares it. */
-  readonly #taken = new Map<string, string>();
-  readonly #defaultRights = new Map<string, number | undefined>();
+  readonly #firstByFoldedPath = new Map<string, string>();
+  readonly #defaultAclBits = new Map<string, number | undefined>();
   #root: string;
   #home: string | null = null;
 
@@ -71,10 +71,10 @@ export class ResultPaths {
     this.#remarks = remarks;
   }
 
-  /** It adds to `remarks` whatever does not go where one would expect it. */
+  /** The instance adds a sentence to `remarks` for each result that does not go where the user would expect it. */
   static async in(root: string, rules: PathRules, remarks: Text[]): Promise<ResultPaths> {
     const paths = new ResultPaths((await realPath(root)) ?? root, rules, remarks);
-    if (rules.isUnnamed) paths.#home = await realPath(homedir());
+    if (rules.returnsCreatedFiles) paths.#home = await realPath(homedir());
     return paths;
   }
 
@@ -84,12 +84,12 @@ export class ResultPaths {
     this.#folders.clear();
   }
 
-  /** Returns the folder for a folder among the results, and creates it if it is missing. */
+  /** Returns the local path of a folder among the results, and creates the folder if it is missing. */
   folderFor(path: string): Promise<string> {
     return this.#ensureFolder(this.#sanitize(path));
   }
 
-  /** Null for a link that would lead out of the folder. */
+  /** Creates the result's parent folders. Returns null for a link that would lead out of the results folder. */
   async locate(returned: StagedFile | StagedLink): Promise<LocatedResult | null> {
     const { platform } = this.#rules;
     if (returned.type === 'link' && !this.#staysInside(returned)) {
@@ -100,29 +100,29 @@ export class ResultPaths {
       returned.type === 'link' ? { ...returned, target: sanitizePath(returned.target, platform) } : returned;
     const localName = this.#sanitize(entry.path);
     const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
-    const isNameTaken = this.#isTaken(localName, entry.path);
-    const defaultRights = await this.defaultRightsFor(path);
-    return { entry, localName, path, isNameTaken, isHomeSetting: this.#isHomeConfiguration(path), defaultRights };
+    const isNameTaken = !this.#claimName(localName, entry.path);
+    const defaultAclBits = await this.defaultAclBitsFor(path);
+    return { entry, localName, path, isNameTaken, isHomeSetting: this.#isHomeSetting(path), defaultAclBits };
   }
 
-  /** See `defaultRightsIn`. */
-  async defaultRightsFor(path: string): Promise<number | undefined> {
+  /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
+  async defaultAclBitsFor(path: string): Promise<number | undefined> {
     const folder = dirname(path);
-    if (!this.#defaultRights.has(folder))
-      this.#defaultRights.set(folder, await defaultRightsIn(folder, this.#rules.store.userFiles));
-    return this.#defaultRights.get(folder);
+    if (!this.#defaultAclBits.has(folder))
+      this.#defaultAclBits.set(folder, await defaultAclBitsIn(folder, this.#rules.store.userFiles));
+    return this.#defaultAclBits.get(folder);
   }
 
   #staysInside(link: StagedLink): boolean {
     const { platform, linkedInputs } = this.#rules;
     // In a linked folder, `..` does not lead back to the results folder.
-    const at = join(this.#root, sanitizePath(link.path, platform));
-    const inLinked = [...(linkedInputs?.keys() ?? [])].flatMap((top) => pathWithin(top, at) ?? []);
-    return [link.path, ...inLinked].every((path) => linkStaysInside({ ...link, path }, platform));
+    const absolute = join(this.#root, sanitizePath(link.path, platform));
+    const withinLinkedFolders = [...(linkedInputs?.keys() ?? [])].flatMap((top) => pathWithin(top, absolute) ?? []);
+    return [link.path, ...withinLinkedFolders].every((path) => linkStaysInside({ ...link, path }, platform));
   }
 
-  #isHomeConfiguration(path: string): boolean {
-    return dirname(path) === this.#home && homeConfiguration.test(basename(path));
+  #isHomeSetting(path: string): boolean {
+    return dirname(path) === this.#home && homeSettingsName.test(basename(path));
   }
 
   /** Returns the path sanitised for this platform, with a remark if it changed. */
@@ -132,22 +132,27 @@ export class ResultPaths {
     return name;
   }
 
-  #isTaken(localName: string, path: string): boolean {
+  /** Reserves `localName` for the result at `path`. Returns false if another result has already taken it. */
+  #claimName(localName: string, path: string): boolean {
     const folded = foldPath(localName, this.#rules.platform);
-    const first = this.#taken.get(folded) ?? path;
-    this.#taken.set(folded, first);
-    return first !== path;
+    const first = this.#firstByFoldedPath.get(folded) ?? path;
+    this.#firstByFoldedPath.set(folded, first);
+    return first === path;
   }
 
-  /** Anything in the way, especially a symlink, is left untouched. */
+  /**
+   * Creates a folder and its parents if they are missing. If something else is in the way, especially a symlink, it is
+   * left untouched and a folder beside it is used.
+   */
   async #ensureFolder(name: string): Promise<string> {
-    const known = name === '.' ? this.#root : this.#folders.get(name);
-    if (known !== undefined) return known;
-    const above = await this.#ensureFolder(posix.dirname(name));
-    const wanted = join(above, posix.basename(name));
+    const cached = name === '.' ? this.#root : this.#folders.get(name);
+    if (cached !== undefined) return cached;
+    const parent = await this.#ensureFolder(posix.dirname(name));
+    const wanted = join(parent, posix.basename(name));
     // A worker must not be able to add a git hook or an SSH key by itself.
-    const isRepository = repository.test(basename(wanted)) && (above === this.#root || !this.created.has(above));
-    const isProtected = this.#rules.isUnnamed && (isRepository || this.#isHomeConfiguration(wanted));
+    const isRepository =
+      repositoryFolderName.test(basename(wanted)) && (parent === this.#root || !this.created.has(parent));
+    const isProtected = this.#rules.returnsCreatedFiles && (isRepository || this.#isHomeSetting(wanted));
     const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
     const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
     this.#folders.set(name, folder);
@@ -155,12 +160,12 @@ export class ResultPaths {
   }
 
   async #useFolderBeside(wanted: string, name: string, isProtected: boolean): Promise<string> {
-    const isClosed = !isProtected && (await lstat(toFsPath(wanted)).catch(() => null))?.isDirectory() === true;
+    const isReadOnly = !isProtected && (await lstat(toFsPath(wanted)).catch(() => null))?.isDirectory() === true;
     for (let count = 1; ; count++) {
-      const beside = conflictName(wanted, this.#rules.from, count);
+      const beside = conflictName(wanted, this.#rules.producerName, count);
       if (!(await this.#tryUseFolder(beside, name))) continue;
       this.#remarks.push(
-        msg(isClosed ? 'results.folderReadOnly' : 'results.pathBlocked', {
+        msg(isReadOnly ? 'results.folderReadOnly' : 'results.pathBlocked', {
           path: readableName(basename(wanted)),
           other: readableName(basename(beside)),
         }),
@@ -169,31 +174,36 @@ export class ResultPaths {
     }
   }
 
-  /** False if the path holds anything but a writable folder, including a symlink that was no input. An earlier result may be read-only. */
+  /**
+   * Creates the folder if it is missing. Returns false if the path is a file, a symlink that was not an input, or a
+   * read-only folder, as an earlier result may be.
+   */
   async #tryUseFolder(path: string, name: string): Promise<boolean> {
     const target = this.#rules.linkedInputs?.get(path);
     const isLinked = target !== undefined && (await realPath(path).catch(() => null)) === target;
     const found = await lstat(toFsPath(isLinked ? target : path)).catch(() => this.#makeFolder(path, name));
     if (!found.isDirectory()) return false;
-    const isOwnAndOpen = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
-    return isOwnAndOpen || succeeds(access(toFsPath(path), constants.W_OK | constants.X_OK));
+    const isOwnWritableFolder = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
+    return isOwnWritableFolder || succeeds(access(toFsPath(path), constants.W_OK | constants.X_OK));
   }
 
   async #makeFolder(path: string, name: string): Promise<Stats> {
     const { changes, umask, renamedFolders } = this.#rules;
-    const mode = creationMode({ mode: 0o777 }, { umask, defaultRights: await this.defaultRightsFor(path) });
+    const mode = creationMode({ mode: 0o777 }, { umask, defaultAclBits: await this.defaultAclBitsFor(path) });
     const version: Version = renamedFolders?.get(name) ?? { type: 'folder', mode };
     const step = changes.creating(path, version);
-    if ((await changes.take([step])).get(step)?.type === 'done') this.created.add(path);
+    if ((await changes.runSteps([step])).get(step)?.type === 'done') this.created.add(path);
     return lstat(toFsPath(path));
   }
 }
 
 /** Whether a symlink cannot lead out of the folder it is placed in, whatever else that folder contains. */
 export function linkStaysInside({ path, target }: StagedLink, platform: NodeJS.Platform): boolean {
-  if (target.startsWith('/') || /^[A-Za-z]:|\\/.test(platform === 'win32' ? target : '')) return false;
+  const hasWindowsDriveOrSeparator = platform === 'win32' && /^[A-Za-z]:|\\/.test(target);
+  if (target.startsWith('/') || hasWindowsDriveOrSeparator) return false;
   const parts = target.split('/').filter((part) => part !== '' && part !== '.');
-  const up = parts.findIndex((part) => part !== '..');
-  const climbs = up < 0 ? parts.length : up;
-  return climbs < path.split('/').length && !parts.slice(climbs).includes('..');
+  const firstName = parts.findIndex((part) => part !== '..');
+  const levelsUp = firstName < 0 ? parts.length : firstName;
+  // A `..` after a name is refused, because that name may be another link.
+  return levelsUp < path.split('/').length && !parts.slice(levelsUp).includes('..');
 }

@@ -40,7 +40,7 @@ import { GivenFiles } from './given-files.ts';
 import { spellingOf } from './result-spelling.ts';
 import type { FollowedFiles } from '../projects/followed-files.ts';
 
-const ownUmask = process.umask();
+const nodeUmask = process.umask();
 
 /** A job that this machine submitted. */
 export interface ResultsJob {
@@ -59,19 +59,21 @@ export interface EndedTask {
   readonly failed: boolean;
   readonly list: ResultList;
   readonly isFromWindows: boolean;
-  readonly kept?: () => Promise<RetainedBlobs>;
+  /** The blobs that must stay in the store. Any other large blob may be moved into the folder instead of being copied. */
+  readonly retainedBlobs?: () => Promise<RetainedBlobs>;
 }
 
 /** What is known about a task's results before any is placed. */
-interface Delivery {
+interface PreparedDelivery {
   readonly entries: readonly StagedEntry[];
-  /** In a project, the paths that `--output` names. */
+  /** In a project, the paths that `--output` names; null for other jobs. */
   readonly namedOutputs: ReadonlySet<string> | null;
-  /** The subfolder for them, if they have one of their own. */
-  readonly own: string | null;
+  /** The subfolder for the task's results; null if they go directly into the job's folder. */
+  readonly subfolder: string | null;
   readonly run: Run;
   readonly item: TaskItem;
   readonly given: GivenFiles;
+  /** The result files as the ledger records them. */
   readonly results: readonly PlacedResult[];
   readonly changes: TaskChanges;
   readonly difference: TaskDifference;
@@ -79,6 +81,7 @@ interface Delivery {
 }
 
 export interface PlacedResults {
+  /** The hashes of the blobs that hold the results. */
   readonly contents: readonly ContentHash[];
   /** Sentences for the user about where the results were placed. */
   readonly remarks: readonly Text[];
@@ -94,20 +97,24 @@ export interface ResultPlacerOptions {
   readonly logger: Logger;
 }
 
-/** Writes tasks' results to the folder that the submitter chose. */
+/**
+ * Writes the results of a finished task into the folder that the submitter chose. It gathers the task's inputs, results
+ * and options, has `ResultFolder` write the files, and then records them in the change log and the ledger.
+ * `delivery-io.ts` calls it once the results are in the store.
+ */
 export class ResultPlacer {
   readonly #store: ContentStore;
   readonly #ledger: Ledger;
   readonly #followedFiles: ResultPlacerOptions['followedFiles'];
   readonly #logger: Logger;
-  /** By the lower-case real path. */
+  /** Locks on the paths that are being changed, keyed by the lower-case real path. */
   readonly locks = new KeyedMutex();
   readonly #undo: UndoStore;
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
   readonly #manifests: ManifestStore;
   readonly #records: SubmissionRecords;
   readonly #producers: Producers;
-  readonly #folders = new WeakMap<JobManifest, readonly string[]>();
+  readonly #taskFolderNames = new WeakMap<JobManifest, readonly string[]>();
 
   constructor({ store, records, manifests, ledger, followedFiles, undo, logger }: ResultPlacerOptions) {
     this.#followedFiles = followedFiles;
@@ -124,35 +131,39 @@ export class ResultPlacer {
   async place(job: ResultsJob, task: EndedTask): Promise<PlacedResults> {
     const { record, spec } = job;
     const delivery = await this.#prepare(job, task);
-    const { entries, own, difference, changes, source, results } = delivery;
+    const { entries, subfolder, difference, changes, source, results } = delivery;
     const folder = new ResultFolder(record.folder, source);
-    if (entries.length > 0 || own === null) await folder.place(entries, own, difference.movable);
-    const isReported = await changes.report(difference.lines(folder, spec.workdir !== undefined));
-    const isPostponed =
-      isReported &&
-      folder.postponed.size > 0 &&
-      (await succeeds(this.#records.recordPostponed(job.manifest, task.name)));
-    if (!isPostponed && folder.postponed.size > 0) await folder.place(resultsAt(entries, folder.postponed), own);
+    if (entries.length > 0 || subfolder === null) await folder.place(entries, subfolder, difference.movable);
+
+    const isLogged = await changes.report(difference.lines(folder, { isProject: spec.workdir !== undefined }));
+    if (folder.postponed.size > 0) {
+      // Results can only wait for their moves if those are on record. Otherwise they are written now.
+      const isRecorded = isLogged && (await succeeds(this.#records.recordPostponed(job.manifest, task.name)));
+      if (!isRecorded) await folder.place(resultsAt(entries, folder.postponed), subfolder);
+    }
     if (record.superseded !== undefined && folder.appended.size > 0)
       await succeeds(this.#records.recordHasChanges(job.manifest));
-    // Delivery frees space in the home, so it must not depend on any. What is missing is added when the job has ended.
+
+    // Delivery frees space in the home, so it must not fail for lack of space there. Results that the ledger misses now
+    // are added when the job has ended.
     await this.#ledger.files
       .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
-    await this.#follow(job, delivery);
+    await this.#recordProjectArrivals(job, delivery);
+
     const deleted = difference.deleted.map(({ path }) => path);
-    const unreported =
-      isReported || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
+    const unloggedDeletions =
+      isLogged || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
     const isPartial = task.failed && !record.isProject && entries.length > 0;
     const producer = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
     const inputBytes = splitFileOf(record.splits, task.index)?.source.bytes;
     return {
       contents: filesOf(entries).map((file) => file.hash),
       remarks: [
-        ...(isPartial ? [msg('results.partialOutput', { task: producer, folder: own ?? '' })] : []),
+        ...(isPartial ? [msg('results.partialOutput', { task: producer, folder: subfolder ?? '' })] : []),
         ...folder.remarks,
-        ...(await this.#editedElsewhere(job, task, delivery, folder.appended)),
-        ...unreported,
+        ...(await this.#describeEditsElsewhere(job, task, delivery, folder.appended)),
+        ...unloggedDeletions,
         ...(record.expectSmaller === true ? largerThanInput(entries, inputBytes ?? delivery.given.bytes) : []),
       ],
     };
@@ -160,92 +171,101 @@ export class ResultPlacer {
 
   /** Writes results that `place` has postponed, because their inputs could not be moved after all. Throws like `place`. */
   async placePostponed(job: ResultsJob, task: EndedTask, paths: ReadonlySet<string>): Promise<readonly Text[]> {
-    const { entries, own, source, difference, changes, run } = await this.#prepare(job, task);
+    const { entries, subfolder, source, difference, changes, run } = await this.#prepare(job, task);
     const origins = [...paths].flatMap((path) => difference.originOf(path)?.name ?? []);
     const stats = await this.#store.userFiles.inspect(origins.map((name) => join(run.folder, name)));
-    const gone = origins.filter((name, at) => stats[at] === null && !changes.isWritten(join(run.folder, name)));
+    const gone = origins.filter((name, index) => stats[index] === null && !changes.isWritten(join(run.folder, name)));
     const folder = new ResultFolder(job.record.folder, source);
-    await folder.place(resultsAt(entries, paths), own);
+    await folder.place(resultsAt(entries, paths), subfolder);
     return [...folder.remarks, ...gone.map((name) => msg('results.renamedButGone', { path: readableName(name) }))];
   }
 
-  async #prepare(job: ResultsJob, task: EndedTask): Promise<Delivery> {
+  async #prepare(job: ResultsJob, task: EndedTask): Promise<PreparedDelivery> {
     const { record, spec } = job;
     const store = this.#store;
     const sent = await this.#manifests.read(job.manifest);
     const item = sent === null ? undefined : taskItemAt(sent, task.index);
     if (sent === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
+
     // The list comes from the worker, and may name files that nobody asked for.
     const listed = await readDifference(store, task.list);
-    const { asked } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
+    const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
     const spelling = spellingOf(job);
-    const requested = await spelling.ofEntries(asked);
+    const returned = await spelling.ofEntries(requested);
     const manifest = { ...sent, shared: await spelling.ofEntries(sent.shared) };
-    const present = presentEntries(requested).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
+    const present = presentEntries(returned).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
     const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
-    const own = await this.ownFolder(job, task);
+
+    const subfolder = await this.ownFolder(job, task);
     const run = await runOf(job, record);
     const inputs = await this.#records.parts.inputsOf(job.manifest, task.index, item);
     const given = new GivenFiles(record, manifest, item, await spelling.ofEntries(inputs));
-    const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, own, entries));
+    const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, subfolder, entries));
+
     const changes = new TaskChanges({
       job: await this.#changeLogOf(job, run.folder),
       task: task.index,
       attempt: task.name,
       apply: record.apply === true,
       linkedInputs: record.linkedInputs ?? [],
-      hashed: new Map(filesOf(entries).map((file, at) => [file, results[at]?.entry ?? file])),
+      hashed: new Map(filesOf(entries).map((file, index) => [file, results[index]?.entry ?? file])),
       sources: () => given.sources(),
-      kept: task.kept,
+      retainedBlobs: task.retainedBlobs,
       onNotable: () => this.#records.recordHasChanges(job.manifest),
     });
     const difference = await TaskDifference.of({
       store,
       job,
       task,
-      own,
+      subfolder,
       given,
       entries,
       folder: run.folder,
-      absent: requested.filter(isAbsent),
+      absent: returned.filter(isAbsent),
       versionOf: (entry) => changes.versionOf(entry),
     });
-    const named = spec.workdir === undefined ? null : partitionRequestedOutputs(asked, spec.outputs, item).asked;
-    const namedOutputs = named && new Set((await spelling.ofEntries(named)).map(({ path }) => path));
-    const parts = { namedOutputs, entries, own, run, item, given, results, changes, difference };
+
+    let namedOutputs: ReadonlySet<string> | null = null;
+    if (spec.workdir !== undefined) {
+      const named = partitionRequestedOutputs(requested, spec.outputs, item).requested;
+      namedOutputs = new Set((await spelling.ofEntries(named)).map(({ path }) => path));
+    }
+    const parts = { namedOutputs, entries, subfolder, run, item, given, results, changes, difference };
     return { ...parts, source: await this.#sourceOf(job, task, parts) };
   }
 
-  async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<Delivery, 'source'>): Promise<ResultSource> {
+  async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<PreparedDelivery, 'source'>): Promise<ResultSource> {
     const { record, spec, taskCount } = job;
-    const { namedOutputs, own, item, given, changes, difference } = delivery;
+    const { namedOutputs, subfolder, item, given, changes, difference } = delivery;
     const apply = record.apply === true && !task.failed;
-    const mergesLines = (apply || namedOutputs !== null) && (taskCount > 1 || record.isSingle === false);
+    const isProject = namedOutputs !== null;
+    const isListOfTasks = taskCount > 1 || record.isSingle === false;
+    const mergesLines = (apply || isProject) && isListOfTasks;
     const appends: ResultSource['appends'] = {
       files: record.appended,
-      byBytes: (path) => mergesLines && !given.isOwn(path),
+      treatsGrowthAsAppend: (path) => mergesLines && !given.isTaskInput(path),
       offsetOf: (path) => record.appendOffsets.of(task.index, path),
       record: (path, offset, text) => this.#records.recordAppend(job.manifest, task.index, path, offset, text),
     };
     return {
       store: this.#store,
       mutex: this.locks,
-      from: english(formatProducer({ job: job.id, taskCount }, task.index)),
+      producerName: english(formatProducer({ job: job.id, taskCount }, task.index)),
       overwrite: record.overwrite === true,
       apply,
-      isUnnamed: spec.createdFiles === true,
+      returnsCreatedFiles: spec.createdFiles === true,
       project: namedOutputs === null ? undefined : { namedOutputs, resultsStayed: record.resultsStayed === true },
-      heldInputs: own === null && record.heldInputs === true && spec.state === undefined,
+      wereInputsInFolder: subfolder === null && record.heldInputs === true && spec.state === undefined,
       linkedInputs: new Map(record.linkedInputs),
       state: taskCount === 1 ? spec.state : undefined,
       submittedAt: record.submittedAt ?? Infinity,
-      umask: record.umask ?? ownUmask,
+      umask: record.umask ?? nodeUmask,
       platform: process.platform,
-      hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((word) => word.includes('.log')),
+      hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
       // A retry would add the lines of a failed task again.
-      appends: task.failed && own !== null ? undefined : appends,
+      appends: task.failed && subfolder !== null ? undefined : appends,
       changes,
-      ownModes: difference.ownModes,
+      inheritedModes: difference.inheritedModes,
       renamedFolders: await difference.renamedFolders(),
       originOf: (name) => difference.originOf(name),
       given: (name) => difference.given(name),
@@ -256,10 +276,13 @@ export class ResultPlacer {
     };
   }
 
-  /** Records what has come back into a project. Only the next submission can tell which of that is ignored. */
-  async #follow({ spec, record }: ResultsJob, delivery: Delivery): Promise<void> {
-    const { entries, own, run, changes, namedOutputs } = delivery;
-    if (spec.workdir === undefined || own !== null || record.sentFrom?.folder !== run.folder) return;
+  /**
+   * Records which files have come back into a project. Only the next submission can tell which of them are ignored
+   * files.
+   */
+  async #recordProjectArrivals({ spec, record }: ResultsJob, delivery: PreparedDelivery): Promise<void> {
+    const { entries, subfolder, run, changes, namedOutputs } = delivery;
+    if (spec.workdir === undefined || subfolder !== null || record.sentFrom?.folder !== run.folder) return;
     const arrivals = entries.map((entry) => ({
       path: entry.path,
       version: changes.versionOf(entry),
@@ -271,21 +294,26 @@ export class ResultPlacer {
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
   }
 
-  /** Names the edits of inputs that were read from another path than the one at which they arrive. */
-  async #editedElsewhere(
+  /**
+   * Remarks on each edited input that arrives at another path than it was read from, so that the original stays
+   * unchanged.
+   */
+  async #describeEditsElsewhere(
     { record }: ResultsJob,
     task: EndedTask,
-    { entries, own, run, given, changes, difference }: Delivery,
+    { entries, subfolder, run, given, changes, difference }: PreparedDelivery,
     appended: ReadonlySet<StagedEntry>,
   ): Promise<readonly Text[]> {
     // The user of `--into` or `--split` expects the originals to stay.
-    const isApart = record.splits !== undefined || (record.sentFrom?.folder !== run.folder && record.apply !== true);
-    if (task.failed || isApart) return [];
+    const expectsOriginalsToStay =
+      record.splits !== undefined || (record.sentFrom?.folder !== run.folder && record.apply !== true);
+    if (task.failed || expectsOriginalsToStay) return [];
     const remarks: Text[] = [];
-    for (const file of filesOf(entries).filter((each) => !appended.has(each))) {
+    for (const file of filesOf(entries)) {
+      if (appended.has(file)) continue;
       const input = difference.givenVersion(file.path);
       const source = given.sourceOf(file.path);
-      const path = join(run.folder, own ?? '', file.path);
+      const path = join(run.folder, subfolder ?? '', file.path);
       if (input?.type !== 'file' || source === null || source === path) continue;
       if (!isSameVersion(input, changes.versionOf(file)) && (await realPath(dirname(path))) !== dirname(source))
         remarks.push(
@@ -295,7 +323,7 @@ export class ResultPlacer {
     return remarks;
   }
 
-  /** Frees what the deliveries of a job have shared. They read it from disk again if there are more. */
+  /** Drops a job's cached change log. It is read from disk again if more results are delivered. */
   forget(record: SubmissionHistory): void {
     this.#changeLogs.delete(record);
   }
@@ -313,14 +341,16 @@ export class ResultPlacer {
     { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec' | 'submittedAt'>,
     { index, failed }: { readonly index: number; readonly failed: boolean },
   ): Promise<string | null> {
-    const named =
-      record.perTask && record.named === true
-        ? (record.taskFolders?.[index] ?? (await this.#folderFor(manifest, index)))
-        : undefined;
-    const own = record.perTask ? (named ?? String(index)) : null;
-    // A formatter or a shell that exits with an error has still made its edits.
-    if (own === null && (!failed || record.isProject === true)) return null;
-    const name = failed ? phrase`${own ?? formatProducer({ job: id, taskCount }, index)} (failed)` : (own ?? '');
+    let taskFolder: string | null = null;
+    if (record.perTask && record.named === true)
+      taskFolder = record.taskFolders?.[index] ?? (await this.#folderFor(manifest, index)) ?? String(index);
+    else if (record.perTask) taskFolder = String(index);
+
+    if (!failed) return taskFolder === null ? null : sanitizePath(taskFolder, process.platform);
+    // A project gets the results of a failed task directly: a formatter or a shell that exits with an error has still
+    // made its edits.
+    if (taskFolder === null && record.isProject === true) return null;
+    const name = phrase`${taskFolder ?? formatProducer({ job: id, taskCount }, index)} (failed)`;
     return sanitizePath(english(name), process.platform);
   }
 
@@ -330,8 +360,8 @@ export class ResultPlacer {
     if (manifest === null) return undefined;
     const item = manifest.long === undefined ? undefined : taskItemAt(manifest, index);
     if (item !== undefined) return longJobFolderName(item);
-    const folders = this.#folders.get(manifest) ?? taskFolderNames(manifest.items);
-    this.#folders.set(manifest, folders);
+    const folders = this.#taskFolderNames.get(manifest) ?? taskFolderNames(manifest.items);
+    this.#taskFolderNames.set(manifest, folders);
     return folders[index];
   }
 }

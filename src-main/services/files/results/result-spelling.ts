@@ -7,7 +7,10 @@ type Spelling = Pick<DiskSpelling, 'ofEntries'>;
 const asSent: Spelling = { ofEntries: (entries) => Promise.resolve(entries) };
 const spellings = new WeakMap<SubmissionRecord, Spelling>();
 
-/** How the names of a job's files are spelled in its folder. Only a project's are sent in another spelling. */
+/**
+ * Converts the names of a job's inputs and results to their spelling in its folder. Only the files of a project are
+ * sent under normalised Unicode names, so the names of other jobs pass unchanged.
+ */
 export function spellingOf({ spec, record }: { readonly spec: JobSpec; readonly record: SubmissionRecord }): Spelling {
   if (spec.workdir === undefined) return asSent;
   const spelling = spellings.get(record) ?? new DiskSpelling(record.folder);

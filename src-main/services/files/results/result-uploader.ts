@@ -47,7 +47,7 @@ export interface ResultUploaderOptions {
   readonly logger: Logger;
   /** The upload rate limit for files. */
   readonly limit?: Pick<RateLimit, 'pass'>;
-  /** Retains the results of jobs that continue while their submitters are offline. */
+  /** Stores the results on this machine while a job continues without its offline submitter. */
   readonly meanwhile?: {
     readonly isAway: (job: JobId) => boolean;
     readonly keep: (work: AttemptWork, outputs: StoredOutputs, hold: BlobPin) => Promise<OutputSummary>;
@@ -120,7 +120,7 @@ export class ResultUploader {
       const response = await exchange.read(requests.offerResults.response);
       if ('refused' in response)
         throw failureError('precondition-failed', msg('results.submitterRefused', { reason: response.refused }));
-      for (const hash of 'wanted' in response ? response.wanted : []) await this.#sendBlob(exchange, hash, entries);
+      if ('wanted' in response) for (const hash of response.wanted) await this.#sendBlob(exchange, hash, entries);
       await exchange.closeWrite();
       const receipt = 'again' in response ? response : await exchange.read(messages.resultReceipt);
       return 'again' in receipt ? null : receipt;
@@ -161,9 +161,15 @@ export async function recordReceivedResults(
   const summary = summarizeEntries(entries);
   const owner = spec.private === true ? submitter : null;
   const record = await records.read(manifest);
-  const job = record === null ? replica.state().tasks.job(key.job) : null;
-  if (job !== null) await records.recover(job, await readManifest(store, manifest));
-  if (record?.listsResults === true || (record?.listsFew === true && entries.length <= shortListEntriesMax)) {
+  if (record === null) {
+    // The record is lost, as after a restore from a backup.
+    const job = replica.state().tasks.job(key.job);
+    if (job !== null) await records.recover(job, await readManifest(store, manifest));
+  }
+
+  const isListInRecord =
+    record?.listsResults === true || (record?.listsFew === true && entries.length <= shortListEntriesMax);
+  if (isListInRecord) {
     await records.recordReceived(manifest, name, { list: entries, remarks });
     return { manifest: resultListHash(entries, owner), ...summary };
   }

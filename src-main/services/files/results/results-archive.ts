@@ -25,34 +25,34 @@ interface ZipEntry {
 
 /**
  * Streams a job's results as one ZIP file. Files that cannot be included are listed in a text file at the end. With
- * `changed`, files modified since they were delivered are included too.
+ * `includeChanged`, files modified since they were delivered are included too.
  */
-export const createResultsArchive = (results: JobResults, changed: boolean): AsyncIterable<Uint8Array> =>
-  makeZip(zipEntries(results, changed));
+export const createResultsArchive = (results: JobResults, includeChanged: boolean): AsyncIterable<Uint8Array> =>
+  makeZip(zipEntries(results, includeChanged));
 
-async function* zipEntries(results: JobResults, changed: boolean): AsyncGenerator<ZipEntry> {
+async function* zipEntries(results: JobResults, includeChanged: boolean): AsyncGenerator<ZipEntry> {
   const names = new Set<string>();
   const omitted = new OmittedFiles();
   for await (const { entry, place, state } of results.allEntries()) {
     const name = results.nameOf(place);
     if (names.has(name)) continue;
     names.add(name);
-    const bytes = nameToBytes(name);
+    const nameBytes = nameToBytes(name);
     if (state === 'gone') omitted.add(name, msg('results.movedSinceArrival'));
-    else if (state === 'changed' && !changed) omitted.add(name, msg('results.changedSinceArrival'));
+    else if (state === 'changed' && !includeChanged) omitted.add(name, msg('results.changedSinceArrival'));
     else if (entry.type === 'folder') yield { name: nameToBytes(`${name}/`), mode: entry.mode };
     else
       try {
         if (entry.type === 'link') {
           const input = await readlink(toFsPath(await resolveWithinResults(results, place)), { encoding: 'buffer' });
-          yield { name: bytes, input, mode: linkMode };
+          yield { name: nameBytes, input, mode: linkMode };
           continue;
         }
         const { file, found } = await openResultFile(results, place);
         await using _ = file;
         const input = file.createReadStream({ autoClose: false, highWaterMark: chunkBytes });
         const mode = process.platform === 'win32' ? entry.mode : found.mode & 0o777;
-        yield { name: bytes, input, lastModified: clampDate(found.mtime), mode };
+        yield { name: nameBytes, input, lastModified: clampDate(found.mtime), mode };
       } catch (error) {
         if (!(error instanceof FailureError)) throw error;
         omitted.add(name, error.failure.message);
@@ -66,7 +66,8 @@ class OmittedFiles {
   count = 0;
 
   add(name: string, why: Text): void {
-    if (this.count++ < omittedNamesMax) this.#lines.push(phrase`${readableName(name)}: ${why}`);
+    this.count += 1;
+    if (this.count <= omittedNamesMax) this.#lines.push(phrase`${readableName(name)}: ${why}`);
   }
 
   text(): Uint8Array {
@@ -75,4 +76,7 @@ class OmittedFiles {
   }
 }
 
-const clampDate = (date: Date): Date => (date < firstDate ? firstDate : date > lastDate ? lastDate : date);
+function clampDate(date: Date): Date {
+  if (date < firstDate) return firstDate;
+  return date > lastDate ? lastDate : date;
+}

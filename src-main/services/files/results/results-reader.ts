@@ -36,22 +36,22 @@ export interface ResultsReader {
 export const wholeFile: ResultByteRange = { offset: 0, bytesMax: Number.MAX_SAFE_INTEGER };
 
 /**
- * Reads results on this machine. Files modified since delivery are served only with `changed`, which is for this
+ * Reads results on this machine. Files modified since delivery are served only with `includeChanged`, which is for this
  * machine's owner alone.
  */
 export const createLocalResultsReader = (
   results: JobResults,
-  { changed }: { readonly changed: boolean },
+  { includeChanged }: { readonly includeChanged: boolean },
 ): ResultsReader => ({
   page: (from) => results.page(from),
   open: async (wanted, { offset, bytesMax }) => {
     const { place, state } = await results.find(wanted);
     const name = readableName(basename(place));
-    if (state === 'changed' && !changed) throw failureError('not-found', msg('results.fileChanged', { name }));
+    if (state === 'changed' && !includeChanged) throw failureError('not-found', msg('results.fileChanged', { name }));
     const { file, found } = await openResultFile(results, place);
     return { name, bytes: found.size, chunks: readChunks(file, offset, Math.min(found.size, offset + bytesMax)) };
   },
-  archive: async () => createResultsArchive(results, changed),
+  archive: async () => createResultsArchive(results, includeChanged),
 });
 
 async function* readChunks(file: FileHandle, start: number, end: number): AsyncGenerator<Uint8Array> {

@@ -34,7 +34,10 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** Attempts that are received and not delivered. */
   readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
-  /** Delivered attempts with results that are written only if their inputs cannot be moved, when the job has ended. */
+  /**
+   * Delivered attempts with results that have not been written yet, because they are renamed inputs. When the job has
+   * ended, the inputs are moved, and the results are written only if that fails.
+   */
   readonly postponed: ReadonlySet<string>;
   /** The result lists that are stored as blobs. */
   readonly listBlobs: readonly ContentHash[];
@@ -89,12 +92,18 @@ interface LiveHistory extends SubmissionRecord {
   readonly notices: ResultNotices;
   splits?: SubmissionRecord['splits'];
   existing?: string | undefined;
+  /** `existing` as it was at submission. */
   readonly existingAtFirst: string | undefined;
   hasChanges?: boolean;
   settlement?: Settlement | undefined;
   ownsHold?: boolean;
   ended: boolean;
   inLedger?: string;
+}
+
+interface WriteOptions {
+  /** Whether to wait until the line has been flushed to disk. */
+  readonly sync: boolean;
 }
 
 const ledgerPrefix = 'ledger ';
@@ -107,7 +116,11 @@ const absentPrefix = 'absent ';
 const postponedPrefix = 'postponed ';
 const settledPrefix = 'settled ';
 
-/** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
+/**
+ * The durable state of this machine's submissions, from which delivery resumes after a restart. Each submission has one
+ * append-only file, named by its manifest hash: the `SubmissionRecord`, followed by one line per event, such as the
+ * arrival or delivery of a task's results.
+ */
 export class SubmissionRecords {
   readonly parts: PartStore;
   readonly #home: string;
@@ -149,7 +162,10 @@ export class SubmissionRecords {
     return this.#recordOf(records.jobSources, manifest).read();
   }
 
-  /** Writes a new record, with a folder in Downloads, unless the job has one. Throws on disk errors. */
+  /**
+   * Replaces a lost record, with a results folder in Downloads. Does nothing if the job has a record. Throws on disk
+   * errors.
+   */
   recover(
     { id, manifest, spec }: Pick<Job, 'id' | 'manifest' | 'spec'>,
     { items, long, ...tasks }: JobManifest,
@@ -159,7 +175,7 @@ export class SubmissionRecords {
       const folder = join(await downloadsFolder(), 'Skein', english(msg('node.job', { job: id })));
       const splits = submissionRecordSchema.shape.splits.parse(tasks.splits);
       // The pieces of one file have the same outputs, which are joined.
-      const files = items.filter((_, at) => (splitFileOf(splits, at)?.first ?? at) === at);
+      const files = items.filter((_, index) => (splitFileOf(splits, index)?.first ?? index) === index);
       const perTask = long !== undefined || outputsCollide(spec.outputs, files);
       await this.write(manifest, { folder, perTask, named: true, splits, isRecovered: true });
       await this.recordRemarks(manifest, [msg('results.recoveredInto', { folder })]);
@@ -173,8 +189,10 @@ export class SubmissionRecords {
 
   /** Returns an attempt's result list; null if it is not recorded or is damaged. Throws on file system errors. */
   async listOf(manifest: ContentHash, name: string): Promise<ResultList | null> {
-    const at = (await this.#historyOf(manifest))?.received.get(name);
-    return at === undefined ? null : (parseReceivedEvent(await this.#fileOf(manifest).lineAt(at))?.list ?? null);
+    const lineOffset = (await this.#historyOf(manifest))?.received.get(name);
+    return lineOffset === undefined
+      ? null
+      : (parseReceivedEvent(await this.#fileOf(manifest).lineAt(lineOffset))?.list ?? null);
   }
 
   /** Yields the result lists of all received attempts, in order of arrival. Throws on file system errors. */
@@ -204,26 +222,27 @@ export class SubmissionRecords {
     if ((await this.#historyOf(manifest))?.joined.has(name) === true) return;
     await this.recordRemarks(manifest, remarks);
     const text = typeof list === 'string' ? list : JSON.stringify(serializeEntries(list));
-    const at = await this.#append(manifest, `received ${name} ${text}`, true);
+    const lineOffset = await this.#append(manifest, `received ${name} ${text}`, { sync: true });
     const history = await this.#historyOf(manifest);
-    if (history !== null) addReceived(history, at, name, list);
+    if (history !== null) addReceived(history, lineOffset, name, list);
   }
 
-  /** Replaces the results of a piece's attempt for good. Throws on disk errors. */
+  /** Permanently replaces the result list of a piece's attempt with that from the join. Throws on disk errors. */
   async recordJoined(manifest: ContentHash, name: string, list: readonly ResultEntry[]): Promise<void> {
     const event = ['joined', name, JSON.stringify(serializeEntries(list))].join(' ');
-    await this.#record(manifest, event, list.length > 0);
+    await this.#record(manifest, event, { sync: list.length > 0 });
   }
 
-  /** Replaces what was known of a file's pieces before its cut had ended. */
+  /** Records a split file's final pieces, once cutting it has finished. */
   recordCut(manifest: ContentHash, split: SplitFile): Promise<void> {
-    return this.#record(manifest, cutPrefix + JSON.stringify(split), true);
+    return this.#record(manifest, cutPrefix + JSON.stringify(split), { sync: true });
   }
 
   recordSpilled(manifest: ContentHash, name: string): Promise<void> {
-    return this.#record(manifest, spilledPrefix + name, true);
+    return this.#record(manifest, spilledPrefix + name, { sync: true });
   }
 
+  /** Records where a task is about to append to a file, and the text that it adds. */
   async recordAppend(
     manifest: ContentHash,
     task: number,
@@ -233,64 +252,69 @@ export class SubmissionRecords {
   ): Promise<void> {
     const { bytes, digest, head } = text ?? {};
     await Promise.all([
-      this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), true),
-      this.#record(manifest, ['added', task, JSON.stringify([{ path, bytes, digest, head }])].join(' '), false),
+      this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), { sync: true }),
+      this.#record(manifest, ['added', task, JSON.stringify([{ path, bytes, digest, head }])].join(' '), {
+        sync: false,
+      }),
     ]);
   }
 
   async recordHasChanges(manifest: ContentHash): Promise<void> {
-    if ((await this.#historyOf(manifest))?.hasChanges !== true) await this.#record(manifest, 'has-changes', true);
+    if ((await this.#historyOf(manifest))?.hasChanges !== true)
+      await this.#record(manifest, 'has-changes', { sync: true });
   }
 
-  /** Not synced: it precedes the attempt's `delivered` line. */
+  /** Not synced: it precedes the attempt's `delivered` line, so if a crash loses it, the attempt is placed again. */
   recordPostponed(manifest: ContentHash, name: string): Promise<void> {
-    return this.#record(manifest, postponedPrefix + name, false);
+    return this.#record(manifest, postponedPrefix + name, { sync: false });
   }
 
-  /** Holds in memory even if it cannot be written, so that nobody waits for it. */
+  /** Takes effect in memory even if the write fails, so that the job does not stay unsettled. */
   async recordSettled(manifest: ContentHash, settlement: Settlement): Promise<void> {
-    await succeeds(this.#append(manifest, settledPrefix + JSON.stringify(settlement), true));
+    await succeeds(this.#append(manifest, settledPrefix + JSON.stringify(settlement), { sync: true }));
     const history = await this.#historyOf(manifest);
     if (history !== null) setSettlement(history, settlement);
   }
 
+  /** Records the missing input for which Skein holds the job; null when it is back. */
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
-    return this.#record(manifest, absentPrefix + JSON.stringify(absent), true);
+    return this.#record(manifest, absentPrefix + JSON.stringify(absent), { sync: true });
   }
 
   recordHold(manifest: ContentHash, isOwned: boolean): Promise<void> {
-    return this.#record(manifest, isOwned ? 'held' : 'released', true);
+    return this.#record(manifest, isOwned ? 'held' : 'released', { sync: true });
   }
 
-  /** Not synced: it precedes every `delivered` line, so the results that a crash forgets with it are placed again. */
+  /** Not synced: it precedes every `delivered` line, so if a crash loses it, all results are placed again. */
   recordFolderCreated(manifest: ContentHash): Promise<void> {
-    return this.#record(manifest, 'folder-created', false);
+    return this.#record(manifest, 'folder-created', { sync: false });
   }
 
   /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
   recordRetried(manifest: ContentHash): Promise<void> {
-    return this.#record(manifest, 'retried', false);
+    return this.#record(manifest, 'retried', { sync: false });
   }
 
   /** Not synced: losing this event in a crash only repeats the copy. */
   recordInLedger(manifest: ContentHash, progress: string): Promise<void> {
-    return this.#record(manifest, ledgerPrefix + progress, false);
+    return this.#record(manifest, ledgerPrefix + progress, { sync: false });
   }
 
-  async #record(manifest: ContentHash, event: string, mustStay: boolean): Promise<void> {
-    const at = await this.#append(manifest, event, mustStay);
+  /** Appends an event to the file, and applies it to the history in memory. */
+  async #record(manifest: ContentHash, event: string, options: WriteOptions): Promise<void> {
+    const lineOffset = await this.#append(manifest, event, options);
     const history = await this.#historyOf(manifest);
-    if (history !== null) applyEvent(history, at, event);
+    if (history !== null) applyEvent(history, lineOffset, event);
   }
 
   /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
   recordDelivered(manifest: ContentHash, name: string): Promise<void> {
-    return this.#record(manifest, `delivered ${name}`, false);
+    return this.#record(manifest, `delivered ${name}`, { sync: false });
   }
 
   /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
   async recordNotified(manifest: ContentHash, names: readonly string[]): Promise<void> {
-    await this.#append(manifest, publishedPrefix + names.join(' '), false);
+    await this.#append(manifest, publishedPrefix + names.join(' '), { sync: false });
     const published = (await this.#historyOf(manifest))?.published;
     for (const name of names) published?.add(name);
   }
@@ -298,11 +322,12 @@ export class SubmissionRecords {
   async recordRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
     if (remarks.length === 0) return;
     const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
-    for (const remark of remarks) if (notices.add(remark)) await this.#append(manifest, remarkLines(remark), false);
+    for (const remark of remarks)
+      if (notices.add(remark)) await this.#append(manifest, remarkLines(remark), { sync: false });
   }
 
   async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
-    await this.#append(manifest, ended ? 'ended' : 'open', false);
+    await this.#append(manifest, ended ? 'ended' : 'open', { sync: false });
     const history = await this.#historyOf(manifest);
     if (history !== null) history.ended = ended;
   }
@@ -319,8 +344,8 @@ export class SubmissionRecords {
   }
 
   /** Returns the offset of the appended line. */
-  #append(manifest: ContentHash, event: string, mustStay: boolean): Promise<number> {
-    return this.#fileOf(manifest).append(event, mustStay);
+  #append(manifest: ContentHash, event: string, { sync }: WriteOptions): Promise<number> {
+    return this.#fileOf(manifest).append(event, sync);
   }
 
   #fileOf(manifest: ContentHash): LineLog {
@@ -330,8 +355,8 @@ export class SubmissionRecords {
   }
 
   async #historyOf(manifest: ContentHash): Promise<LiveHistory | null> {
-    const known = this.#histories.get(manifest);
-    if (known !== undefined) return known;
+    const cached = this.#histories.get(manifest);
+    if (cached !== undefined) return cached;
     const reading = this.#reading.get(manifest) ?? this.#read(manifest);
     this.#reading.set(manifest, reading);
     try {
@@ -346,11 +371,12 @@ export class SubmissionRecords {
 
   async #read(manifest: ContentHash): Promise<LiveHistory | null> {
     let history: LiveHistory | null = null;
-    for await (const { at, line } of this.#logOf(manifest).lines()) {
+    for await (const { at: lineOffset, line } of this.#logOf(manifest).lines()) {
       if (line.length === 0 && history !== null) continue;
       const event = line.toString('utf8');
-      if (history !== null) applyEvent(history, at, event);
-      else if ((history = parseRecordLine(event)) === null) return null;
+      if (history !== null) applyEvent(history, lineOffset, event);
+      else history = parseRecordLine(event);
+      if (history === null) return null;
     }
     return history;
   }
@@ -385,12 +411,15 @@ function parseRecordLine(line: string): LiveHistory | null {
   return data === undefined ? null : newHistory(data);
 }
 
-/** Releases up to 0.6 read only the second line. After the first, it is a repeat, which `ResultNotices` drops. */
+/**
+ * Each remark is written twice: as a translatable `notice`, and as the English `remark` that releases up to 0.6 read.
+ * Later releases read both, and `ResultNotices` drops the repeat.
+ */
 const remarkLines = (text: Text): string =>
   `${noticePrefix}${JSON.stringify(withForms({ text }))}\n${remarkPrefix}${JSON.stringify(text)}`;
 
-function addReceived(history: LiveHistory, at: number, name: string, list: ResultList): void {
-  history.received.set(name, at);
+function addReceived(history: LiveHistory, lineOffset: number, name: string, list: ResultList): void {
+  history.received.set(name, lineOffset);
   if (!history.delivered.has(name)) history.waiting.set(name);
   if (typeof list === 'string' && history.listsResults !== true) history.listBlobs.push(list);
 }
@@ -400,39 +429,71 @@ function setSettlement(history: LiveHistory, settlement: Settlement | undefined)
   if (settlement?.notices.some(({ kind }) => kind === 'not-written') !== true) history.postponed.clear();
 }
 
-function applyEvent(history: LiveHistory, at: number, event: string): void {
-  // A line cut short by a crash fails to parse and is ignored.
+/** Applies one line of the file to the history. A line that a crash has cut short fails to parse, and is ignored. */
+function applyEvent(history: LiveHistory, lineOffset: number, event: string): void {
+  applyResultEvent(history, lineOffset, event);
+  applyRemarkEvent(history, event);
+  applyChangeEvent(history, event);
+  applyJobEvent(history, event);
+}
+
+/** The JSON value of an event that starts with `prefix`. */
+const payloadOf = (event: string, prefix: string): unknown => parseJson(event.slice(prefix.length));
+
+/** The events that say how far the results of an attempt have got. */
+function applyResultEvent(history: LiveHistory, lineOffset: number, event: string): void {
   const received = parseReceivedEvent(event);
-  if (received !== null) addReceived(history, at, received.name, received.list);
-  if (received !== null && event.startsWith('joined')) history.joined.add(received.name);
+  if (received !== null) {
+    addReceived(history, lineOffset, received.name, received.list);
+    if (event.startsWith('joined')) history.joined.add(received.name);
+  }
+
   const [, delivered] = /^delivered (\d+#\d+)$/.exec(event) ?? [];
   if (delivered !== undefined) {
     history.delivered.set(delivered);
     history.waiting.delete(delivered);
   }
-  const notice = event.startsWith(noticePrefix) ? restoreMessages(parseJson(event.slice(noticePrefix.length))) : null;
-  if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
-  const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
-  if (typeof remark === 'string') history.notices.add(storedText(remark));
+
   if (event.startsWith(publishedPrefix))
     for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));
+  if (event.startsWith(postponedPrefix)) history.postponed.add(event.slice(postponedPrefix.length));
+}
+
+/** The two forms of a remark that `remarkLines` writes. */
+function applyRemarkEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(noticePrefix)) {
+    const notice = restoreMessages(payloadOf(event, noticePrefix));
+    if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
+  }
+  if (event.startsWith(remarkPrefix)) {
+    const remark = payloadOf(event, remarkPrefix);
+    if (typeof remark === 'string') history.notices.add(storedText(remark));
+  }
+}
+
+/** The events about the job's changes to files in its folder. */
+function applyChangeEvent(history: LiveHistory, event: string): void {
   const [, task, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
   if (task !== undefined) history.appendOffsets.add(Number(task), String(parseJson(path)), Number(offset));
-  const [, adder, texts = ''] = /^added (\d+) (.+)$/s.exec(event) ?? [];
-  if (adder !== undefined)
+
+  const [, addingTask, texts = ''] = /^added (\d+) (.+)$/s.exec(event) ?? [];
+  if (addingTask !== undefined)
     for (const text of appendedTextsSchema.safeParse(parseJson(texts)).data ?? [])
-      history.appendOffsets.addText(Number(adder), text);
+      history.appendOffsets.addText(Number(addingTask), text);
+
   if (event === 'has-changes') history.hasChanges = true;
   if (event.startsWith(settledPrefix))
-    setSettlement(history, settlementSchema.safeParse(parseJson(event.slice(settledPrefix.length))).data);
-  if (event.startsWith(postponedPrefix)) history.postponed.add(event.slice(postponedPrefix.length));
-  if (event.startsWith(absentPrefix))
-    history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
-  const cut = event.startsWith(cutPrefix)
-    ? splitFileSchema.safeParse(parseJson(event.slice(cutPrefix.length))).data
-    : undefined;
-  if (cut !== undefined) history.splits = history.splits?.map((split) => (split.first === cut.first ? cut : split));
+    setSettlement(history, settlementSchema.safeParse(payloadOf(event, settledPrefix)).data);
+}
+
+/** The events about the job as a whole. */
+function applyJobEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(absentPrefix)) history.absent = absentInputSchema.safeParse(payloadOf(event, absentPrefix)).data;
+  if (event.startsWith(cutPrefix)) {
+    const cut = splitFileSchema.safeParse(payloadOf(event, cutPrefix)).data;
+    if (cut !== undefined) history.splits = history.splits?.map((split) => (split.first === cut.first ? cut : split));
+  }
   if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);
   if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
   if (event === 'folder-created') history.existing = history.folder;

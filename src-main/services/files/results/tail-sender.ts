@@ -24,6 +24,7 @@ const concurrentBatchesMax = 2;
 /** The most tails that may wait to be sent. Further ones can only be read from this machine, while it is online. */
 const waitingMax = 2_000;
 
+/** How often to check whether an offline submitter is back. */
 const awayPollMs = 2_000;
 
 export interface TailSenderOptions {
@@ -44,8 +45,9 @@ interface Batch {
   readonly job: JobId;
   readonly submitter: NodeId;
   readonly ended: EndedAttempt[];
-  texts: number;
-  readonly cancel: () => void;
+  /** How many of the attempts may have output text. */
+  textCount: number;
+  readonly cancelTimer: () => void;
 }
 
 type KeyedTail = Tail & { readonly key: AttemptKey };
@@ -53,13 +55,13 @@ type KeyedTail = Tail & { readonly key: AttemptKey };
 const noText: TailText = { totalBytes: 0, base64: '' };
 
 /**
- * Sends the tails of output text to submitters in the background. A lost tail only means that it must be read from this
- * machine.
+ * On a worker, sends the tail (the last part) of each finished task's stdout and stderr to its submitter, in batches
+ * and in the background. Losing a tail is harmless: the output is then read from this machine.
  */
 export class TailSender {
   readonly #options: TailSenderOptions;
   readonly #openBatches = new Map<JobId, Batch>();
-  readonly #gates = new KeyedLimiter(concurrentBatchesMax);
+  readonly #limiter = new KeyedLimiter(concurrentBatchesMax);
   readonly #stopping = new AbortController();
   #waiting = 0;
 
@@ -69,7 +71,7 @@ export class TailSender {
 
   stop(): void {
     this.#stopping.abort('this machine is stopping');
-    for (const { cancel } of this.#openBatches.values()) cancel();
+    for (const { cancelTimer } of this.#openBatches.values()) cancelTimer();
   }
 
   /**
@@ -84,15 +86,15 @@ export class TailSender {
       job,
       submitter,
       ended: [],
-      texts: 0,
-      cancel: clock.setTimer(folder === null ? emptyBatchDelayMs : batchDelayMs, () => this.#dispatch(batch)),
+      textCount: 0,
+      cancelTimer: clock.setTimer(folder === null ? emptyBatchDelayMs : batchDelayMs, () => this.#dispatch(batch)),
     };
     this.#openBatches.set(job, batch);
     batch.ended.push({ key, folder });
     this.#waiting++;
-    if (folder !== null) batch.texts += 1;
-    const mayWait = moreFollow || (batch.texts === 0 && taskCount > textsMax);
-    if (!mayWait || batch.texts === textsMax || batch.ended.length === batchMax) this.#dispatch(batch);
+    if (folder !== null) batch.textCount += 1;
+    const mayWait = moreFollow || (batch.textCount === 0 && taskCount > textsMax);
+    if (!mayWait || batch.textCount === textsMax || batch.ended.length === batchMax) this.#dispatch(batch);
   }
 
   /** Sends all open batches now. */
@@ -102,27 +104,36 @@ export class TailSender {
 
   #dispatch(batch: Batch): void {
     const { job, submitter, ended } = batch;
-    batch.cancel();
+    batch.cancelTimer();
     this.#openBatches.delete(job);
-    void this.#gates
+    void this.#limiter
       .run(submitter, () => this.#sendAll(batch))
       .catch((error: unknown) =>
         this.#options.logger.debug('could not send the end of a task’s output', { job, reason: String(error) }),
       )
-      .finally(() => (this.#waiting -= ended.length));
+      .finally(() => {
+        this.#waiting -= ended.length;
+      });
   }
 
   async #sendAll({ job, submitter, ended }: Batch): Promise<void> {
     const { rpc, clock, isAway } = this.#options;
-    const read = await Promise.all(ended.map((each) => this.#read(each)));
+    const read = await Promise.all(ended.map((attempt) => this.#read(attempt)));
     let tails = read.filter(({ stdout, stderr }) => stdout !== null || stderr !== null);
     while (tails.length > 0) {
-      const some = firstThatFit(tails);
+      const fitting = firstThatFit(tails);
       const { signal } = this.#stopping;
-      const taken = await rpc.retry(requests.storeTails, signal, () => this.#offer(submitter, some));
-      if (taken === null && (signal.aborted || !isAway(job))) return;
-      while (taken === null && isAway(job) && (await pause(clock, awayPollMs, signal)));
-      tails = tails.slice(taken ?? 0);
+      const taken = await rpc.retry(requests.storeTails, signal, () => this.#offer(submitter, fitting));
+      if (taken !== null) {
+        tails = tails.slice(taken);
+        continue;
+      }
+
+      if (signal.aborted || !isAway(job)) return;
+      while (isAway(job)) {
+        const hasWaited = await pause(clock, awayPollMs, signal);
+        if (!hasWaited) break;
+      }
     }
   }
 
@@ -164,6 +175,9 @@ export class TailSender {
 /** Returns the longest prefix of `tails` that fits in one message, and at least one tail. */
 function firstThatFit(tails: readonly KeyedTail[]): readonly KeyedTail[] {
   let bytes = '"more":[]'.length;
-  const over = tails.findIndex((tail) => (bytes += Buffer.byteLength(JSON.stringify(tail)) + 1) > tailMessageBytesMax);
-  return over === -1 ? tails : tails.slice(0, Math.max(1, over));
+  for (const [index, tail] of tails.entries()) {
+    bytes += Buffer.byteLength(JSON.stringify(tail)) + ','.length;
+    if (bytes > tailMessageBytesMax) return tails.slice(0, Math.max(1, index));
+  }
+  return tails;
 }

@@ -59,20 +59,21 @@ export class TailStore {
   }
 
   async #storeShared(tails: readonly TailOfAttempt[]): Promise<void> {
-    const file = tails[0] && this.#sharedFileOf(tails[0].key);
-    if (file === undefined) return;
+    const [first] = tails;
+    if (first === undefined) return;
+    const file = this.#sharedFileOf(first.key);
     const shared = new Map(Object.entries((await file.read()) ?? {}));
     let bytes = bytesOf(Object.fromEntries(shared));
     let isChanged = false;
     for (const { key, tail } of tails) {
       const name = nameOf(key);
       const before = shared.has(name) ? bytesOf({ [name]: shared.get(name) }) : 0;
-      const more = bytesOf({ [name]: tail }) - before;
-      if (bytes + more > sharedBytesMax) {
+      const addedBytes = bytesOf({ [name]: tail }) - before;
+      if (bytes + addedBytes > sharedBytesMax) {
         await this.#storeAlone(key, tail);
-      } else if (this.#tryReserve(key.job, more)) {
+      } else if (this.#tryReserve(key.job, addedBytes)) {
         shared.set(name, tail);
-        bytes += more;
+        bytes += addedBytes;
         isChanged = true;
       }
     }
@@ -85,13 +86,17 @@ export class TailStore {
     if (this.#tryReserve(key.job, bytesOf(tail) - (before?.size ?? 0))) await this.#write(file, tail);
   }
 
-  #tryReserve(job: JobId, more: number): boolean {
-    const bytes = (this.#bytes.get(job) ?? 0) + more;
-    if (bytes <= this.#bytesMax) this.#bytes.set(job, bytes);
-    return bytes <= this.#bytesMax;
+  #tryReserve(job: JobId, addedBytes: number): boolean {
+    const bytes = (this.#bytes.get(job) ?? 0) + addedBytes;
+    if (bytes > this.#bytesMax) return false;
+    this.#bytes.set(job, bytes);
+    return true;
   }
 
-  /** The worker would only send the tail again, to a disk that is still full. */
+  /**
+   * A failed write is only logged. Reporting it would make the worker send the tail again, to a disk that is still
+   * full.
+   */
   #write<Value>(file: StoredRecord<Value>, value: Value): Promise<void> {
     return file
       .write(value)

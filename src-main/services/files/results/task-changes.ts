@@ -1,4 +1,4 @@
-/** Makes the steps that deliver one task's results, with their lines for the job's change log, and hands them to the writer. */
+/** Builds the writer's steps for one task's results, each with its lines for the job's change log, and runs them. */
 import { sep } from 'node:path';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
@@ -18,22 +18,25 @@ interface TaskChangesOptions {
   /** Whether the job has `--apply`, so that nothing is replaced without a copy. */
   readonly apply: boolean;
   readonly linkedInputs: readonly (readonly [string, string])[];
-  /** The results with hashes of their own. */
+  /** Replaces each small result, which shares a blob with others, by an entry with the hash of its own content. */
   readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
-  /** The absolute paths of the files that the results are made from, and whether all tasks have these. */
+  /** The absolute paths of the files that the results are made from, and whether all tasks share those files. */
   readonly sources: () => { readonly paths: readonly string[]; readonly isShared: boolean };
-  readonly kept?: PlacingOptions['kept'];
-  /** Called before a line that the job's summary may have to mention. */
+  readonly retainedBlobs?: PlacingOptions['kept'];
+  /** Called before logging a line that the job's summary may have to mention. */
   readonly onNotable: () => Promise<void>;
 }
 
 export const contentOf = (entry: StagedEntry, origin?: Origin): Content =>
   entry.type === 'file' ? { type: 'blob', file: entry, origin } : { type: 'copy' };
 
-/** Delivery frees space in the home, so it must not depend on any: unless `--apply` replaces a file, its steps go ahead unlogged. */
+/**
+ * Steps go ahead even if the home has no space to log them, because delivery is what frees space there. The exception
+ * is a file that `--apply` replaces, which must be undoable.
+ */
 export class TaskChanges {
   readonly #options: TaskChangesOptions;
-  #hasSources = false;
+  #hasLoggedSources = false;
 
   constructor(options: TaskChangesOptions) {
     this.#options = options;
@@ -43,54 +46,64 @@ export class TaskChanges {
     return entryVersion(this.#options.hashed.get(entry) ?? entry);
   }
 
-  /** How another task of the job has written this path, if one has. */
+  /**
+   * Returns `appended` if the job's first write to this path was an append, and `wrote` if it was another task's write.
+   */
   siblingAt(path: string): 'appended' | 'wrote' | null {
     const { job, task } = this.#options;
-    const writer = job.writerOf(this.nameOf(path));
-    if (writer?.isAppend === true) return 'appended';
-    return writer === undefined || writer.task === task ? null : 'wrote';
+    const written = job.writtenAt(this.nameOf(path));
+    if (written?.isAppend === true) return 'appended';
+    return written === undefined || written.task === task ? null : 'wrote';
   }
 
   /** Whether any task of the job has written this path. */
   isWritten(path: string): boolean {
-    return this.#options.job.writerOf(this.nameOf(path)) !== undefined;
+    return this.#options.job.writtenAt(this.nameOf(path)) !== undefined;
   }
 
   isWrittenByThisTask(path: string): boolean {
-    return this.#options.job.writerOf(this.nameOf(path))?.task === this.#options.task;
+    return this.#options.job.writtenAt(this.nameOf(path))?.task === this.#options.task;
   }
 
   isAsJobLeftIt(path: string, found: Found): boolean {
     return this.#options.job.isAsLeft(this.nameOf(path), found);
   }
 
-  /** Undo follows no link, so a result in a linked folder is logged at its real place. */
+  /** The name under which a path is logged. Undo follows no links, so a path in a linked folder is resolved first. */
   nameOf = (path: string): string => {
-    const [link = '', target = ''] = this.#options.linkedInputs.find(([top]) => path.startsWith(top + sep)) ?? [];
-    return this.#options.job.log.nameOf(target + path.slice(link.length));
+    const { job, linkedInputs } = this.#options;
+    const linked = linkedInputs.find(([link]) => path.startsWith(link + sep));
+    if (linked === undefined) return job.log.nameOf(path);
+    const [link, target] = linked;
+    return job.log.nameOf(target + path.slice(link.length));
   };
 
   creating(path: string, to: Version, content: Content = { type: 'copy' }): CreateStep {
-    const lines = [...(to.type === 'folder' ? [] : this.#sources()), this.#placed(path, null, to)];
+    const lines = [...(to.type === 'folder' ? [] : this.#sourcesLines()), this.#placedLine(path, null, to)];
     return { type: 'create', name: this.nameOf(path), to, content, lines, isUndoOptional: true };
   }
 
-  /** See the `note` of a line in `formats/change-log.ts`. */
+  /**
+   * `note` is explained at the `placed` line in `formats/change-log.ts`. With `apply`, even a rerun keeps an undo copy.
+   */
   replacing(path: string, expected: Found, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
     const { apply } = this.#options;
     const isRepeatable = note === 'rerun' && !apply;
-    const line = { ...this.#placed(path, expected.version, to), note: note === 'rerun' && apply ? undefined : note };
+    const line = {
+      ...this.#placedLine(path, expected.version, to),
+      note: note === 'rerun' && apply ? undefined : note,
+    };
     const isUndoOptional = !apply || isSameVersion(expected.version, to);
     const name = this.nameOf(path);
     return { type: 'replace', name, expected, to, content, lines: [line], isRepeatable, isUndoOptional };
   }
 
-  /** An earlier result makes way. */
+  /** Renames the earlier result at `path` to `aside`. */
   settingAside(path: string, expected: Found, aside: string): RenameStep {
     const newName = this.nameOf(aside);
     const lines = [
-      { ...this.#placed(path, expected.version, null), movedTo: newName },
-      this.#placed(aside, null, expected.version),
+      { ...this.#placedLine(path, expected.version, null), movedTo: newName },
+      this.#placedLine(aside, null, expected.version),
     ];
     return { type: 'rename', name: this.nameOf(path), newName, expected, metadata: {}, lines, isUndoOptional: true };
   }
@@ -106,7 +119,7 @@ export class TaskChanges {
     if (logged !== undefined) {
       const { offset, before } = logged;
       const { bytes, digest, head } = logged.text;
-      if (before === null) lines.push(...this.#sources());
+      if (before === null) lines.push(...this.#sourcesLines());
       lines.push({
         kind: 'appended',
         task: this.#options.task,
@@ -119,8 +132,8 @@ export class TaskChanges {
     return { ...step, type: 'append', name, lines, isUndoOptional: true };
   }
 
-  /** An edit of an input is saved `beside` it. */
-  heldBack(
+  /** The line that records that an edited input was saved `beside` the original, for a later `skein apply`. */
+  editSavedBeside(
     entry: StagedEntry,
     { path, beside, given, isAppend }: { path: string; beside: string; given: Version; isAppend: boolean },
   ): LineOf<'edited'> {
@@ -134,19 +147,19 @@ export class TaskChanges {
     return { kind: 'collided', task, path: this.nameOf(path), attempt, isConflict };
   }
 
-  /** Throws a FailureError if a step fails, once the others have been taken. */
-  async take(steps: readonly Step[]): Promise<Outcomes> {
-    const { job, kept, onNotable } = this.#options;
+  /** Runs all steps, and then throws a FailureError if any of them has failed. */
+  async runSteps(steps: readonly Step[]): Promise<Outcomes> {
+    const { job, retainedBlobs, onNotable } = this.#options;
     if (steps.length === 0) return new Map();
     if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line)))) await succeeds(onNotable());
-    // The copy of an edit that is held back lets `apply` do without the file beside the input.
-    await job.writer.copies.keepResults(steps.flatMap(heldBackContent));
-    const outcomes = await job.take(steps, kept);
+    // Keep a copy of each edit that is saved beside its input, so that `skein apply` works even if that file is gone.
+    await job.writer.copies.keepResults(steps.flatMap(editsSavedBeside));
+    const outcomes = await job.runSteps(steps, retainedBlobs);
     for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);
     return outcomes;
   }
 
-  /** Returns whether the lines were written. */
+  /** Logs which inputs the task deleted and which files it withheld. Returns whether the lines were written. */
   async report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
     const { job, onNotable } = this.#options;
     if (lines.length === 0) return true;
@@ -156,26 +169,27 @@ export class TaskChanges {
 
   #isNotable(line: ChangeLine): boolean {
     if (line.kind === 'placed') return line.note === 'unseen' || (this.#options.apply && line.before !== null);
-    // Into an empty file, each task may write a header.
+    // Each task that starts from an empty file may write a header, which the summary warns about.
     if (line.kind === 'appended') return line.offset === 0;
     return line.kind === 'edited' || line.kind === 'collided';
   }
 
-  #placed(path: string, before: Version | null, after: Version | null): LineOf<'placed'> {
+  #placedLine(path: string, before: Version | null, after: Version | null): LineOf<'placed'> {
     return { kind: 'placed', task: this.#options.task, path: this.nameOf(path), before, after };
   }
 
-  #sources(): readonly ChangeLine[] {
+  /** The `sources` line, which is logged once per task, or once per job if all tasks share their sources. */
+  #sourcesLines(): readonly ChangeLine[] {
     const { job, task, sources } = this.#options;
-    if (this.#hasSources || job.hasSharedSources) return [];
-    this.#hasSources = true;
+    if (this.#hasLoggedSources || job.hasSharedSources) return [];
+    this.#hasLoggedSources = true;
     const { paths, isShared } = sources();
     job.hasSharedSources = isShared;
     return paths.length === 0 ? [] : [{ kind: 'sources', ...(!isShared && { task }), paths: paths.map(this.nameOf) }];
   }
 }
 
-function heldBackContent(step: Step) {
+function editsSavedBeside(step: Step) {
   if (!('content' in step) || step.content.type !== 'blob' || step.to.type !== 'file') return [];
   return step.lines.some(({ kind }) => kind === 'edited') ? [{ file: step.content.file, version: step.to }] : [];
 }

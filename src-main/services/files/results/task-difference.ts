@@ -1,4 +1,7 @@
-/** What one task has done to the files that it was given: which it has deleted, renamed or withheld. None of that happens at delivery. */
+/**
+ * Works out which of its inputs one task has deleted or renamed, and which files it withheld. Delivery only writes this
+ * to the change log: files are moved and deleted when the job has ended, or by `skein apply`.
+ */
 import { join, posix } from 'node:path';
 import type { AbsentEntry, StagedEntry } from '../../../../shared/domain/task.ts';
 import type { FileVersion, LineOf, Move, Version } from '../../../formats/change-log.ts';
@@ -24,35 +27,42 @@ interface DifferenceOptions {
     readonly failed: boolean;
     readonly isFromWindows: boolean;
   };
-  /** The real path of the results folder, and the subfolder that the task's results go to. */
+  /** The real path of the results folder. */
   readonly folder: string;
-  readonly own: string | null;
+  /** The subfolder for the task's results; null if they go directly into `folder`. */
+  readonly subfolder: string | null;
   readonly given: GivenFiles;
   readonly entries: readonly StagedEntry[];
+  /** The entries of the result list that name deleted or withheld files. */
   readonly absent: readonly AbsentEntry[];
   readonly versionOf: (entry: StagedEntry) => Version;
 }
 
-const noRenames: Renames = { moves: [], origins: new Map(), folders: new Map(), ownModes: new Set() };
+const noRenames: Renames = { moves: [], origins: new Map(), folders: new Map(), inheritedModes: new Set() };
 
 export class TaskDifference {
-  /** The inputs that the task has deleted. The worker chooses the list, so only what the task was given counts. */
+  /**
+   * The inputs that the task has deleted. The list comes from the worker, so paths that were not inputs are ignored.
+   */
   readonly deleted: readonly StagedEntry[];
   readonly #options: DifferenceOptions;
   #versions: ReadonlyMap<string, Version> = new Map();
   #renames = noRenames;
-  /** The deleted inputs that are the same file here as a result whose name differs in letter case, by that name. */
+  /**
+   * Inputs of which the task changed only the letter case of the name, if this disk ignores case. Keyed by the new
+   * name.
+   */
   #respelled: ReadonlyMap<string, StagedEntry> = new Map();
 
   /** The inputs that the task has left as they were, and that have the content of one that it has deleted. */
-  #keptTwins: LineOf<'deleted'>['results'] = [];
+  #survivingTwins: LineOf<'deleted'>['results'] = [];
 
   private constructor(options: DifferenceOptions) {
     const { absent, given } = options;
     this.#options = options;
     const paths = absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
     const inputs = paths.flatMap((path) => given.get(path) ?? []);
-    // The folders above an input are created for it, without being inputs themselves.
+    // The worker creates the parent folders of an input, so the task can delete them although they are not inputs.
     const parents = parentsOf(inputs.map(({ path }) => path).filter((path) => this.#isFromHere(path)));
     const folders = paths.filter((path) => parents.has(path) && given.get(path) === undefined);
     this.deleted = [
@@ -62,7 +72,7 @@ export class TaskDifference {
   }
 
   static async of(options: DifferenceOptions): Promise<TaskDifference> {
-    const { store, job, folder, own, given, entries } = options;
+    const { store, job, folder, subfolder, given, entries } = options;
     const difference = new TaskDifference(options);
     const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
     const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
@@ -71,10 +81,10 @@ export class TaskDifference {
       submittedAt: job.record.submittedAt ?? Infinity,
       pathOf: (name) => join(folder, name),
     });
-    if (own !== null) return difference;
+    if (subfolder !== null) return difference;
     difference.#respelled = await difference.#findRespelled();
     difference.#renames = await difference.#findRenames();
-    if (job.taskCount === 1) difference.#keptTwins = await difference.#findKeptTwins();
+    if (job.taskCount === 1) difference.#survivingTwins = await difference.#findSurvivingTwins();
     return difference;
   }
 
@@ -88,11 +98,14 @@ export class TaskDifference {
     return this.#versions.get(this.#respelled.get(name)?.path ?? name);
   }
 
-  get ownModes(): ReadonlySet<string> {
-    return this.#renames.ownModes;
+  get inheritedModes(): ReadonlySet<string> {
+    return this.#renames.inheritedModes;
   }
 
-  /** The results that an input could be moved to. Whoever gets a message about a task's results expects them to be there. */
+  /**
+   * The results that `--apply` may produce by moving an input when the job has ended. There are none with `resultsTo`,
+   * because the reader of a task's message expects its results to be in place.
+   */
   get movable(): ReadonlySet<string> {
     const { job, task } = this.#options;
     const mayMove = job.record.apply === true && job.record.resultsTo === undefined && !task.failed;
@@ -102,13 +115,13 @@ export class TaskDifference {
     );
   }
 
-  /** The file here that the task has renamed to `name`, if there is one. */
+  /** The user's file that the task has renamed to `name`, if there is one. */
   originOf(name: string): Origin | undefined {
     const origin = this.#renames.origins.get(name);
     return origin !== undefined && this.#isFromHere(origin.name) ? origin : undefined;
   }
 
-  /** The folders here that the task has renamed, by their new names. */
+  /** The current versions of the user's folders that the task has renamed, by their new names. */
   async renamedFolders(): Promise<ReadonlyMap<string, Version>> {
     const { store, folder } = this.#options;
     const renamed = [...this.#renames.folders].filter(([, from]) => this.#isFromHere(from));
@@ -127,19 +140,23 @@ export class TaskDifference {
   /** The lines for the change log, once delivery has `appended` some results and `postponed` others. */
   lines(
     { appended, postponed }: { readonly appended: ReadonlySet<StagedEntry>; readonly postponed: ReadonlySet<string> },
-    isProject: boolean,
+    { isProject }: { readonly isProject: boolean },
   ): readonly LineOf<'deleted' | 'withheld'>[] {
     const { job, task, given, absent, entries, versionOf } = this.#options;
     if (task.failed && job.record.isProject !== true) return [];
+
     const withheld = absent.flatMap(({ type, path }) => (type === 'withheld' ? path : []));
     const outputs = absent.flatMap(({ type, path, isCache }) => (type === 'withheld' && isCache !== true ? path : []));
+    // The summary mentions withheld files other than caches. Outside a project, it mentions only withheld inputs.
     const mentioned = isProject ? outputs : outputs.filter((path) => given.get(path) !== undefined);
     const lines: LineOf<'deleted' | 'withheld'>[] =
       mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: isProject }];
+
     const moves: Move[] = this.#renames.moves
       .filter(({ to }) => postponed.has(to))
       .map((move) => ({ ...move, isShared: this.#isShared(move.from) }));
     if (this.deleted.length + moves.length === 0) return lines;
+
     const results = entries.map((entry) => ({
       path: entry.path,
       ...(!appended.has(entry) && { version: versionOf(entry) }),
@@ -148,7 +165,7 @@ export class TaskDifference {
       kind: 'deleted',
       task: task.index,
       files: this.#deletedFiles(),
-      results: [...results, ...this.#unchangedAliases(), ...this.#keptTwins],
+      results: [...results, ...this.#unchangedAliases(), ...this.#survivingTwins],
       withheld,
       hasFailed: task.failed,
       ...(moves.length > 0 && { moves, attempt: task.name }),
@@ -173,7 +190,10 @@ export class TaskDifference {
     });
   }
 
-  /** A file's successor has its content, or its name with another ending. */
+  /**
+   * Returns a test for whether a deleted file has a successor: a result with its content, or with its name and another
+   * extension.
+   */
   #successorTest(): (name: string, hash: string) => boolean {
     const { entries, versionOf } = this.#options;
     const hashes = new Set<string>();
@@ -186,7 +206,10 @@ export class TaskDifference {
     return (name, hash) => hashes.has(hash) || stems.has(posix.parse(name).name) || stems.has(posix.basename(name));
   }
 
-  /** The task may have moved a file onto its own second name, which then looks unchanged. */
+  /**
+   * Inputs that are other names for a deleted file. The task may have moved the file onto such a name, which then looks
+   * unchanged. It must still exist before the file is deleted here.
+   */
   #unchangedAliases(): LineOf<'deleted'>['results'] {
     const { given, entries } = this.#options;
     const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
@@ -196,7 +219,10 @@ export class TaskDifference {
       .map(({ path }) => ({ path, version: this.#versions.get(path) }));
   }
 
-  /** The versions of the inputs that the task has changed, and of others from which a result may as well have been copied. */
+  /**
+   * The versions of the inputs that the task has changed, plus identical inputs from which a result could equally have
+   * been copied.
+   */
   async #withTwins(returned: ReadonlyMap<string, Version>): Promise<ReadonlyMap<string, Version>> {
     const { given, store } = this.#options;
     const versions = new Map(this.#versions);
@@ -204,7 +230,7 @@ export class TaskDifference {
     for (const [name, result] of returned) {
       if (result.type !== 'file' || !changed.has(result.hash) || isSameVersion(versions.get(name) ?? null, result))
         continue;
-      // Two of each kind are enough to tell whether one has the content, and whether one also has the time.
+      // Two of each kind are enough to show that a match by content, or by content and time, is ambiguous.
       const { sameContent, sameTime } = await given.twinsOf(result, store);
       for (const twin of [...sameContent.slice(0, 2), ...sameTime.slice(0, 2)])
         if (!versions.has(twin.path)) versions.set(twin.path, entryVersion({ ...twin, hash: result.hash }));
@@ -212,8 +238,11 @@ export class TaskDifference {
     return versions;
   }
 
-  /** A command that removes duplicates relies on them. */
-  async #findKeptTwins(): Promise<LineOf<'deleted'>['results']> {
+  /**
+   * For each deleted content that no result has, finds an unchanged input with that content. A command that removes
+   * duplicates relies on that copy, so it must still exist before the deletion is applied.
+   */
+  async #findSurvivingTwins(): Promise<LineOf<'deleted'>['results']> {
     const { given, store, entries, versionOf } = this.#options;
     const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
     const lost = new Map<string, FileVersion>();
@@ -238,11 +267,11 @@ export class TaskDifference {
       const input = given.get(path) === undefined ? deleted.get(foldName(path)) : undefined;
       return input === undefined ? [] : { path, input };
     });
-    const areOne = await areSameFiles(
+    const areSame = await areSameFiles(
       store.userFiles,
       pairs.map(({ path, input }) => [join(folder, path), join(folder, input.path)]),
     );
-    return new Map(pairs.filter((_, index) => areOne[index]).map(({ path, input }) => [path, input]));
+    return new Map(pairs.filter((_, index) => areSame[index]).map(({ path, input }) => [path, input]));
   }
 
   async #findRenames(): Promise<Renames> {
@@ -257,6 +286,7 @@ export class TaskDifference {
     });
   }
 
+  /** Whether the input was read, as a whole file, from its own path in the results folder. */
   #isFromHere(name: string): boolean {
     const { job, given, folder } = this.#options;
     return job.record.splits === undefined && given.sourceOf(name) === join(folder, name);

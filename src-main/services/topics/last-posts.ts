@@ -2,6 +2,7 @@ import type { PostSource, TopicPost } from '../../core/topics/topic-order-buffer
 import { bodyBytesMax } from './post-codec.ts';
 import { rememberedTopicsMax } from './topic-history.ts';
 
+/** For each topic. */
 const sourcesMax = 64;
 /** Enough for the largest message in each of the remembered topics. */
 const totalBytesMax = 128 * 1_024 * 1_024;
@@ -13,8 +14,8 @@ const bytesOf = ({ after, batch, body }: TopicPost): number =>
   envelopeBytes + predecessorBytes * Object.keys(after).length + (batch === undefined ? body.length : bodyBytesMax);
 
 /**
- * The last post of each source of other machines, which outlasts the topic's history. While its publisher is off, its
- * number is all that tells a subscriber how many posts it has missed.
+ * Retains the last post of each run of other machines, even after it has left the topic's history, and serves it in
+ * catch-ups. While the publisher is off, only that post's number tells a subscriber how many posts it has missed.
  */
 export class LastPosts {
   /** The topic and the source with the latest post come last. */
@@ -37,13 +38,14 @@ export class LastPosts {
     this.#topics.delete(topic);
     this.#topics.set(topic, posts.set(post.source, post));
     this.#bytes += bytesOf(post);
+
     for (const oldest of posts.values()) {
       if (posts.size <= sourcesMax) break;
       this.#drop(posts, oldest);
     }
-    for (const [name, oldest] of this.#topics) {
+    for (const [name, oldestTopic] of this.#topics) {
       if (this.#topics.size <= rememberedTopicsMax && this.#bytes <= totalBytesMax) break;
-      for (const each of oldest.values()) this.#drop(oldest, each);
+      for (const evicted of oldestTopic.values()) this.#drop(oldestTopic, evicted);
       this.#topics.delete(name);
     }
   }

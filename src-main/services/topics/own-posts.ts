@@ -15,13 +15,13 @@ const collectMs = 50;
 const retry = { firstMs: 1_000, longestMs: 60_000 };
 /** Each run is a source, which every catch-up and every causal post of the topic has to name. */
 const runsMax = 32;
-/** The other limits multiply to gigabytes. This leaves room for the largest message in each of the remembered topics. */
+/** The limits per topic alone would allow gigabytes. This leaves room for the largest message in each of the remembered topics. */
 const totalBytesMax = 256 * 1_024 * 1_024;
 /** The file is rewritten when it has grown to twice the size of the retained posts plus this. */
 const slackBytes = 4 * 1_024 * 1_024;
 const linesPerWrite = 512;
 
-/** Consecutive posts that share a signature, and a line of the file. */
+/** Consecutive posts that share a signature. Each message is one line of the file. */
 interface Message {
   readonly first: AddressedPost;
   readonly last: TopicPost;
@@ -33,7 +33,7 @@ interface Message {
 interface StoredTopic {
   /** The last message of a run outlasts the limits, because its number tells subscribers how many they have missed. */
   readonly runs: Map<PostSource, { readonly earlier: Message[]; latest: Message }>;
-  /** The size of the earlier messages. */
+  /** The posts and characters in the `earlier` messages of all runs. */
   count: number;
   chars: number;
 }
@@ -60,8 +60,9 @@ export class OwnPosts {
   /** Null unless the file is known to be intact. The next write then replaces it, which also syncs its folder. */
   #fileBytes: number | null = null;
   #unwritten: string[] = [];
-  /** When the first post was added of those that wait for a write, and of those that are being written. */
+  /** When the oldest post that waits for a write was added. */
   #unwrittenSince: Instant | null = null;
+  /** When the oldest post that is being written was added. */
   #writingSince: Instant | null = null;
   #lastWriteAt = -Infinity;
   /** Whether the last write took so long that the next may miss the window, as on an overloaded machine. */
@@ -80,7 +81,6 @@ export class OwnPosts {
   async load(): Promise<readonly AddressedPost[]> {
     const { log, swarm, self, logger } = this.#options;
     let hasVerified = false;
-    const read: AddressedPost[] = [];
     const postsOf = new WeakMap<AddressedPost, readonly AddressedPost[]>();
     try {
       for await (const { at, line } of log.lines()) {
@@ -95,8 +95,7 @@ export class OwnPosts {
     } catch (cause) {
       logger.warn('could not read the stored posts', { cause: String(cause) });
     }
-    for (const { first } of this.#messages()) read.push(...(postsOf.get(first) ?? []));
-    return read;
+    return this.#messages().flatMap(({ first }) => postsOf.get(first) ?? []);
   }
 
   get topics(): Iterable<string> {
@@ -108,10 +107,11 @@ export class OwnPosts {
     return messagesOf(this.#topics.get(topic)).map(({ last }) => last);
   }
 
-  /** Whether the disk works, but cannot be relied on to keep the window. */
+  /** Whether the disk works, but is too slow to store a new post within `windowMs`. */
   get isBehind(): boolean {
     const since = this.#writingSince ?? this.#unwrittenSince;
-    return this.#failures === 0 && since !== null && (this.#isSlow || this.#options.clock.now() - since >= windowMs);
+    if (this.#failures > 0 || since === null) return false;
+    return this.#isSlow || this.#options.clock.now() - since >= windowMs;
   }
 
   /** Adds the posts of one message, and writes it soon. */
@@ -128,8 +128,12 @@ export class OwnPosts {
   /** Resolves once all posts that were added are on disk. Throws `disk-full` or `disk-failed`. */
   sync(): Promise<void> {
     if (this.#unwrittenSince === null || this.#isClosed) return this.#lastWrite;
-    const write = () => this.#write();
-    return (this.#nextWrite ??= this.#lastWrite = this.#lastWrite.then(write, write));
+    if (this.#nextWrite === null) {
+      const write = () => this.#write();
+      this.#nextWrite = this.#lastWrite.then(write, write);
+      this.#lastWrite = this.#nextWrite;
+    }
+    return this.#nextWrite;
   }
 
   /** Writes what is left if it can. Never rejects. */
@@ -155,24 +159,25 @@ export class OwnPosts {
     const { log, logger, clock } = this.#options;
     this.#lastWriteAt = clock.now();
     const lines = this.#unwritten.splice(0);
-    const before = this.#fileBytes;
+    const bytesBefore = this.#fileBytes;
     this.#writingSince = this.#unwrittenSince;
     this.#unwrittenSince = null;
     this.#nextWrite = null;
     this.#clearTimer();
     try {
-      if (before === null || before > 2 * this.#retainedBytes + slackBytes) {
+      if (bytesBefore === null || bytesBefore > 2 * this.#retainedBytes + slackBytes) {
         this.#fileBytes = this.#retainedBytes;
         await log.replace(textOf(this.#messages()));
       } else {
         const text = lines.join('\n');
-        this.#fileBytes = before + Buffer.byteLength(text);
+        this.#fileBytes = bytesBefore + Buffer.byteLength(text);
         await log.append(text, true);
       }
       this.#failures = 0;
       this.#isSlow = clock.now() - this.#lastWriteAt >= windowMs / 2;
     } catch (cause) {
-      if (++this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
+      this.#failures += 1;
+      if (this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
       this.#fileBytes = null;
       this.#unwritten = [];
       this.#unwrittenSince = this.#writingSince;
@@ -206,6 +211,7 @@ export class OwnPosts {
       run.earlier.push(run.latest);
       run.latest = latest;
     }
+
     this.#trim(topic, itemsMax);
     this.#recent.delete(first.topic);
     this.#recent.add(first.topic);
@@ -227,7 +233,7 @@ export class OwnPosts {
     }
   }
 
-  /** Earlier messages go first, because their loss is reported. Old runs go only if that is not enough. */
+  /** Drops earlier messages first, because their loss is reported to subscribers. Drops old runs only if that is not enough. */
   #trimToTotalBytes(): void {
     for (const name of this.#recent) {
       if (this.#retainedBytes <= totalBytesMax) return;
@@ -240,6 +246,7 @@ export class OwnPosts {
     }
   }
 
+  /** Drops the oldest messages of a topic until at most `countMax` posts remain besides each run's last message. */
   #trim(topic: StoredTopic, countMax: number, keptRunsMax = runsMax): void {
     for (const [source, { earlier, latest }] of topic.runs) {
       const isTooOld = topic.runs.size > keptRunsMax;
@@ -250,7 +257,10 @@ export class OwnPosts {
         topic.chars -= oldest.chars;
         this.#retainedBytes -= oldest.bytes;
       }
-      if (isTooOld && topic.runs.delete(source)) this.#retainedBytes -= latest.bytes;
+      if (isTooOld) {
+        topic.runs.delete(source);
+        this.#retainedBytes -= latest.bytes;
+      }
     }
   }
 }

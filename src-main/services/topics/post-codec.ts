@@ -1,3 +1,4 @@
+/** Encodes, signs and verifies the messages in which posts travel. A publisher stores its posts in the same encoding. */
 import { failureError } from '../../../shared/domain/failure.ts';
 import { ownerOf, type SwarmId, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
@@ -13,15 +14,15 @@ export interface AddressedPost {
 
 /** Measured as a JSON string. With its other fields, a post must fit into one gossip message of 63 KiB. */
 export const bodyBytesMax = 60_000;
-const unordered = '/unordered';
+const unorderedSuffix = '/unordered';
 
 /**
  * Unordered posts are numbered under a source of their own. An older version takes it for the source of another run of
  * the node, and loses nothing.
  */
-export const unorderedSource = (source: PostSource): PostSource => `${source}${unordered}`;
+export const unorderedSource = (source: PostSource): PostSource => `${source}${unorderedSuffix}`;
 
-export const isUnordered = ({ source }: Pick<TopicPost, 'source'>): boolean => source.endsWith(unordered);
+export const isUnordered = ({ source }: Pick<TopicPost, 'source'>): boolean => source.endsWith(unorderedSuffix);
 
 export const encodePost = ({ topic, post }: AddressedPost): Buffer =>
   Buffer.from(JSON.stringify(messageOf({ topic, post })), 'utf8');
@@ -29,7 +30,7 @@ export const encodePost = ({ topic, post }: AddressedPost): Buffer =>
 /** The signed message in which a post travels. */
 export const messageOf = ({ topic, post }: AddressedPost): object => post.batch ?? { topic, ...post };
 
-/** Returns the size in a message. Throws `limit-reached`. */
+/** Returns the size of a body in a message. Throws `limit-reached` if it is too large. */
 export function checkBodySize(body: string): number {
   const bytes = Buffer.byteLength(JSON.stringify(body));
   if (bytes <= bodyBytesMax) return bytes;
@@ -54,13 +55,16 @@ function postsIn(
 ): readonly AddressedPost[] {
   if (typeof body === 'string') return [{ topic, post: { sender, source, number, at, after, body, signature } }];
   const batch = { topic, source, number, at, after, body, signature };
-  return body.map((text, nth) => ({
+  return body.map((text, offset) => ({
     topic,
-    post: { sender, source, number: number + nth, at, after, body: text, signature, batch },
+    post: { sender, source, number: number + offset, at, after, body: text, signature, batch },
   }));
 }
 
-/** The posts of a message; none if it is invalid. Its signature needs no check if `from`, who is authenticated, wrote it. */
+/**
+ * The posts of a message; none if it is invalid. `from` is the authenticated machine that the message came from. If that
+ * machine is also the author, the signature is not checked.
+ */
 export function parseSignedPosts(swarm: SwarmId, value: unknown, from?: NodeId): readonly AddressedPost[] {
   const { data } = messages.posts.schema.safeParse(value);
   if (data === undefined) return [];

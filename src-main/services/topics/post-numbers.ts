@@ -1,6 +1,9 @@
 const sequencesMax = 100_000;
 
-/** Numbers the posts of one run by topic. It outlasts the topics' histories, since subscribers drop a number that is used again. */
+/**
+ * Numbers the posts of one run, separately for each topic. The counters are kept apart from the histories, which can be
+ * evicted, because subscribers would discard a post with a reused number as a duplicate.
+ */
 export class PostNumbers {
   readonly #last = new Map<string, number>();
   /** The highest number of any forgotten topic. New topics start above it. */
@@ -14,7 +17,7 @@ export class PostNumbers {
     return last + 1;
   }
 
-  /** Forgets half of the topics. Taking those with the fewest posts keeps the floor, which looks like a gap, low. */
+  /** Forgets the half of the topics with the fewest posts. That keeps the floor low, which subscribers see as a gap. */
   #forgetShortest(except: string): void {
     const shortest = [...this.#last].filter(([topic]) => topic !== except).sort(([, one], [, other]) => one - other);
     for (const [topic, last] of shortest.slice(0, sequencesMax / 2)) {

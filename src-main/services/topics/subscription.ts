@@ -6,14 +6,14 @@ import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 
 /** Items buffered for a slow subscriber. Beyond this, it misses the oldest. */
 const unreadMax = 5_000;
-/** No topic's name has control characters. */
+/** Separates topic and source in a cursor's keys. Topic names cannot contain control characters. */
 const separator = '\t';
 /** How far a publisher's clock may be behind. */
 const clockSkewMs = 5_000;
 
 export interface SubscriptionRequest {
   readonly topic: string;
-  /** Whether `topic` is the start of the names. */
+  /** Whether to follow a family of topics: all whose names start with `topic`. */
   readonly prefix?: boolean | undefined;
   readonly sinceMs: number;
   readonly from?: number | undefined;
@@ -28,9 +28,12 @@ export class Subscription {
   readonly request: SubscriptionRequest;
   readonly #clock: Clock;
   readonly #cursors = new Map<string, TopicCursor>();
+  /** Items replayed from the histories, with the time by which those of several topics are merged. */
   readonly #backlog: { topic: string; item: TopicHistoryItem; at: number }[] = [];
+  /** Items that have arrived since the subscription began. */
   readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
   readonly #missedWhileAway: Delivery[] = [];
+  /** For each topic, how many unread items were dropped and not yet reported. */
   readonly #dropped = new Map<string, number>();
   /** The time of the oldest post that the subscriber has asked for. A node that starts fetches far older ones. */
   readonly #oldest: number;
@@ -40,9 +43,10 @@ export class Subscription {
     this.#clock = clock;
     this.request = request;
     const isByTime = request.cursor === undefined && request.from === undefined;
-    const { oldest = isByTime ? Math.max(0, clock.wall() - request.sinceMs - clockSkewMs) : 0, ...positions } =
-      request.cursor ?? {};
+    const requestedOldest = isByTime ? Math.max(0, clock.wall() - request.sinceMs - clockSkewMs) : 0;
+    const { oldest = requestedOldest, ...positions } = request.cursor ?? {};
     this.#oldest = oldest;
+
     const byTopic = Map.groupBy(Object.entries(positions), ([key]) =>
       request.prefix === true ? key.slice(0, key.indexOf(separator)) : request.topic,
     );
@@ -73,8 +77,9 @@ export class Subscription {
 
   /** Queues the requested part of a topic's history. `marks` and `totalCount` tell how many posts the topic has had. */
   replay(topic: string, history: TopicHistory, marks: Readonly<Record<string, number>>, totalCount: number): void {
-    const retained = new Set(history.items.map((item) => item.type === 'post' && sequenceSourceOf(item)));
-    const gone = Object.entries(marks).filter(([source]) => !retained.has(source));
+    const sourcesInHistory = new Set(history.items.filter((item) => item.type === 'post').map(sequenceSourceOf));
+    const marksOutsideHistory = Object.entries(marks).filter(([source]) => !sourcesInHistory.has(source));
+
     const { sinceMs, from, cursor: resumed } = this.request;
     const first = history.end - history.items.length;
     let position = first;
@@ -84,17 +89,19 @@ export class Subscription {
         from === undefined ? history.end : history.positionOfPost(from),
       );
       const cursor = new TopicCursor(
-        { ...Object.fromEntries(gone), ...totalCountFields(0, totalCount) },
+        { ...Object.fromEntries(marksOutsideHistory), ...totalCountFields(0, totalCount) },
         this.#clock.wall(),
       );
       for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
       this.#cursors.set(topic, cursor);
     }
+
     // These sources may never post again, so no gap would show what a resuming subscriber has missed.
-    for (const [source, number] of gone) {
+    for (const [source, number] of marksOutsideHistory) {
       const count = this.#cursorOf(topic).skipTo(source, number);
       if (count > 0) this.#missedWhileAway.push([topic, { type: 'missed', sender: ownerOf(source), count }]);
     }
+
     // Topics are merged by time, but each keeps its order even if the clocks of its publishers differ.
     let at = 0;
     for (const item of history.from(position)) {
@@ -104,9 +111,11 @@ export class Subscription {
   }
 
   add(topic: string, item: TopicHistoryItem): void {
-    if (this.#unread.push({ topic, item }) > unreadMax)
+    this.#unread.push({ topic, item });
+    if (this.#unread.length > unreadMax) {
       for (const lost of this.#unread.splice(0, postsPerMessageMax))
         this.#dropped.set(lost.topic, (this.#dropped.get(lost.topic) ?? 0) + 1);
+    }
     this.#wake();
   }
 
@@ -134,7 +143,7 @@ export class Subscription {
     return cursor;
   }
 
-  *#advance(items: readonly { topic: string; item: Delivery[1] }[]): Generator<Delivery> {
+  *#advance(items: readonly { topic: string; item: TopicHistoryItem | number }[]): Generator<Delivery> {
     for (const { topic, item } of items) {
       const cursor = this.#cursorOf(topic);
       if (typeof item === 'number') {

@@ -5,7 +5,10 @@ type PostItem = Extract<TopicHistoryItem, { type: 'post' }>;
 /** Totally ordered posts share one sequence: the revisions of the log. */
 const totalSource = 'total';
 
-/** Revisions have gaps, so a cursor also holds the number of such posts. Older clients let that fall behind `totalSource`. */
+/**
+ * Revisions are not consecutive, so a cursor also counts the totally ordered posts in order to detect missed ones. Older
+ * clients do not update that count, so the cursor records the revision at which it was taken.
+ */
 const countKey = 'total:count';
 const countedAtKey = 'total:counted-at';
 
@@ -22,10 +25,10 @@ export const sequenceSourceOf = ({ order, post }: PostItem): string | undefined 
 export class TopicCursor {
   readonly #read: Map<string, number>;
   readonly #since: number;
-  /** The last post that was too old for this subscriber, of the sources from which it has read none. */
+  /** For each source from which nothing has been read yet, the number of the last post that was skipped as too old. */
   readonly #tooOld = new Map<string, number>();
-  /** Posts that were reported as dropped, and will show as gaps. */
-  #reported = 0;
+  /** How many posts were reported as dropped. They will also show as gaps, which must not be reported again. */
+  #reportedDrops = 0;
 
   /** If a source's first post was published after `since`, its earlier ones count as missed. */
   constructor(read: Readonly<Record<string, number>> = {}, since = 0) {
@@ -44,8 +47,9 @@ export class TopicCursor {
     return Math.max(0, number - last);
   }
 
+  /** Records that the subscriber was told about this many items that its buffer dropped. */
   dropped(count: number): void {
-    this.#reported += count;
+    this.#reportedDrops += count;
   }
 
   /**
@@ -53,7 +57,7 @@ export class TopicCursor {
    * `oldest`, otherwise the item, preceded by the size of any gap.
    */
   advance(item: TopicHistoryItem, oldest = 0): readonly TopicHistoryItem[] {
-    // The post that follows shows how much of the gap is new to this subscriber.
+    // A `missed` item is not passed on: the number of the next post shows how much of the gap is new to this subscriber.
     if (item.type !== 'post') return [];
     const source = sequenceSourceOf(item);
     if (source === undefined) return [item];
@@ -65,23 +69,27 @@ export class TopicCursor {
       return [];
     }
     this.#read.set(source, item.number);
-    const before = last ?? this.#tooOld.get(source) ?? (item.at >= this.#since ? 0 : item.number);
-    const gap = Math.max(0, source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - before - 1);
-    const count = gap - this.#reported;
-    this.#reported = Math.max(0, -count);
-    // Delivered after its publisher's newer posts, it would pass for the latest state.
+
+    const numberIfFirst = item.at >= this.#since ? 0 : item.number;
+    const previous = last ?? this.#tooOld.get(source) ?? numberIfFirst;
+    const gap = source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - previous - 1;
+    const count = Math.max(0, gap) - this.#reportedDrops;
+    this.#reportedDrops = Math.max(0, -count);
+
+    // A post that follows newer ones of its publisher would be taken for the latest state, so it is reported as missed.
     if (item.isLate === true && this.#hasReadLaterRun(source))
       return [{ type: 'missed', sender: item.sender, count: Math.max(0, count) + 1 }];
     return count > 0 ? [{ type: 'missed', sender: item.sender, count }, item] : [item];
   }
 
-  /** The sources of one machine differ in their last number, which counts its starts. */
+  /** The sources of one machine differ only in their last component, which counts the starts of its node. */
   #hasReadLaterRun(source: string): boolean {
     const machine = source.slice(0, source.lastIndexOf('.') + 1);
     const runOf = (other: string): number => (other.startsWith(machine) ? Number(other.slice(machine.length)) : NaN);
     return [...this.#read].some(([other, number]) => number > 0 && runOf(other) > runOf(source));
   }
 
+  /** Records the count of totally ordered posts, and returns how many of them were missed; 0 if that is unknown. */
   #advanceTotal({ number, totalCount }: PostItem, last: number): number {
     if (totalCount === undefined) return 0;
     const before = this.#read.get(countedAtKey) === last ? this.#read.get(countKey) : undefined;

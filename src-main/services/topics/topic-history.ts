@@ -19,9 +19,11 @@ export type TopicHistoryItem =
     }
   | { readonly type: 'missed'; readonly sender: NodeId; readonly count: number };
 
+/** How many topics have a history on one machine. */
 export const topicsMax = 200;
-/** Of this many topics, a machine still knows how far they have got when it has dropped their history. */
+/** For how many topics a machine keeps the last post numbers after it has dropped their history. */
 export const rememberedTopicsMax = 2_000;
+/** The limits of one topic's history. */
 export const itemsMax = 1_000;
 export const charsMax = 1_024 * 1_024;
 
@@ -34,6 +36,7 @@ export class TopicHistory {
   /** Position of the oldest item still in the buffer; positions are consecutive. */
   #first = 0;
 
+  /** The position that the next item will get. */
   get end(): number {
     return this.#first + this.#items.length;
   }

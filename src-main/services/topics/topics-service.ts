@@ -67,15 +67,16 @@ function toSubscriberEvent(
   topic: string,
   item: TopicHistoryItem | number,
 ): TopicEvent {
-  const named = subscription.request.prefix === true && { topic };
-  if (typeof item === 'number') return { type: 'missed', ...named, sender: null, count: item };
+  // Only the subscriber of a family of topics needs the name.
+  const topicField = subscription.request.prefix === true ? { topic } : {};
+  if (typeof item === 'number') return { type: 'missed', ...topicField, sender: null, count: item };
   const sender = nodeRef(membership, item.sender);
-  if (item.type === 'missed') return { type: 'missed', ...named, sender, count: item.count };
+  if (item.type === 'missed') return { type: 'missed', ...topicField, sender, count: item.count };
   const { at, order, number, body, totalCount } = item;
   const source = sequenceSourceOf(item);
   return {
     type: 'post',
-    ...named,
+    ...topicField,
     sender,
     at,
     order,

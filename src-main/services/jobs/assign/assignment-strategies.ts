@@ -14,21 +14,22 @@ export interface Assigners {
 export interface AssignmentStrategy {
   /** The machine that proposes an assignment to `worker`. */
   proposer(assigners: Assigners, worker: NodeId): NodeId;
+  /** The log commands that record these assignments. */
   commands(assignments: readonly Assignment[]): readonly Command[];
 }
 
-const push: AssignmentStrategy['commands'] = (assignments) => [{ type: 'tasks-assigned', assignments }];
+const pushAssignments: AssignmentStrategy['commands'] = (assignments) => [{ type: 'tasks-assigned', assignments }];
 
 const strategies: Readonly<Record<Assigner | 'coordinator', AssignmentStrategy>> = {
-  coordinator: { proposer: ({ coordinator, writer }) => coordinator ?? writer, commands: push },
-  balanced: { proposer: ({ writer }) => writer, commands: push },
+  coordinator: { proposer: ({ coordinator, writer }) => coordinator ?? writer, commands: pushAssignments },
+  balanced: { proposer: ({ writer }) => writer, commands: pushAssignments },
   decentralized: {
     proposer: (_assigners, worker) => worker,
     commands: (assignments) =>
-      [...Map.groupBy(assignments, ({ session }) => session)].map(([session, own]) => ({
+      [...Map.groupBy(assignments, ({ session }) => session)].map(([session, ofSession]) => ({
         type: 'tasks-taken',
         session,
-        tasks: own.map(({ job, index, attempt, reason }) => ({ job, index, attempt, reason })),
+        tasks: ofSession.map(({ job, index, attempt, reason }) => ({ job, index, attempt, reason })),
       })),
   },
 };

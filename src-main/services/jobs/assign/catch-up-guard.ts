@@ -8,6 +8,8 @@ import { byExpectedUptime } from './uptime-order.ts';
 const sleepMs = 5_000;
 /** Long enough to reconnect and merge what other machines did in the meantime. */
 const catchUpMs = 6_000;
+/** The further wait when a machine that was away for long has reached another one. */
+const afterContactMs = catchUpMs / 3;
 /** After an absence this long, other machines' jobs have probably ended. */
 const staleMs = 3_600_000;
 
@@ -27,7 +29,8 @@ export class CatchUpGuard {
   readonly #options: CatchUpGuardOptions;
   /** The unfinished jobs that this machine knew when it came back. */
   #earlierJobs: ReadonlySet<JobId> = new Set();
-  #until = 0;
+  #holdUntil = 0;
+  /** Whether this machine was away for longer than `staleMs`, and has not reached another machine since. */
   #isStale = false;
   #observedAt = 0;
   #onlineAt = 0;
@@ -49,21 +52,27 @@ export class CatchUpGuard {
     // The monotonic clock may stop during sleep.
     const wall = clock.wall();
     const online = isOnline();
-    if (wall - this.#observedAt > sleepMs || (online && !this.#wasOnline)) {
+    const hasSlept = wall - this.#observedAt > sleepMs;
+    const isBackOnline = online && !this.#wasOnline;
+    if (hasSlept || isBackOnline) {
       const jobs = stores.all.flatMap(({ owner, state }) => (owner === null ? [] : state.tasks.jobs()));
       this.#earlierJobs = new Set(jobs.flatMap(({ id, endedAt }) => (endedAt === null ? id : [])));
-      this.#until = clock.now() + catchUpMs;
+      this.#holdUntil = clock.now() + catchUpMs;
       this.#isStale ||= wall - this.#onlineAt > staleMs;
     }
-    if (this.#isStale && clock.now() >= this.#until && (connected().length > 0 || consensus.writer !== null)) {
+
+    const hasContact = (): boolean => connected().length > 0 || consensus.writer !== null;
+    if (this.#isStale && clock.now() >= this.#holdUntil && hasContact()) {
       this.#isStale = false;
-      this.#until = clock.now() + catchUpMs / 3;
+      this.#holdUntil = clock.now() + afterContactMs;
     }
+
     this.#observedAt = wall;
     this.#wasOnline = online;
     if (online) this.#onlineAt = wall;
   }
 
+  /** Whether this machine must not assign the job's tasks yet. */
   holds({ id, submitter, copies }: Job): boolean {
     const { self, clock, stores, consensus, isOnlyMember } = this.#options;
     const store = stores.of(id);
@@ -71,16 +80,12 @@ export class CatchUpGuard {
     if (store?.writer !== self || store.owner === null) return false;
     // When the router is off, every machine is isolated. Only one machine besides the submitter continues, or all would
     // run the same tasks.
-    if (
-      !this.#wasOnline &&
-      submitter !== self &&
-      [submitter, ...copies.keys()].sort(byExpectedUptime(consensus.state))[0] !== self
-    )
-      return true;
-    return (
-      this.#earlierJobs.has(id) &&
-      !isOnlyMember() &&
-      (clock.now() < this.#until || (this.#isStale && submitter !== self))
-    );
+    if (!this.#wasOnline && submitter !== self) {
+      const [likeliestToStayOn] = [submitter, ...copies.keys()].sort(byExpectedUptime(consensus.state));
+      if (likeliestToStayOn !== self) return true;
+    }
+
+    if (!this.#earlierJobs.has(id) || isOnlyMember()) return false;
+    return clock.now() < this.#holdUntil || (this.#isStale && submitter !== self);
   }
 }

@@ -45,7 +45,10 @@ interface JobSubmitOptions extends ProposeOptions {
   readonly outlivesCaller?: boolean;
 }
 
-/** Stores jobs and gets their tasks assigned. */
+/**
+ * The entry point to this machine's job logs and its scheduler. It numbers a submitted job and appends it to the right
+ * log, and starts and stops the parts that assign its tasks.
+ */
 export class JobManager {
   readonly stores: JobStores;
   readonly logs: JobLogManager;
@@ -81,7 +84,8 @@ export class JobManager {
   /** Whether this job's results should be held on disk because its submitter is away. */
   keepsResults(id: JobId): boolean {
     const job = this.stores.of(id)?.state.tasks.job(id);
-    return !!job && !this.view.isSubmitterPresent(job) && this.view.continuesAlone(job);
+    if (!job) return false;
+    return !this.view.isSubmitterPresent(job) && this.view.continuesAlone(job);
   }
 
   /** Numbers a job and appends it to the log that it belongs in. */
@@ -90,43 +94,52 @@ export class JobManager {
     { onNumber, outlivesCaller, ...options }: JobSubmitOptions = {},
   ): Promise<Result<CommandResult>> {
     const { consensus, refusal } = this.#options;
-    const { own } = this.logs;
+    const ownLog = this.logs.own;
     const { spec } = job;
     const failure = validateJobSubmission(job) ?? refusal();
     if (failure !== null) return { ok: false, failure: storedFailure(failure) };
+
     const propose = (store: JobStore, command: Command): Promise<Result<CommandResult>> =>
       job.attended === true ? submitAttended(store, command, options) : store.propose(command, options);
     const legacy = { consensus, logs: this.logs, propose };
-    if (isLegacyLog(consensus.state) && isLegacyLog(own.state)) return submitLegacy(job, legacy);
-    const [number] = await Promise.all([this.#reserveNumber(spec, options), own.prepare()]);
+    if (isLegacyLog(consensus.state) && isLegacyLog(ownLog.state)) return submitLegacy(job, legacy);
+
+    const [number] = await Promise.all([this.#reserveNumber(spec, options), ownLog.prepare()]);
     if (!number.ok) return number;
     const { log } = traitsOf(spec);
     const prefersConsensus = log === 'consensus-if-possible' && job.attended !== true;
-    const isAgreed = log === 'consensus' || (prefersConsensus && number.value !== undefined);
-    const store = isAgreed || own.writer === null || isLegacyLog(own.state) ? consensus : own;
+    const wantsConsensus = log === 'consensus' || (prefersConsensus && number.value !== undefined);
+    const isOwnLogUsable = ownLog.writer !== null && !isLegacyLog(ownLog.state);
+    const store = wantsConsensus || !isOwnLogUsable ? consensus : ownLog;
     if (store === consensus && (spec.assign === 'balanced' || number.value === undefined))
-      return own.failure === null ? submitLegacy(job, legacy) : { ok: false, failure: own.failure };
-    const elsewhere = {
-      job: (id: JobId) => (this.stores.of(id) === store ? null : (this.stores.of(id)?.state.tasks.job(id) ?? null)),
-    };
-    const anywhere = { job: (id: JobId) => this.stores.of(id)?.state.tasks.job(id) ?? null };
-    const awaitsResults = dependenciesWithResults(anywhere, job).some(
-      ({ id, endedAt }) => endedAt === null || this.#options.isDelivering?.(id) === true,
-    );
-    const blocked = awaitsResults || describeUnmetDependencies(elsewhere, spec) !== null || undefined;
+      return ownLog.failure === null ? submitLegacy(job, legacy) : { ok: false, failure: ownLog.failure };
+
+    const blocked = this.#startsBlocked(job, store) ? true : undefined;
     const id = number.value ?? this.#localNumber();
-    const hasLeft = (): boolean => options.signal?.aborted === true;
+    const hasCallerLeft = (): boolean => options.signal?.aborted === true;
     if (id !== undefined) await onNumber?.(id);
-    if (hasLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
-    const spared = undelivered.filter((each) => this.stores.of(each) === store).slice(0, sparedJobsMax);
+    if (hasCallerLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
+
+    // The log must not forget the jobs whose results have yet to be delivered.
+    const spared = undelivered.filter((other) => this.stores.of(other) === store).slice(0, sparedJobsMax);
     const maySpare = spared.length > 0 && taskRulesOf(store.state).sparesUndelivered;
     const answer = await propose(store, { ...job, number: id, blocked, ...(maySpare && { undelivered: spared }) });
-    if (hasLeft() && id !== undefined && job.attended !== true && outlivesCaller !== true)
+    if (hasCallerLeft() && id !== undefined && job.attended !== true && outlivesCaller !== true)
       this.#cancelOnArrival(store, id);
     return answer;
   }
 
-  /** A proposal that was sent cannot be withdrawn, and its caller would never learn of the job. */
+  /** Whether a job waits for something that its log cannot see: earlier results, or a job in another log. */
+  #startsBlocked(job: CommandOf<'job-submitted'>, store: JobStore): boolean {
+    const inAnyLog = { job: (id: JobId) => this.stores.of(id)?.state.tasks.job(id) ?? null };
+    const inOtherLogs = { job: (id: JobId) => (this.stores.of(id) === store ? null : inAnyLog.job(id)) };
+    const awaitsResults = dependenciesWithResults(inAnyLog, job).some(
+      ({ id, endedAt }) => endedAt === null || this.#options.isDelivering?.(id) === true,
+    );
+    return awaitsResults || describeUnmetDependencies(inOtherLogs, job.spec) !== null;
+  }
+
+  /** Cancels a job whose caller has left as soon as it is in the log, because a proposal that was sent cannot be withdrawn. */
   #cancelOnArrival(store: JobStore, id: JobId): void {
     const check = (): void => {
       if (store.state.tasks.job(id) === null) return;
@@ -138,6 +151,8 @@ export class JobManager {
   }
 
   /**
+   * An id for a job that the consensus log has not numbered; undefined if the job log has to choose it.
+   *
    * Each run counts from a random number, because the log's own counter goes back when the home is restored from a backup. A log
    * accepts any unused number below that counter.
    */
@@ -149,10 +164,12 @@ export class JobManager {
     return this.#lastLocalNumber < nextJob ? jobId(this.#lastLocalNumber) : undefined;
   }
 
+  /** Asks the consensus log for a short job id. The value is undefined if none is to be had and the job can do without. */
   async #reserveNumber(spec: JobSpec, options: ProposeOptions): Promise<Result<JobId | undefined>> {
     const { consensus, hasMajority } = this.#options;
     const isRequired = traitsOf(spec).log === 'consensus';
     if (!isRequired && !hasMajority()) return ok(undefined);
+
     let above = 0;
     for (const { state } of this.stores.all)
       for (const { id } of state.tasks.records()) if (id < firstLocalJob) above = Math.max(above, id);
@@ -175,10 +192,10 @@ async function submitAttended(
   command: Command,
   { signal }: ProposeOptions,
 ): Promise<Result<CommandResult>> {
-  const hasLeft = (): boolean => signal?.aborted === true;
-  if (hasLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
+  const hasCallerLeft = (): boolean => signal?.aborted === true;
+  if (hasCallerLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
   const answer = await store.propose(command, { timeoutMs: noTimeoutMs });
-  if (hasLeft() && answer.ok && answer.value.type === 'job-accepted')
+  if (hasCallerLeft() && answer.ok && answer.value.type === 'job-accepted')
     void store.propose(cancelAbandonedCommand(answer.value.job));
   return answer;
 }

@@ -35,6 +35,7 @@ interface JobReconcilerOptions {
 /** Unblocks or cancels tasks that wait for something their own log cannot see: other logs, results, removed machines, and time. */
 export class JobReconciler {
   readonly #options: JobReconcilerOptions;
+  /** The jobs for which a proposal is waiting for its answer. */
   readonly #pending = new Set<JobId>();
   readonly #removalSeenAt = new Map<NodeId, number>();
   #cancelTick: (() => void) | null = null;
@@ -57,28 +58,31 @@ export class JobReconciler {
     this.#cancelTick?.();
   }
 
-  /** Called when a job's results are all placed, so that its followers need not wait for the next tick. */
+  /** Called when all results of a job are delivered, so that the jobs which depend on it need not wait for the next tick. */
   delivered(id: JobId): void {
-    for (const store of this.#options.stores.all)
-      for (const job of store.writer === null ? [] : store.state.tasks.waitingJobs()) {
+    for (const store of this.#options.stores.all) {
+      if (store.writer === null) continue;
+      for (const job of store.state.tasks.waitingJobs()) {
         if (job.blocked !== true || job.submitter !== this.#options.self || this.#pending.has(job.id)) continue;
-        const command = jobDependenciesOf(job.spec).some((each) => each.job === id)
-          ? this.#commandForDependencies(job)
-          : null;
+        if (!jobDependenciesOf(job.spec).some((dependency) => dependency.job === id)) continue;
+        const command = this.#commandForDependencies(job);
         if (command !== null) this.#propose(store, job, command);
       }
+    }
   }
 
   #tick(): void {
     const { self, stores, clock } = this.#options;
     this.#cancelTick = clock.onTick(tickMs, () => this.#tick());
-    for (const store of stores.all)
-      for (const job of store.writer === null ? [] : store.state.tasks.unfinishedJobs()) {
+    for (const store of stores.all) {
+      if (store.writer === null) continue;
+      for (const job of store.state.tasks.unfinishedJobs()) {
         if (this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self)) continue;
         const command =
           this.#commandForRemovedNodes(job) ?? this.#commandForDependencies(job) ?? this.#commandForBlame(store, job);
         if (command !== null) this.#propose(store, job, command);
       }
+    }
   }
 
   #propose(store: JobStore, { id }: Job, command: Command): void {
@@ -86,6 +90,7 @@ export class JobReconciler {
     void store.propose(command, { timeoutMs: noTimeoutMs }).then(() => this.#pending.delete(id));
   }
 
+  /** Cancels the job or task that can never run, because a machine that it needs has been removed from the swarm. */
   #commandForRemovedNodes(job: MutableJob): Command | null {
     const { isRemoved, nameOf } = this.#options;
     const { spec, submitter } = job;
@@ -94,24 +99,28 @@ export class JobReconciler {
     if (isRemoved(submitter)) return cancelFor(submitter, null);
     const allowed = spec.on === null ? (spec.among ?? []) : [spec.on];
     if (allowed[0] !== undefined && allowed.every((node) => this.#isGone(node))) return cancelFor(allowed[0], null);
-    for (const { index, attempts } of spec.eachMachine === true
-      ? waitingTasks(job)
-      : !traitsOf(spec).mayRepeat
-        ? requeuedTasks(job)
-        : []) {
-      const awaited = spec.eachMachine === true ? allowed[index] : attempts.find(isOpen)?.node;
+
+    const isEachMachine = spec.eachMachine === true;
+    if (!isEachMachine && traitsOf(spec).mayRepeat) return null;
+    // Each of these tasks waits for one machine: its own, or the one on which it may still be running.
+    for (const { index, attempts } of isEachMachine ? waitingTasks(job) : requeuedTasks(job)) {
+      const awaited = isEachMachine ? allowed[index] : attempts.find(isOpen)?.node;
       if (awaited !== undefined && this.#isGone(awaited)) return cancelFor(awaited, [index]);
     }
     return null;
   }
 
-  /** Only the writer asks, because its clock stamps the entry. */
+  /**
+   * Makes the log settle whether failures were the fault of tasks or of machines, once that is due. Only the writer
+   * proposes this, because its clock stamps the entry.
+   */
   #commandForBlame({ state, writer }: JobStore, job: MutableJob): Command | null {
     const { self, clock } = this.#options;
     const isDue = writer === self && job.blocked !== true && pendingBlame(state, job, clock.wall()) !== null;
     return isDue ? { type: 'job-unblocked', job: job.id } : null;
   }
 
+  /** Whether a machine has been known to be removed for at least `removalGraceMs`. */
   #isGone(worker: NodeId): boolean {
     const { isRemoved, clock } = this.#options;
     if (!isRemoved(worker)) this.#removalSeenAt.delete(worker);
@@ -119,25 +128,25 @@ export class JobReconciler {
     return clock.now() - (this.#removalSeenAt.get(worker) ?? Infinity) >= removalGraceMs;
   }
 
+  /** Cancels a job whose dependency has failed, or unblocks one whose dependencies are all met. */
   #commandForDependencies(job: Job): Command | null {
     const { self, stores, isDelivering, isSubmitterPresent } = this.#options;
     if (job.spec.after === undefined || job.counts.waiting === 0) return null;
     const jobs = { job: (id: JobId) => stores.of(id)?.state.tasks.job(id) ?? null };
-    const missed = findFailedDependency(jobs, job.spec);
+    const failedDependency = findFailedDependency(jobs, job.spec);
     // Only the submitter sees its results arrive. While it is away, its jobs go on without them.
     const isAwaited = ({ id }: Job): boolean =>
       (job.submitter === self ? isDelivering?.(id) : isSubmitterPresent?.(job)) === true;
     const awaited = dependenciesWithResults(jobs, job).filter(isAwaited);
-    if (missed !== null && !(missed.state === 'succeeded' && awaited.includes(missed)))
-      return cancelCommand(job, null, describeFailedDependency(missed));
+    if (failedDependency !== null && !(failedDependency.state === 'succeeded' && awaited.includes(failedDependency)))
+      return cancelCommand(job, null, describeFailedDependency(failedDependency));
     if (awaited.length > 0) return null;
     // The submitter knew every dependency, so one that it no longer knows has ended. Another machine may just lack that
     // job's log.
     const knowsAll =
       job.submitter === self || jobDependenciesOf(job.spec).every(({ job: id }) => jobs.job(id) !== null);
-    return job.blocked === true && knowsAll && describeUnmetDependencies(jobs, job.spec) === null
-      ? { type: 'job-unblocked', job: job.id }
-      : null;
+    const isReady = job.blocked === true && knowsAll && describeUnmetDependencies(jobs, job.spec) === null;
+    return isReady ? { type: 'job-unblocked', job: job.id } : null;
   }
 }
 

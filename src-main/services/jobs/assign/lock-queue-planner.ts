@@ -27,9 +27,11 @@ interface JobTimers {
   turnSince: number | null;
   /** Since when the job has lacked capacity while no writer had the lock. */
   fullSince: number | null;
+  /** When the job last left the queue without having used its turn. */
   missedAt: number | null;
   missedTurns: number;
   startWaitMs: number;
+  /** The last proposal to join or leave the queue, until it has taken effect. */
   proposed: { readonly queued: boolean; readonly at: number } | null;
 }
 
@@ -59,15 +61,25 @@ export class LockQueuePlanner {
     for (const id of this.#timers.keys())
       if (!inQueue.has(id) && state.tasks.job(id)?.endedAt !== null) this.#timers.delete(id);
     if (inQueue.size + schedulable.size === 0) return [];
+
     const view = placement();
     return [...new Set([...inQueue, ...schedulable])].flatMap((id) => {
       const timers = this.#timersOf(id);
       const isQueued = inQueue.has(id);
-      if (!isQueued) timers.turnSince = timers.fullSince = null;
+      if (!isQueued) {
+        timers.turnSince = null;
+        timers.fullSince = null;
+      }
       const candidate = candidateOf(state, view, id, schedulable.has(id));
-      const queued = candidate !== null && (isQueued ? mayStay : mayJoin)(candidate, timers, now);
-      if (queued === isQueued) timers.proposed = null;
-      if (queued === isQueued || (timers.proposed?.queued === queued && now - timers.proposed.at < resendMs)) return [];
+      const belongsInQueue = isQueued ? mayStay : mayJoin;
+      const queued = candidate !== null && belongsInQueue(candidate, timers, now);
+      if (queued === isQueued) {
+        timers.proposed = null;
+        return [];
+      }
+
+      const wasJustProposed = timers.proposed?.queued === queued && now - timers.proposed.at < resendMs;
+      if (wasJustProposed) return [];
       timers.proposed = { queued, at: now };
       return { type: 'job-lock-queued', job: id, queued };
     });
@@ -87,7 +99,10 @@ export class LockQueuePlanner {
   }
 }
 
-/** Null if the job could not run even with the lock and a free slot, or if nobody wants the lock: its assignment then queues it. */
+/**
+ * Returns what decides a job's place in its lock's queue. Null if the job could not run even with the lock and a free slot,
+ * or if the lock is free: the job then enters the queue when its task is assigned.
+ */
 function candidateOf(state: SwarmStateView, view: PlacementView, id: JobId, isSchedulable: boolean): Candidate | null {
   const job = state.tasks.record(id);
   const lock = job === undefined || job.spec.lock === null ? null : state.locks.get(job.spec.lock);
@@ -101,6 +116,7 @@ function candidateOf(state: SwarmStateView, view: PlacementView, id: JobId, isSc
   return { job, lock, hasCapacity };
 }
 
+/** The workers that may run the job's next task. With `eachMachine`, every waiting task counts. */
 function workersForNextTask(view: PlacementView, job: MutableJob): readonly Worker[] {
   const tasks = view.candidates(job);
   const indices: number[] = [];
@@ -113,29 +129,32 @@ function workersForNextTask(view: PlacementView, job: MutableJob): readonly Work
     .filter(({ node }) => indices.some((index) => isTaskAllowedOn(job.spec, index, node)));
 }
 
+/** Whether a job that is not in the queue should join it. Updates `timers`. */
 function mayJoin({ job, lock, hasCapacity }: Candidate, timers: JobTimers, now: number): boolean {
   if (liveCount(job.counts) > 0) {
     timers.missedTurns = 0;
     timers.missedAt = null;
     return false;
   }
-  const awayMs = hasCapacity ? backoffMs(rejoin, timers.missedTurns) : rejoin.longestMs;
-  if (timers.missedAt !== null && now - timers.missedAt < awayMs) return false;
+  const rejoinAfterMs = hasCapacity ? backoffMs(rejoin, timers.missedTurns) : rejoin.longestMs;
+  if (timers.missedAt !== null && now - timers.missedAt < rejoinAfterMs) return false;
   timers.missedAt = null;
   return acceptsJobWaiter(lock);
 }
 
+/** Whether a job should keep its place in the queue. It loses it when it delays others for too long. Updates `timers`. */
 function mayStay({ job, lock, hasCapacity }: Candidate, timers: JobTimers, now: number): boolean {
   if (timers.proposed?.queued === false) return false;
-  const hasWriter = [...lock.holders, ...lock.delays.map(({ holder }) => holder)].some(
-    ({ mode }) => mode.type === 'exclusive',
-  );
-  // This timer runs for all jobs in the queue at once, so that a row of them delays others no longer than one does.
+  const holders = [...lock.holders, ...lock.delays.map(({ holder }) => holder)];
+  const hasWriter = holders.some(({ mode }) => mode.type === 'exclusive');
+  // This timer runs for all jobs in the queue at once, so that several of them delay others no longer than one does.
   timers.fullSince = hasCapacity || hasWriter ? null : (timers.fullSince ?? now);
   timers.turnSince = lockBlockerOf(lock, job.id) === null ? (timers.turnSince ?? now) : null;
   const isAssigned = liveCount(job.counts) > 0;
   const waitedMs = now - Math.min(timers.turnSince ?? now, timers.fullSince ?? now);
-  if (!isJobFirst(lock, job.id) || waitedMs < (isAssigned ? timers.startWaitMs : assignmentWaitMs)) return true;
+  const allowedMs = isAssigned ? timers.startWaitMs : assignmentWaitMs;
+  if (!isJobFirst(lock, job.id) || waitedMs < allowedMs) return true;
+
   if (isAssigned) timers.startWaitMs *= 2;
   timers.missedAt = now;
   timers.missedTurns += 1;

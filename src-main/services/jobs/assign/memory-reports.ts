@@ -14,6 +14,8 @@ const intervalMs = { least: 250, most: 15_000 };
 const staleMs = 3 * intervalMs.most;
 /** A change by this share is worth a report. So is any that changes how many tasks fit. */
 const significantChange = 0.1;
+/** Changes in how many tasks fit only count up to this many tasks. */
+const fittingTasksMax = 16;
 
 interface MemoryReportsOptions {
   readonly self: NodeId;
@@ -21,7 +23,10 @@ interface MemoryReportsOptions {
   readonly broadcast: Pick<Broadcast, 'publish' | 'subscribe'>;
 }
 
-/** What each machine has lately said about its memory. Machines only report while some job needs much of it. */
+/**
+ * Broadcasts this machine's memory report and keeps the latest one of each member, for placement. Machines only report
+ * while some job needs much memory.
+ */
 export class MemoryReports {
   readonly #options: MemoryReportsOptions;
   readonly #reports = new Map<NodeId, { readonly report: MemoryReport; readonly at: number }>();
@@ -36,15 +41,18 @@ export class MemoryReports {
   }
 
   of(node: NodeId): MemoryReport | null {
-    const known = this.#reports.get(node);
-    return known === undefined || this.#options.clock.now() - known.at > staleMs ? null : known.report;
+    const latest = this.#reports.get(node);
+    return latest === undefined || this.#options.clock.now() - latest.at > staleMs ? null : latest.report;
   }
 
   /** Publishes this machine's report if one is due. */
   offer(report: MemoryReport): void {
     const { self, clock, broadcast } = this.#options;
     const last = this.#reports.get(self);
-    if (last && clock.now() - last.at < intervalMs[hasChanged(last.report, report) ? 'least' : 'most']) return;
+    if (last !== undefined) {
+      const waitMs = hasChanged(last.report, report) ? intervalMs.least : intervalMs.most;
+      if (clock.now() - last.at < waitMs) return;
+    }
     this.#reports.set(self, { report, at: clock.now() });
     const peaks = [...report.peaks].slice(-memoryRowsMax);
     broadcast.publish(topic, Buffer.from(JSON.stringify({ ...report, peaks })));
@@ -54,15 +62,14 @@ export class MemoryReports {
 const differ = (one: number, other: number): boolean => Math.abs(one - other) > significantChange * one;
 
 function hasChanged(last: MemoryReport, next: MemoryReport): boolean {
-  const fitting = ({ budgetBytes }: MemoryReport, peak: number): number => Math.min(16, Math.floor(budgetBytes / peak));
-  return (
-    differ(last.budgetBytes, next.budgetBytes) ||
-    next.gpus?.some(({ usedBytes }, at) => differ(last.gpus?.[at]?.usedBytes ?? -1, usedBytes)) === true ||
-    [...next.peaks].some(([job, peak]) => {
-      const before = last.peaks.get(job);
-      return (
-        before === undefined || differ(before, peak) || (peak > 0 && fitting(last, before) !== fitting(next, peak))
-      );
-    })
-  );
+  if (differ(last.budgetBytes, next.budgetBytes)) return true;
+  if (next.gpus?.some(({ usedBytes }, index) => differ(last.gpus?.[index]?.usedBytes ?? -1, usedBytes))) return true;
+
+  const fittingTasks = ({ budgetBytes }: MemoryReport, peak: number): number =>
+    Math.min(fittingTasksMax, Math.floor(budgetBytes / peak));
+  return [...next.peaks].some(([job, peak]) => {
+    const lastPeak = last.peaks.get(job);
+    if (lastPeak === undefined || differ(lastPeak, peak)) return true;
+    return peak > 0 && fittingTasks(last, lastPeak) !== fittingTasks(next, peak);
+  });
 }

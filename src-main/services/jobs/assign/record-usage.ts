@@ -4,7 +4,7 @@ import { contestedMsFor, type UsageHistory } from '../../../core/tasks/fairness/
 import { findAttemptByKey } from '../../../core/tasks/job.ts';
 import { schedulableJobs, type PlacementView } from '../../../core/tasks/placement.ts';
 
-/** Adds the events of one log entry to the history. */
+/** Adds the events of one log entry to the usage history, from which placement derives each submitter's fair share. */
 export function recordUsage(
   history: UsageHistory,
   events: readonly StateEvent[],
@@ -21,6 +21,7 @@ export function recordUsage(
       history.requeue(event.job, now);
     }
     if (event.type !== 'attempt-ended') continue;
+
     const { key, node, state } = event;
     const job = tasks.job(key.job);
     if (job === null) continue;
@@ -31,14 +32,13 @@ export function recordUsage(
       outcome,
     } = findAttemptByKey(tasks.task(key.job, key.index), key) ?? {};
     if (outcome?.type !== 'returned') history.requeue(job.id, now);
-    // A quick task ends before it is reported as running.
+    // A quick task ends before it is reported as running, so it is charged its expected run time.
     const quickMs = (): number => (state === 'succeeded' ? (tasks.expected(job).msOn(node) ?? 0) : 0);
     const ms = startedAt === null ? quickMs() : (silentSince ?? endedAt ?? startedAt) - startedAt;
-    const takes = chargeOn(
-      workers.find((worker) => worker.node === node),
-      job,
-    );
-    if (ms > 0)
-      history.charge(job, node, takes, { ms, contestedMs: contestedMsFor(job.submitter, waiting, view.timeFor) }, now);
+    if (ms > 0) {
+      const worker = workers.find((candidate) => candidate.node === node);
+      const contestedMs = contestedMsFor(job.submitter, waiting, view.timeFor);
+      history.charge(job, node, chargeOn(worker, job), { ms, contestedMs }, now);
+    }
   }
 }

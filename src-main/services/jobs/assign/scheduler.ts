@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { tasksPerCommandMax } from '../../../core/machine/limits.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
@@ -24,7 +24,7 @@ const tickMs = 1_000;
 const proposalWaitMs = 500;
 /** The delay after a proposal that assigned nothing, which means that this machine's view of the log is behind. */
 const retryMs = 100;
-/** How long room that has been cleared is kept for a task that another machine is to assign. */
+/** How long capacity that was reserved for a task, and is now free, is left for another machine to assign that task. */
 const clearedWaitMs = 5_000;
 
 /** With several proposers, each waits this long for events that the others may have seen first, so that their plans agree. */
@@ -44,7 +44,7 @@ interface SchedulerOptions {
  */
 export class Scheduler {
   readonly #options: SchedulerOptions;
-  readonly #pace = new PrefetchDepth();
+  readonly #prefetchDepth = new PrefetchDepth();
   readonly #lockQueues = new LockQueuePlanner();
   /** Logs with an unanswered proposal, and when it was made. */
   readonly #proposedAt = new Map<JobStore, Instant>();
@@ -53,7 +53,8 @@ export class Scheduler {
   /** The reservations of the latest plan that left nothing to other proposers. */
   #reserved: readonly Reservation[] = [];
   #roundRobinFrom = 0;
-  #isShared = false;
+  /** Whether other machines propose parts of the same plan. */
+  #hasOtherProposers = false;
   readonly #timer: EarliestTimer;
   #unsubscribe: (() => void) | null = null;
 
@@ -67,7 +68,7 @@ export class Scheduler {
       for (const change of event.type === 'applied' ? event.events : []) {
         if (change.type === 'attempt-assigned') this.#yieldedAt = null;
         if (change.type === 'attempt-ended')
-          this.#pace.recordEnded(tasks.job(change.key.job), tasks.task(change.key.job, change.key.index));
+          this.#prefetchDepth.recordEnded(tasks.job(change.key.job), tasks.task(change.key.job, change.key.index));
       }
       if (mayAffectScheduling(event)) this.#planSoon();
     });
@@ -80,7 +81,7 @@ export class Scheduler {
   }
 
   #planSoon(): void {
-    this.#timer.within(this.#isShared ? alignMs : 0);
+    this.#timer.within(this.#hasOtherProposers ? alignMs : 0);
   }
 
   #onTimer(): void {
@@ -94,47 +95,72 @@ export class Scheduler {
     const { self, stores, catchUp, clock } = this.#options;
     catchUp.observe();
     this.#queueForLocks();
-    if ([...this.#proposedAt.values()].some((at) => clock.now() - at < proposalWaitMs))
-      return this.#timer.within(proposalWaitMs);
-    const ready = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
-    const jobs = ready.flatMap((store) =>
-      [...new Set([...schedulableJobs(store.state), ...racingJobs(store.state.tasks.unfinishedJobs())])].filter(
-        (job) => stores.of(job.id) === store && !catchUp.holds(job),
-      ),
-    );
-    const own = jobs.filter((job) => this.#proposes(job, self));
-    this.#isShared =
-      own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
-    if (own.length === 0) return;
-    const planned = this.#planWithOthers(jobs, own);
-    const byJob = Map.groupBy(planned, ({ job }) => job);
-    for (const [store, ofStore] of Map.groupBy(own, ({ id }) => stores.of(id))) {
-      const commands = [...Map.groupBy(ofStore, ({ spec }) => strategyOf(spec))].flatMap(([strategy, alike]) => {
-        const assignments = alike.flatMap((job) =>
-          (byJob.get(job.id) ?? []).filter(({ node }) => this.#proposes(job, node)),
-        );
-        return assignments.length === 0 ? [] : strategy.commands(assignments);
-      });
+    const awaitsAnswer = [...this.#proposedAt.values()].some((proposedAt) => clock.now() - proposedAt < proposalWaitMs);
+    if (awaitsAnswer) return this.#timer.within(proposalWaitMs);
+
+    const jobs = this.#jobsToPlan();
+    const ownJobs = jobs.filter((job) => this.#proposes(job, self));
+    const hasSeveralStrategies = new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1;
+    this.#hasOtherProposers = ownJobs.length > 0 && (ownJobs.length < jobs.length || hasSeveralStrategies);
+    if (ownJobs.length === 0) return;
+
+    const planned = Map.groupBy(this.#planWithOthers(jobs, ownJobs), ({ job }) => job);
+    for (const [store, jobsOfStore] of Map.groupBy(ownJobs, ({ id }) => stores.of(id))) {
+      const commands = this.#commandsFor(jobsOfStore, planned);
       if (store !== null && commands.length > 0) void this.#propose(store, commands);
     }
   }
 
-  /** Machines plan with different hints, so each may be waiting for another to propose. Then each plans its own jobs. */
-  #planWithOthers(jobs: readonly MutableJob[], own: readonly MutableJob[]): readonly Assignment[] {
-    const now = this.#options.clock.now();
-    const reserved: Reservation[] = [];
-    const planned = this.#plan(jobs, reserved, true);
-    const isCleared = planned.some(({ job }) => this.#reserved.some((each) => each.job.id === job));
-    const isStalled = planned.length > 0 && now - (this.#yieldedAt ?? now) >= (isCleared ? clearedWaitMs : tickMs);
-    if (planned.length === 0 || isStalled) this.#reserved = reserved;
-    this.#yieldedAt = planned.length === 0 || isStalled ? null : (this.#yieldedAt ?? now);
-    if (!isStalled) return planned;
-    const ofOthers = reserved.filter(({ job }) => !own.some(({ id }) => id === job.id));
-    return this.#plan(own, ofOthers, false);
+  /** The jobs with tasks to place or to race, from the logs that have a writer and no unanswered proposal. */
+  #jobsToPlan(): readonly MutableJob[] {
+    const { stores, catchUp } = this.#options;
+    const readyStores = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
+    return readyStores.flatMap((store) => {
+      const jobs = new Set([...schedulableJobs(store.state), ...racingJobs(store.state.tasks.unfinishedJobs())]);
+      return [...jobs].filter((job) => stores.of(job.id) === store && !catchUp.holds(job));
+    });
   }
 
-  /** Respects the room that is `reserved`, and adds to that list. */
-  #plan(jobs: readonly MutableJob[], reserved: Reservation[], mayDuplicate: boolean): readonly Assignment[] {
+  /** The commands for those planned assignments of `jobs` that this machine has to propose. */
+  #commandsFor(jobs: readonly Job[], planned: ReadonlyMap<JobId, readonly Assignment[]>): readonly Command[] {
+    const byStrategy = Map.groupBy(jobs, ({ spec }) => strategyOf(spec));
+    return [...byStrategy].flatMap(([strategy, jobsOfStrategy]) => {
+      const assignments = jobsOfStrategy.flatMap((job) =>
+        (planned.get(job.id) ?? []).filter(({ node }) => this.#proposes(job, node)),
+      );
+      return assignments.length === 0 ? [] : strategy.commands(assignments);
+    });
+  }
+
+  /**
+   * Plans all jobs together. Machines plan with different hints, so each may be waiting for another to propose. If nothing
+   * is assigned for a while, this machine therefore plans only the jobs that it proposes itself.
+   */
+  #planWithOthers(jobs: readonly MutableJob[], ownJobs: readonly MutableJob[]): readonly Assignment[] {
+    const now = this.#options.clock.now();
+    const reserved: Reservation[] = [];
+    const planned = this.#plan(jobs, reserved, { mayRepeatOverdue: true });
+    const usesReservation = planned.some(({ job }) => this.#reserved.some((reservation) => reservation.job.id === job));
+    const waitMs = usesReservation ? clearedWaitMs : tickMs;
+    const isStalled = planned.length > 0 && now - (this.#yieldedAt ?? now) >= waitMs;
+    if (planned.length === 0 || isStalled) {
+      this.#reserved = reserved;
+      this.#yieldedAt = null;
+    } else {
+      this.#yieldedAt ??= now;
+    }
+    if (!isStalled) return planned;
+
+    const reservedForOthers = reserved.filter(({ job }) => !ownJobs.some(({ id }) => id === job.id));
+    return this.#plan(ownJobs, reservedForOthers, { mayRepeatOverdue: false });
+  }
+
+  /** Plans assignments around the capacity in `reserved`, and adds new reservations to that list. */
+  #plan(
+    jobs: readonly MutableJob[],
+    reserved: Reservation[],
+    { mayRepeatOverdue }: { readonly mayRepeatOverdue: boolean },
+  ): readonly Assignment[] {
     const { view } = this.#options;
     const placeWith = (placement: PlacementView): readonly Assignment[] => {
       const { assignments, reservations, roundRobinNext } = placeTasks(
@@ -149,14 +175,15 @@ export class Scheduler {
     };
     const placement = view.placement({
       roundRobinFrom: this.#roundRobinFrom,
-      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
+      perSlot: (job, worker) => this.#prefetchDepth.perSlot(job, worker),
     });
     const waiting = jobs.filter(({ counts }) => counts.waiting > 0);
     // Each step only gets the slots that the earlier ones have no use for.
     const steps = [
       () => placeWith(placement),
       () => planPrefetch(placement, tasksPerCommandMax, waiting, reserved),
-      () => (mayDuplicate ? placeWith({ ...placement, perSlot: () => 1, candidates: (job) => view.overdue(job) }) : []),
+      () =>
+        mayRepeatOverdue ? placeWith({ ...placement, perSlot: () => 1, candidates: (job) => view.overdue(job) }) : [],
       () =>
         planRaces(
           placement,
@@ -180,6 +207,7 @@ export class Scheduler {
       void consensus.propose(command);
   }
 
+  /** Whether it is up to this machine to propose an assignment of the job to `worker`. */
   #proposes(job: Job, worker: NodeId): boolean {
     const assigners = this.#options.view.assigners(job);
     return assigners !== null && strategyOf(job.spec).proposer(assigners, worker) === this.#options.self;
@@ -193,8 +221,10 @@ export class Scheduler {
       this.#proposedAt.delete(store);
       this.#planSoon();
     };
-    if (answers.some((answer) => answer.ok && answer.value.type === 'tasks-changed' && answer.value.count > 0))
-      resume();
+    const hasAssigned = answers.some(
+      (answer) => answer.ok && answer.value.type === 'tasks-changed' && answer.value.count > 0,
+    );
+    if (hasAssigned) resume();
     else clock.setTimer(retryMs, resume);
   }
 }

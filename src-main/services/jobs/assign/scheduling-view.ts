@@ -24,13 +24,15 @@ import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-dela
 import type { Reservation, Worker } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { isLegacyLog, continuesLegacy } from '../log/legacy-jobs.ts';
-import type { JobStore, JobStores } from '../log/job-store.ts';
+import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
 import { JoinedTasks } from '../log/joined-tasks.ts';
 import type { Assigners } from './assignment-strategies.ts';
 import { recordUsage } from './record-usage.ts';
 
-/** A list of jobs asks for the reservations once for each job. */
+/** How long reservations are cached. Listing jobs asks for them once per job. */
 const reservationsFreshMs = 1_000;
+/** How long a task on an unreachable machine is not repeated, in session leases. */
+const graceLeases = { online: 1.5, offline: 9 };
 
 interface SchedulingViewOptions {
   readonly self: NodeId;
@@ -58,26 +60,30 @@ export class SchedulingView {
 
   constructor(options: SchedulingViewOptions) {
     this.#options = options;
-    options.stores.onEvent((event, store) => {
-      this.#reserved = null;
-      // Notes who is there, also while no job asks.
-      if (
-        event.type !== 'applied' ||
-        event.events.some(({ type }) => type === 'session-opened' || type === 'session-ended')
-      )
-        this.workers();
-      if (event.type === 'applied') recordUsage(this.#usage, event.events, () => this.placement(), options.clock.now());
-      const change = event.type === 'applied' ? event.events[0] : undefined;
-      if (change?.type !== 'attempt-assigned') return;
-      const attempt = findAttemptByKey(store.state.tasks.task(change.key.job, change.key.index), change.key);
-      if (attempt !== undefined) this.#clockOffsets.set(store, attempt.assignedAt - options.clock.wall());
-    });
+    options.stores.onEvent((event, store) => this.#onEvent(event, store));
+  }
+
+  #onEvent(event: StoreEvent, store: JobStore): void {
+    const { clock } = this.#options;
+    this.#reserved = null;
+    const mayChangeWorkers =
+      event.type !== 'applied' ||
+      event.events.some(({ type }) => type === 'session-opened' || type === 'session-ended');
+    // Listing the workers updates the record of absent ones, which must stay current even while there are no jobs.
+    if (mayChangeWorkers) this.workers();
+    if (event.type !== 'applied') return;
+
+    recordUsage(this.#usage, event.events, () => this.placement(), clock.now());
+    const [change] = event.events;
+    if (change?.type !== 'attempt-assigned') return;
+    const attempt = findAttemptByKey(store.state.tasks.task(change.key.job, change.key.index), change.key);
+    if (attempt !== undefined) this.#clockOffsets.set(store, attempt.assignedAt - clock.wall());
   }
 
   /** The machines that can be given tasks of this job, or of any job. */
   workers(job?: Pick<Job, 'id'>): readonly Worker[] {
     const { stores, consensus, clock, isRemoved, measured } = this.#options;
-    const store = job && stores.of(job.id);
+    const store = job === undefined ? null : stores.of(job.id);
     // Before the first job is submitted, only the consensus log lists the workers, with or without a coordinator.
     const sources = store ? [store] : stores.all.filter(({ writer, owner }) => writer !== null || owner === null);
     const { inventory } = consensus.state;
@@ -90,6 +96,7 @@ export class SchedulingView {
       for (const session of source.state.sessions.list())
         if (isBetter(source, session) && this.#isPresent(source, session.node))
           workers.set(session.node, workerOf(session, inventory));
+
     if (!store) this.#absent.update(workers, clock.now());
     const absent = this.#absent
       .at(clock.now())
@@ -183,12 +190,12 @@ export class SchedulingView {
     const { self, stores, clock, isRemoved, isOnline, sessionTtlMs } = this.#options;
     const store = task.attempts.length === 0 ? null : stores.of(job.id);
     if (store === null) return 0;
-    const silent = task.attempts.filter(isOpen).map(({ node }) => node);
-    if (silent.some((node) => this.#isPresent(store, node))) return Infinity;
-    if (silent.length > 0 && silent.every(isRemoved) && traitsOf(job.spec).mayRepeat) return 0;
+    const openOn = task.attempts.filter(isOpen).map(({ node }) => node);
+    if (openOn.some((node) => this.#isPresent(store, node))) return Infinity;
+    if (openOn.length > 0 && openOn.every(isRemoved) && traitsOf(job.spec).mayRepeat) return 0;
     return restartDelayMs(job.spec, task, clock.wall(), {
       // A machine without a network waits longer, because the silence is probably on its own side.
-      graceMs: sessionTtlMs * (isOnline() ? 1.5 : 9),
+      graceMs: sessionTtlMs * (isOnline() ? graceLeases.online : graceLeases.offline),
       // The submitter soon repeats an attempt whose start was not reported. An isolated deputy would add a third.
       assumeStarted: !isOnline() && job.submitter !== self,
     });
@@ -201,22 +208,27 @@ export class SchedulingView {
     return this.#reserved.reservations;
   }
 
+  /** The waiting tasks that may be assigned now, in the order in which to assign them. */
   *#readyTasks(job: MutableJob): Generator<Task, undefined> {
     // A submitter that is merely partitioned starts tasks from the front of the list, so the other machines start from
     // the back.
-    const isSplit = this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job);
-    const inOrder = isSplit ? waitingTasksFromEnd : this.#mayReorder(job) ? waitingTasksLargeFirst : waitingTasks;
+    const mayBePartitioned = this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job);
+    let inOrder: typeof waitingTasksFromEnd = waitingTasks;
+    if (mayBePartitioned) inOrder = waitingTasksFromEnd;
+    else if (this.#mayReorder(job)) inOrder = waitingTasksLargeFirst;
+
     for (const task of inOrder(job, this.startableTasks(job)))
       if ((traitsOf(job.spec).isService || !task.attempts.some(isOpen)) && this.delayMs(job, task) === 0) yield task;
   }
 
-  /** With one slot, another order would gain nothing. */
+  /** Whether to start large tasks first. That gains nothing if only one task can run at a time. */
   #mayReorder(job: Job): boolean {
     if (sizesOf(job).large.size === 0 || traitsOf(job.spec).startsInOrder) return false;
     const eligible = this.workers(job).filter((worker) => whyIneligible(job, worker) === null);
     return eligible.reduce((sum, { slots }) => sum + Math.floor(slots / job.spec.slots), 0) > 1;
   }
 
+  /** The session to which a task of the job would be assigned on this machine; null if the job's log would refuse that. */
   #sessionFor(job: Job, node: NodeId): SessionId | null {
     const store = this.#options.stores.of(job.id);
     const session = store?.state.sessions.ofNode(node);
@@ -232,7 +244,9 @@ export class SchedulingView {
    * the connection.
    */
   #isPresent({ owner, state }: JobStore, node: NodeId): boolean {
-    return state.sessions.ofNode(node) !== null && ((owner !== null && !isLegacyLog(state)) || this.isConnected(node));
+    if (state.sessions.ofNode(node) === null) return false;
+    const endsWithConnection = owner !== null && !isLegacyLog(state);
+    return endsWithConnection || this.isConnected(node);
   }
 
   /** The reachable machines, including this one. */

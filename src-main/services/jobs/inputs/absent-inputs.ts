@@ -28,7 +28,8 @@ export interface AbsentInputsOptions {
 /** Holds a job while the disk with its inputs is missing, so that its tasks take no slots, and releases it afterwards. */
 export class AbsentInputs {
   readonly #options: AbsentInputsOptions;
-  readonly #held = new Map<JobId, AbsentInput>();
+  /** For each job that is held here, the input that it waits for. */
+  readonly #missingInputs = new Map<JobId, AbsentInput>();
   readonly #changes = new ConcurrencyLimiter(1);
   readonly #timer: EarliestTimer;
   #unsubscribe: (() => void) | null = null;
@@ -60,11 +61,11 @@ export class AbsentInputs {
 
   /** Why a job is held; null if it is not, or if a user holds it. */
   reasonOf({ id, arranged }: Job): { readonly reason: Text; readonly hint: Text } | null {
-    const absent = arranged?.held === true ? this.#held.get(id) : undefined;
+    const absent = arranged?.held === true ? this.#missingInputs.get(id) : undefined;
     return absent === undefined ? null : { reason: absenceOf(absent), hint: msg('files.reconnectDisk') };
   }
 
-  /** Returns the error with which workers hand the job's tasks back. */
+  /** Holds a job because an input is missing. Returns the error with which workers hand the job's tasks back. */
   async holdJob({ id, manifest }: PartedJob, absent: AbsentInput): Promise<UnreadableInputError> {
     const { replica, records } = this.#options;
     await this.#changes.run(async () => {
@@ -72,33 +73,37 @@ export class AbsentInputs {
       if (job === null || job.arranged?.held === true) return;
       // Recorded first, so that after a restart the hold is not taken for a user's.
       await records.recordAbsent(manifest, absent);
-      this.#held.set(id, absent);
+      this.#missingInputs.set(id, absent);
       await this.#setHeld(job, true);
     });
     this.#timer.within(pollMs);
     return new UnreadableInputError(absenceOf(absent), true);
   }
 
+  /** Releases the held jobs whose input is back or no longer needed. */
   async #poll(): Promise<void> {
     const { self, replica, records, store } = this.#options;
     const { tasks } = replica.state();
     for (const job of tasks.jobs()) {
-      if (job.submitter !== self || !(job.arranged?.held === true || this.#held.has(job.id))) continue;
+      const isHeld = job.arranged?.held === true || this.#missingInputs.has(job.id);
+      if (job.submitter !== self || !isHeld) continue;
       const absent = (await records.read(job.manifest))?.absent;
       if (absent === undefined) continue;
-      this.#held.set(job.id, absent);
+      this.#missingInputs.set(job.id, absent);
       // A job that was cancelled meanwhile is still held when it is retried.
       if (job.endedAt !== null) continue;
       this.#timer.within(pollMs);
       const isNeeded =
         absent.task === null || !finalTaskStates.has(tasks.task(job.id, absent.task)?.state ?? 'cancelled');
       if (isNeeded && (await firstAbsent([absent.source], store.statReader)) !== null) continue;
-      if (!(await this.#setHeld(job, false))) continue;
+      const isReleased = await this.#setHeld(job, false);
+      if (!isReleased) continue;
       await records.recordAbsent(job.manifest, null);
-      this.#held.delete(job.id);
+      this.#missingInputs.delete(job.id);
     }
   }
 
+  /** Returns whether the log has accepted the change. */
   async #setHeld(job: Job, held: boolean): Promise<boolean> {
     const command = {
       type: 'job-arranged',

@@ -6,11 +6,11 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { Replica } from '../../replica/replica.ts';
 
-/** Counted from the submission. */
+/** The longest delay, counted from the job's submission. */
 const delayMsMax = 180_000;
 /** Bridges the gap between submitting and waiting, and between waiting for one task and for the next. */
 const graceMs = 2_000;
-/** Early estimates vary widely, so one counts only when it has been too late for this long. */
+/** A delay ends once the job's estimated end has been past the delay's end for this long. Early estimates vary widely. */
 const lateMsMax = 10_000;
 const checkMs = 1_000;
 /** Each delayed job keeps a stream to each of its holders open. */
@@ -28,12 +28,14 @@ export interface CopyDelaysOptions {
 
 interface Delay {
   readonly endsAt: number;
-  /** Answers the machines that wait to copy. */
-  readonly answers: (() => void)[];
+  /** Each function answers the request of a machine that waits to copy. */
+  readonly pendingCopies: (() => void)[];
   isOver: boolean;
+  /** How many local clients are watching the job. */
   waiters: number;
   /** When the last caller left; null until the job's submission has returned. */
   leftAt: number | null;
+  /** Since when the job is expected to end after `endsAt`. */
   lateSince: number | null;
 }
 
@@ -45,7 +47,7 @@ export class CopyDelays {
   readonly #options: CopyDelaysOptions;
   readonly #delays = new Map<JobId, Delay>();
   readonly #timer: EarliestTimer;
-  #submissions = 0;
+  #submissionsInProgress = 0;
 
   constructor(options: CopyDelaysOptions) {
     this.#options = options;
@@ -58,16 +60,16 @@ export class CopyDelays {
     this.endAll();
   }
 
-  /** Tasks start before a submission returns, and only then can its caller begin to wait. */
+  /** Counts a submission in progress as someone who waits. Its tasks may start before the caller can begin to watch them. */
   async whileSubmitting<Answer extends { readonly job: number }>(submit: () => Promise<Answer>): Promise<Answer> {
-    this.#submissions++;
+    this.#submissionsInProgress++;
     try {
       const answer = await submit();
       const delay = this.#delayOf(jobId(answer.job));
       if (delay !== undefined) delay.leftAt = this.#options.clock.now();
       return answer;
     } finally {
-      this.#submissions--;
+      this.#submissionsInProgress--;
     }
   }
 
@@ -78,15 +80,12 @@ export class CopyDelays {
     let delay: Delay | undefined;
     try {
       for await (const frame of frames) {
-        if (delay === undefined && (delay = this.#delayOf(jobId(frame.view.job.id))) !== undefined) {
-          delay.waiters++;
-          if (delay.answers.length > 0) this.#options.changed();
-        }
+        delay ??= this.#addWaiter(jobId(frame.view.job.id));
         yield frame;
       }
     } finally {
       if (delay !== undefined) {
-        delay.waiters = delay.waiters - 1;
+        delay.waiters--;
         delay.leftAt = this.#options.clock.now();
       }
     }
@@ -95,7 +94,7 @@ export class CopyDelays {
   /** Whether a machine holds back its copy because someone waits for the job. */
   isDelayed(job: JobId): boolean {
     const delay = this.#delays.get(job);
-    return delay !== undefined && delay.waiters > 0 && delay.answers.length > 0;
+    return delay !== undefined && delay.waiters > 0 && delay.pendingCopies.length > 0;
   }
 
   /** Lets the copies of all current jobs start, because this machine is about to go. */
@@ -104,7 +103,15 @@ export class CopyDelays {
     for (const delay of this.#delays.values()) this.#end(delay);
   }
 
-  /** Undefined unless the job is this machine's, and young enough. */
+  #addWaiter(id: JobId): Delay | undefined {
+    const delay = this.#delayOf(id);
+    if (delay === undefined) return undefined;
+    delay.waiters++;
+    if (delay.pendingCopies.length > 0) this.#options.changed();
+    return delay;
+  }
+
+  /** Returns a job's delay. Creates it if the job is this machine's, unfinished, and younger than `delayMsMax`. */
   #delayOf(id: JobId): Delay | undefined {
     const { self, replica, clock } = this.#options;
     const job = replica.state().tasks.job(id);
@@ -112,17 +119,18 @@ export class CopyDelays {
     const leftMs = delayMsMax - Math.max(0, clock.wall() - job.submittedAt);
     if (leftMs <= 0) return undefined;
     const endsAt = clock.now() + leftMs;
-    this.#delays.set(id, { endsAt, answers: [], isOver: false, waiters: 0, leftAt: null, lateSince: null });
+    this.#delays.set(id, { endsAt, pendingCopies: [], isOver: false, waiters: 0, leftAt: null, lateSince: null });
     this.#timer.within(leftMs);
     return this.#delays.get(id);
   }
 
+  /** Resolves when the machine that asks may copy the job's inputs. */
   async #whenOver(id: JobId): Promise<void> {
     const delay = this.#delayOf(id);
     if (delay === undefined || delay.isOver) return;
-    const others = [...this.#delays.values()].filter((other) => other !== delay && other.answers.length > 0);
+    const others = [...this.#delays.values()].filter((other) => other !== delay && other.pendingCopies.length > 0);
     if (others.length >= delayedJobsMax || !this.#isAwaited(delay)) return this.#end(delay);
-    const over = new Promise<void>((resolve) => delay.answers.push(resolve));
+    const over = new Promise<void>((resolve) => delay.pendingCopies.push(resolve));
     this.#timer.within(checkMs);
     this.#options.changed();
     await over;
@@ -132,17 +140,24 @@ export class CopyDelays {
     const now = this.#options.clock.now();
     for (const [id, delay] of this.#delays) {
       const isExpired = now >= delay.endsAt;
-      if (isExpired || (delay.answers.length > 0 && (!this.#isAwaited(delay) || this.#staysLate(id, delay))))
-        this.#end(delay);
+      if (isExpired || this.#shouldEndEarly(id, delay)) this.#end(delay);
       if (isExpired) this.#delays.delete(id);
-      else this.#timer.within(Math.min(delay.endsAt - now, delay.answers.length > 0 ? checkMs : Infinity));
+      else this.#timer.within(Math.min(delay.endsAt - now, delay.pendingCopies.length > 0 ? checkMs : Infinity));
     }
   }
 
-  #isAwaited({ waiters, leftAt }: Delay): boolean {
-    return waiters > 0 || (leftAt === null ? this.#submissions > 0 : this.#options.clock.now() - leftAt < graceMs);
+  #shouldEndEarly(id: JobId, delay: Delay): boolean {
+    if (delay.pendingCopies.length === 0) return false;
+    return !this.#isAwaited(delay) || this.#staysLate(id, delay);
   }
 
+  #isAwaited({ waiters, leftAt }: Delay): boolean {
+    if (waiters > 0) return true;
+    if (leftAt === null) return this.#submissionsInProgress > 0;
+    return this.#options.clock.now() - leftAt < graceMs;
+  }
+
+  /** Whether the job has been expected to outlast its delay for `lateMsMax`. Updates `lateSince`. */
   #staysLate(id: JobId, delay: Delay): boolean {
     const { replica, clock, endOf } = this.#options;
     const job = replica.state().tasks.job(id);
@@ -154,7 +169,7 @@ export class CopyDelays {
 
   #end(delay: Delay): void {
     delay.isOver = true;
-    if (delay.answers.length > 0) this.#options.changed();
-    for (const answer of delay.answers.splice(0)) answer();
+    if (delay.pendingCopies.length > 0) this.#options.changed();
+    for (const answer of delay.pendingCopies.splice(0)) answer();
   }
 }

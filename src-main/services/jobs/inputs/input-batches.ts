@@ -17,9 +17,10 @@ export interface InputBatch {
   copied?: { readonly claim: Claim; readonly skipped: readonly number[] } | undefined;
 }
 
+/** Divides a job's inputs into the batches that `InputCopies` fetches: first the shared inputs, then those of the tasks. */
 export function planInputBatches({ shared, items, environment }: JobManifest): InputBatch[] {
   const repeats = new Map<string, number>();
-  const files = items.map(({ inputs, unread = [], named }) => [
+  const filesByTask = items.map(({ inputs, unread = [], named }) => [
     ...filesOf(inputs).map(({ hash, at, bytes }) => ({ id: `${hash} ${at}`, bytes })),
     ...unread.map(({ path, bytes }) => {
       // A path that recurs with the same parameters is the next piece of a split file.
@@ -28,20 +29,23 @@ export function planInputBatches({ shared, items, environment }: JobManifest): I
       return { id: `${repeats.get(use)} ${path}`, bytes };
     }),
   ]);
-  const lastUses = new Map(files.flatMap((own, task) => own.map(({ id }) => [id, task] as const)));
+
+  const lastUses = new Map(filesByTask.flatMap((files, task) => files.map(({ id }) => [id, task] as const)));
   const packageBytes = blobsOfEnvironment(environment).reduce((sum, { bytes }) => sum + bytes, 0);
+
   let batch: InputBatch = { tasks: [], bytes: totalFileBytes(shared) + packageBytes, finished: 0 };
   const batches = [batch];
-  let room = 0;
-  for (const [task, own] of files.entries()) {
-    if (own.length === 0) continue;
-    if (room <= 0) {
-      batches.push((batch = { tasks: [], bytes: 0, finished: 0 }));
-      room = batchBytes;
+  let freeBytes = 0;
+  for (const [task, files] of filesByTask.entries()) {
+    if (files.length === 0) continue;
+    if (freeBytes <= 0) {
+      batch = { tasks: [], bytes: 0, finished: 0 };
+      batches.push(batch);
+      freeBytes = batchBytes;
     }
     batch.tasks.push(task);
-    for (const file of own) {
-      room -= file.bytes;
+    for (const file of files) {
+      freeBytes -= file.bytes;
       if (lastUses.get(file.id) === task) batch.bytes += file.bytes;
     }
   }

@@ -37,6 +37,8 @@ const reportMs = 1_000;
 const yielding = { forMs: 45_000, load: 0.6, sampleMs: 100 };
 /** How many machines copy a job's inputs. Twice as many do if the inputs fit into one batch. */
 const copiesWanted = 2;
+/** For how many tasks at a time the list of inputs is requested. */
+const parallelRequests = 4;
 
 /** The machines that may hold a copy of a job's inputs: those able to run the job, the most likely to stay on first. */
 export function inputReplicaCandidates(
@@ -45,24 +47,29 @@ export function inputReplicaCandidates(
   state: Pick<SwarmStateView, 'ranks' | 'sessions'>,
 ): readonly NodeId[] {
   if (view.needsSubmitter(job) || !view.continuesAlone(job)) return [];
-  const able = view
+  const eligible = view
     .workers(job)
     .filter(
       (worker) => worker.node !== job.submitter && mayReadJob(job, worker.node) && whyIneligible(job, worker) === null,
     );
-  const standing = (node: NodeId): number =>
-    job.copies.get(node)?.tasks === job.taskCount ? 0 : job.copies.get(node)?.error ? 2 : 1;
-  return able
+  // Machines with a complete copy come first, and those whose copy has failed come last.
+  const rankByCopy = (node: NodeId): number => {
+    const copy = job.copies.get(node);
+    if (copy?.tasks === job.taskCount) return 0;
+    return copy?.error ? 2 : 1;
+  };
+  return eligible
     .map(({ node }) => node)
     .sort(byExpectedUptime(state))
-    .sort((left, right) => standing(left) - standing(right));
+    .sort((left, right) => rankByCopy(left) - rankByCopy(right));
 }
 
 /** The connected machines in the order in which to ask them for a job's inputs. */
 export function inputSources(job: Job | null, connected: readonly NodeId[]): readonly NodeId[] {
-  const has = (node: NodeId): number =>
+  // The submitter has all inputs, so it ranks above any copy.
+  const tasksCopiedTo = (node: NodeId): number =>
     node === job?.submitter ? tasksPerLongJobMax + 1 : (job?.copies.get(node)?.tasks ?? 0);
-  return connected.toSorted((left, right) => has(right) - has(left));
+  return connected.toSorted((left, right) => tasksCopiedTo(right) - tasksCopiedTo(left));
 }
 
 export interface InputCopiesOptions extends Pick<
@@ -111,9 +118,14 @@ export class InputCopies {
   #reconcile(): void {
     const { self, replica, view, copies } = this.#options;
     const state = replica.state();
-    for (const [id, copy] of this.#jobs)
-      if (state.tasks.job(id)?.endedAt !== null && this.#jobs.delete(id)) copy.drop();
+    for (const [id, copy] of this.#jobs) {
+      const isUnfinished = state.tasks.job(id)?.endedAt === null;
+      if (isUnfinished) continue;
+      this.#jobs.delete(id);
+      copy.drop();
+    }
     copies.evictInputs(copies.excess('inputs'));
+
     for (const job of state.tasks.unfinishedJobs()) {
       if (job.submitter === self) continue;
       this.#timer.within(reportMs);
@@ -127,6 +139,7 @@ export class InputCopies {
 
 /** This machine's copy of one job's inputs. */
 class JobCopy {
+  /** Set when finished tasks may be unfinished again, as after a retry or a merge of logs. */
   mayHaveReopened = false;
   readonly #options: InputCopiesOptions;
   readonly #stop = new AbortController();
@@ -135,8 +148,8 @@ class JobCopy {
   #candidates: readonly NodeId[] = [];
   #plan: { readonly manifest: JobManifest; readonly batches: readonly InputBatch[] } | null = null;
   #current: { readonly batch: InputBatch; readonly stop: AbortController; bytes: number } | null = null;
-  /** After a restart, the tasks that the log attributes to this machine, until their inputs are pinned again. */
-  #unverified: number;
+  /** After a restart: for how many tasks the log says that this machine has the inputs. Reset to 0 once they are pinned again. */
+  #unverifiedTasks: number;
   #error: Text = '';
   #retryAt = 0;
   #isCopying = false;
@@ -146,7 +159,7 @@ class JobCopy {
     this.#job = job;
     this.#options = options;
     this.#startedAt = options.clock.now();
-    this.#unverified = job.copies.get(options.self)?.tasks ?? 0;
+    this.#unverifiedTasks = job.copies.get(options.self)?.tasks ?? 0;
   }
 
   update(job: Job, candidates: readonly NodeId[]): void {
@@ -186,7 +199,7 @@ class JobCopy {
     this.#isCopying = true;
     await this.#copy().catch((error: unknown) => this.#fail(error, retryMs.failed));
     this.#isCopying = false;
-    this.#unverified = 0;
+    this.#unverifiedTasks = 0;
     this.#current = null;
     await this.#report();
   }
@@ -200,30 +213,40 @@ class JobCopy {
     const { manifests, exchange, copies, replicator, clock } = this.#options;
     if (this.#plan === null) {
       const hash = this.#job.manifest;
-      const manifest = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetching(0)));
+      const manifest = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetchOptions(0)));
       this.#plan = { manifest, batches: planInputBatches(manifest) };
       this.#releaseFinished();
-      if (this.#unverified === 0 && totalBytes(this.#plan.batches) > undelayedBytesMax) await this.#awaitSubmitter();
+      if (this.#unverifiedTasks === 0 && totalBytes(this.#plan.batches) > undelayedBytesMax)
+        await this.#awaitSubmitter();
     }
+
     const { manifest, batches } = this.#plan;
     const bytes = totalBytes(batches.filter(isNeeded));
-    // Refilling a partial copy as tasks finish would send the whole library once more, so only a handover makes one.
-    let room =
-      bytes <= copies.inputBudget ? Infinity : replicator.isHurried(this.#owner()) ? -copies.excess('inputs') : 0;
-    const tooLarge = room === Infinity ? null : failureError('disk-full', msg('status.inputsOverBudget'));
-    if (tooLarge !== null) this.#fail(tooLarge, 0);
-    else if (codeOf(this.#error) === 'status.inputsOverBudget') this.#error = '';
+    // Only a handover makes a partial copy, because refilling one as tasks finish would transfer all inputs a second time.
+    const fitsBudget = bytes <= copies.inputBudget;
+    let freeBytes = Infinity;
+    if (!fitsBudget) {
+      freeBytes = replicator.isHurried(this.#mainSource()) ? -copies.excess('inputs') : 0;
+      this.#fail(failureError('disk-full', msg('status.inputsOverBudget')), 0);
+    } else if (codeOf(this.#error) === 'status.inputsOverBudget') {
+      this.#error = '';
+    }
+
     for (const batch of batches) {
       if (!isMissing(batch)) continue;
-      const isNew = firstOpenTask(batch) >= this.#unverified;
-      if (isNew) this.#unverified = 0;
-      if (isNew && ((room -= batch.bytes) < 0 || !(await this.#isDue(batch, bytes > batchBytes)))) return;
+      // A batch from before a restart is on disk already, and only has to be pinned again.
+      const isNew = firstOpenTask(batch) >= this.#unverifiedTasks;
+      if (isNew) {
+        this.#unverifiedTasks = 0;
+        freeBytes -= batch.bytes;
+        if (freeBytes < 0 || !(await this.#isDue(batch, bytes > batchBytes))) return;
+      }
       if (this.#stop.signal.aborted || clock.now() < this.#retryAt) return;
-      await this.#fetch(manifest, batch, tooLarge === null);
+      await this.#fetch(manifest, batch, fitsBudget);
     }
   }
 
-  /** The submitter may delay the copy (`CopyDelays`). One that cannot be asked, or is lost meanwhile, does not. */
+  /** Waits until the submitter allows the copy (see `CopyDelays`). If the submitter cannot be reached, the copy starts at once. */
   async #awaitSubmitter(): Promise<void> {
     const { rpc, replica, connected } = this.#options;
     const { id, submitter } = this.#job;
@@ -233,30 +256,39 @@ class JobCopy {
       .catch(fallbackOnFailure(null));
   }
 
-  /** Only the first candidate copies large inputs over the submitter's link. The second follows it. */
+  /**
+   * Whether this machine should fetch the batch now. To spare the submitter's link, only the first candidate fetches large
+   * inputs from it, and the second waits until it can fetch them from the first.
+   */
   async #isDue(batch: InputBatch, isLarge: boolean): Promise<boolean> {
     const { self, clock, replicator, view, measureLoad } = this.#options;
     const rank = this.#candidates.indexOf(self);
-    if (rank < 0 || !isLarge) return rank >= 0;
-    const isAway = !view.isSubmitterPresent(this.#job);
-    const follows = rank > 0 && !isAway && this.#error === '';
-    if (rank >= copiesWanted || (follows && this.#holdersOf(lastTask(batch)).length === 0)) return false;
-    const isPressing = isAway || replicator.isHurried(this.#owner());
-    if (isPressing || batch.bytes === 0 || clock.now() - this.#startedAt > yielding.forMs) return true;
+    if (rank < 0) return false;
+    if (!isLarge) return true;
+
+    const isSubmitterAway = !view.isSubmitterPresent(this.#job);
+    const copiesFromFirst = rank > 0 && !isSubmitterAway && this.#error === '';
+    if (rank >= copiesWanted || (copiesFromFirst && this.#holdersOf(lastTask(batch)).length === 0)) return false;
+
+    const isUrgent = isSubmitterAway || replicator.isHurried(this.#mainSource());
+    if (isUrgent || batch.bytes === 0 || clock.now() - this.#startedAt > yielding.forMs) return true;
     // A block of `split --pipe` is of no use without the process that feeds the pipe.
     const isPiped = this.#plan?.manifest.inPlace === true && this.#plan.manifest.stdin === 'file';
-    return !isPiped && ((await measureLoad(yielding.sampleMs)) < yielding.load || replicator.isHurried(this.#owner()));
+    if (isPiped) return false;
+    const load = await measureLoad(yielding.sampleMs);
+    return load < yielding.load || replicator.isHurried(this.#mainSource());
   }
 
   async #fetch(manifest: JobManifest, batch: InputBatch, clearsError: boolean): Promise<void> {
-    const current = (this.#current = { batch, stop: new AbortController(), bytes: 0 });
+    const current = { batch, stop: new AbortController(), bytes: 0 };
+    this.#current = current;
     const { signal } = current.stop;
     const { open = [], skipped = [] } = Object.groupBy(batch.tasks, (task) =>
       this.#isOpen(task) ? 'open' : 'skipped',
     );
     const arrived = (bytes: number): void => {
       current.bytes += bytes;
-      if (bytes > 0) this.#unverified = 0;
+      if (bytes > 0) this.#unverifiedTasks = 0;
       if (bytes >= 0 && clearsError && !signal.aborted) this.#error = '';
     };
     const onEvicted = (): void => {
@@ -265,7 +297,7 @@ class JobCopy {
     };
     try {
       const files = await this.#filesOf(manifest, batch.tasks.length === 0 ? null : open, signal);
-      const options = { ...this.#fetching(lastTask(batch), signal), owner: this.#owner(), arrived, onEvicted };
+      const options = { ...this.#fetchOptions(lastTask(batch), signal), owner: this.#mainSource(), arrived, onEvicted };
       batch.copied = { claim: await this.#options.replicator.fetch(files, { ...options, priority: 'copy' }), skipped };
       this.mayHaveReopened ||= skipped.some((task) => this.#isOpen(task));
       arrived(0);
@@ -276,28 +308,29 @@ class JobCopy {
     this.#current = null;
   }
 
-  /** The files of these tasks, or those that all tasks need. */
+  /** The files of these tasks. If `tasks` is null, the files that all tasks need. */
   async #filesOf(manifest: JobManifest, tasks: number[] | null, signal: AbortSignal): Promise<readonly StoredFile[]> {
     const { parts } = this.#options;
-    const options = { ...this.#fetching(0, signal), keeps: true };
+    const options = { ...this.#fetchOptions(0, signal), keeps: true };
     if (tasks === null) {
       await parts.prepareShared(this.#job, manifest, options);
       const lists = [this.#job.manifest, ...listsOf(manifest)].map((hash) => ({ hash, at: 0, bytes: 0 }));
       const packages = blobsOfEnvironment(manifest.environment).map(({ hash, bytes }) => ({ hash, at: 0, bytes }));
       return [...lists, ...filesOf(manifest.shared), ...packages];
     }
-    const requests = new ConcurrencyLimiter(4);
-    const inputsOf = (task: number) => requests.run(() => parts.inputsOf(this.#job, manifest, task, options));
+    const limiter = new ConcurrencyLimiter(parallelRequests);
+    const inputsOf = (task: number) => limiter.run(() => parts.inputsOf(this.#job, manifest, task, options));
     return filesOf((await Promise.all(tasks.map(inputsOf))).flat());
   }
 
-  #fetching(task: number, signal = this.#stop.signal) {
+  #fetchOptions(task: number, signal = this.#stop.signal) {
     const sources = () => [
       ...new Set([...this.#holdersOf(task), ...inputSources(this.#job, this.#options.connected())]),
     ];
     return { sources, signal, isPublic: this.#job.spec.private !== true, givesUp: () => true };
   }
 
+  /** The connected machines that have a copy of this task's inputs. If the log does not record copies, the submitter. */
   #holdersOf(task: number): readonly NodeId[] {
     const { view, connected } = this.#options;
     if (!view.recordsCopies(this.#job)) return [this.#job.submitter];
@@ -305,18 +338,22 @@ class JobCopy {
   }
 
   /** The machine on which the job depends for its inputs. */
-  #owner(): NodeId {
+  #mainSource(): NodeId {
     return inputSources(this.#job, this.#options.connected())[0] ?? this.#job.submitter;
   }
 
+  /** Records in the job's log how far this copy has got, if that has changed. */
   async #report(): Promise<void> {
     const { self, stores, view } = this.#options;
     const job = this.#job;
     const store = stores.of(job.id);
-    const isKnown = (this.#plan !== null || this.#error !== '') && this.#unverified === 0 && !this.#stop.signal.aborted;
-    if (this.#isReporting || !isKnown || !store?.session || !view.recordsCopies(job)) return;
+    const isProgressKnown =
+      (this.#plan !== null || this.#error !== '') && this.#unverifiedTasks === 0 && !this.#stop.signal.aborted;
+    if (this.#isReporting || !isProgressKnown || !store?.session || !view.recordsCopies(job)) return;
+
     const missing = this.#plan?.batches.filter(isMissing) ?? [];
-    const tasks = this.#plan === null ? 0 : missing[0] === undefined ? job.taskCount : firstOpenTask(missing[0]);
+    const firstMissingTask = missing[0] === undefined ? job.taskCount : firstOpenTask(missing[0]);
+    const tasks = this.#plan === null ? 0 : firstMissingTask;
     const bytesLeft = Math.max(0, totalBytes(missing) - Math.max(0, this.#current?.bytes ?? 0));
     const progress = {
       tasks,
@@ -324,7 +361,9 @@ class JobCopy {
       error: tasks === job.taskCount ? '' : english(this.#error).slice(0, reasonCharsMax),
     };
     const isStandby = tasks === 0 && !job.copies.has(self) && this.#candidates.indexOf(self) >= copiesWanted;
-    if (isStandby || toCanonicalJson(progress) === toCanonicalJson(job.copies.get(self) ?? {})) return;
+    const isUnchanged = toCanonicalJson(progress) === toCanonicalJson(job.copies.get(self) ?? {});
+    if (isStandby || isUnchanged) return;
+
     this.#isReporting = true;
     await store.propose(
       { type: 'inputs-copied', session: store.session, job: job.id, ...progress },

@@ -17,7 +17,7 @@ export class StdinBuffer {
   readonly path: string;
   #bytes = 0;
   /** The furthest offset that any attempt has read; null before the first read. */
-  #read: number | null = null;
+  #readOffset: number | null = null;
   #ended = false;
   #hasHadSource = false;
   #change = Promise.withResolvers<null>();
@@ -67,7 +67,7 @@ export class StdinBuffer {
     let requestedAt = -1;
     for (;;) {
       const isWanted = (): boolean =>
-        this.#read !== null && this.#bytes > requestedAt && this.#bytes - this.#read < readAheadBytesMax;
+        this.#readOffset !== null && this.#bytes > requestedAt && this.#bytes - this.#readOffset < readAheadBytesMax;
       await this.#until(() => this.#ended || isWanted(), signal);
       if (this.#ended || signal.aborted) return;
       requestedAt = this.#bytes;
@@ -77,7 +77,7 @@ export class StdinBuffer {
 
   /** Resolves when there is data at `offset`, the input has ended, or `signal` aborts. */
   async waitForData(offset: number, signal: AbortSignal): Promise<void> {
-    this.#read = Math.max(this.#read ?? 0, offset);
+    this.#readOffset = Math.max(this.#readOffset ?? 0, offset);
     this.#changed();
     await this.#until(() => this.#ended || this.#bytes > offset, signal);
   }
@@ -87,9 +87,9 @@ export class StdinBuffer {
     this.#change = Promise.withResolvers();
   }
 
-  async #until(holds: () => boolean, signal: AbortSignal): Promise<void> {
+  async #until(condition: () => boolean, signal: AbortSignal): Promise<void> {
     const stop = Promise.withResolvers<null>();
     using _ = addAbortListener(signal, () => stop.resolve(null));
-    while (!holds() && !signal.aborted) await Promise.race([this.#change.promise, stop.promise]);
+    while (!condition() && !signal.aborted) await Promise.race([this.#change.promise, stop.promise]);
   }
 }

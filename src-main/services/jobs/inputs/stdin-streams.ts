@@ -67,6 +67,7 @@ export class StdinStreams {
     }
   }
 
+  /** Appends a chunk from the client that feeds a local job. */
   async feed(job: JobId, part: { readonly offset: number; readonly bytes: Uint8Array; readonly ended: boolean }) {
     const input = this.#bufferFor(job);
     // A job that has ended reads no more input.
@@ -104,6 +105,7 @@ export class StdinStreams {
       .catch(fallbackOnFailure(null));
   }
 
+  /** Reads from a local job's buffer. Waits up to `longPollMs` for input to arrive. */
   async #read(job: JobId, offset: number, signal: AbortSignal): Promise<StdinChunk> {
     const input = this.#bufferFor(job);
     if (input === null) return { ...emptyChunk, ended: true };
@@ -111,18 +113,20 @@ export class StdinStreams {
     const cancel = this.#options.clock.setTimer(longPollMs, () => timeout.abort());
     await input.waitForData(offset, AbortSignal.any([signal, timeout.signal]));
     cancel();
-    const { ended, bytes, hasHadSource: attended } = input;
-    if (offset >= bytes) return { ...emptyChunk, ended, gone: !attended && timeout.signal.aborted };
+    const { ended, bytes, hasHadSource } = input;
+    if (offset >= bytes) return { ...emptyChunk, ended, gone: !hasHadSource && timeout.signal.aborted };
     const piece = await this.#options.outputFiles.read(input.path, offset, Math.min(rangeBytesMax, bytes - offset), 0);
     if (!piece.ok) throw new FailureError(piece.failure);
     return { ...emptyChunk, bytes: piece.value.bytes, ended: ended && piece.value.nextOffset >= bytes };
   }
 
+  /** Answers a worker's request for input, but only if the log shows that the attempt runs on that worker. */
   async #serve({ key, offset }: RequestOf<typeof requests.readInput>, exchange: Exchange): Promise<null | void> {
     const { replica } = this.#options;
     // The worker is often slightly ahead in the log; it will retry.
     const task = replica.hasReached(key) ? replica.state().tasks.task(key.job, key.index) : null;
-    if (task?.attempts.find(({ token }) => token === key.token)?.node !== exchange.peer) return null;
+    const attempt = task?.attempts.find(({ token }) => token === key.token);
+    if (attempt?.node !== exchange.peer) return null;
     const part = await this.#read(key.job, offset, new AbortController().signal);
     await exchange.send(requests.readInput.response, { ...part, bytes: part.bytes.length });
     await exchange.write(part.bytes);
@@ -132,8 +136,8 @@ export class StdinStreams {
   #bufferFor(job: JobId): StdinBuffer | null {
     const record = this.#options.replica.state().tasks.job(job);
     if (record === null || record.submitter !== this.#options.self || record.endedAt !== null) return null;
-    const known = this.#buffers.get(job);
-    if (known !== undefined) return known;
+    const existing = this.#buffers.get(job);
+    if (existing !== undefined) return existing;
     const input = new StdinBuffer(join(this.#options.tailsHome, String(job), 'stdin'));
     this.#buffers.set(job, input);
     return input;

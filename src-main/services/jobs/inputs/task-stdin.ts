@@ -1,3 +1,4 @@
+/** Gives a task its standard input: a file that is staged with the other inputs, or a stream from the submitter. */
 import { basename, dirname, join } from 'node:path';
 import { FailureError, fail, failureError, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { JobManifest, StagedFile } from '../../../../shared/domain/task.ts';

@@ -7,7 +7,7 @@ import type { SessionManager } from '../../replica/session-manager.ts';
 import type { JobStore, JobStores } from './job-store.ts';
 
 /** Assignments are not resent: if they have not been applied after this time, the scheduler plans again. */
-const assignMs = 3_000;
+const assignTimeoutMs = 3_000;
 
 interface ConsensusStoreOptions {
   readonly stores: JobStores;
@@ -20,7 +20,8 @@ interface ConsensusStoreOptions {
 
 /** Wraps the consensus log as a `JobStore` and adds it to `stores`. */
 export function addConsensusStore({ stores, log, sessionManager, assign, clock }: ConsensusStoreOptions): JobStore {
-  let answer: ((result: CommandResult) => void) | null = null;
+  /** Resolves the pending `tasks-assigned` proposal. */
+  let answerAssignment: ((result: CommandResult) => void) | null = null;
   const store: JobStore = {
     owner: null,
     get state() {
@@ -35,14 +36,14 @@ export function addConsensusStore({ stores, log, sessionManager, assign, clock }
     holdsLease: (session) => sessionManager.held === session,
     propose: (command, options) => {
       if (command.type === 'job-lock-queued') {
-        // The planner repeats it until the state shows it.
+        // No answer is needed: `LockQueuePlanner` repeats the command until it has taken effect.
         assign(command);
         return Promise.resolve(ok({ type: 'done' }));
       }
       if (command.type !== 'tasks-assigned') return log.propose(command, options);
       return new Promise((resolve) => {
-        const cancel = clock.setTimer(assignMs, () => resolve(ok({ type: 'tasks-changed', count: 0 })));
-        answer = (result) => {
+        const cancel = clock.setTimer(assignTimeoutMs, () => resolve(ok({ type: 'tasks-changed', count: 0 })));
+        answerAssignment = (result) => {
           cancel();
           resolve(ok(result));
         };
@@ -55,7 +56,7 @@ export function addConsensusStore({ stores, log, sessionManager, assign, clock }
   log.onEvent((event) => {
     if (event.type === 'coordinator-changed') stores.emit({ type: 'contact-changed' }, store);
     if (event.type === 'applied' || event.type === 'state-replaced') stores.emit(event, store);
-    if (event.type === 'applied' && event.request?.command.type === 'tasks-assigned') answer?.(event.result);
+    if (event.type === 'applied' && event.request?.command.type === 'tasks-assigned') answerAssignment?.(event.result);
   });
   return store;
 }

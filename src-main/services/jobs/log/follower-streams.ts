@@ -31,9 +31,10 @@ const drainMs = 500;
 /** How many recent entries are retained for followers that are slightly behind. Followers further behind get a snapshot. */
 const recentMax = 4_096;
 const entriesPerMessage = 64;
-/** With more followers than this, each gets the steps of other machines' tasks in batches. */
+/** With more followers than this, entries about other machines' tasks are sent to a follower in batches. */
 const promptFollowersMax = 8;
 const batchMsPerFollower = 20;
+const waitPollMs = 5;
 
 interface FollowerStreamsOptions extends JobLogContext {
   readonly service: LogService;
@@ -47,7 +48,7 @@ interface FollowerStreamsOptions extends JobLogContext {
    * Accepts a follower's requests, and resolves when the writer can take more. Throws if the sender may not make one of
    * them.
    */
-  readonly take: (from: NodeId, requests: readonly Request[]) => Promise<void>;
+  readonly acceptRequests: (from: NodeId, requests: readonly Request[]) => Promise<void>;
 }
 
 interface Follower {
@@ -61,6 +62,7 @@ interface Follower {
 export class FollowerStreams {
   readonly #options: FollowerStreamsOptions;
   readonly #followers = new Map<NodeId, Follower>();
+  /** For each machine, how many streams in a row it has dropped without an answer. */
   readonly #unanswered = new Map<NodeId, number>();
   /** For each other epoch, the slot up to which it has been merged into this one. */
   readonly #merged: Map<string, Slot>;
@@ -102,16 +104,21 @@ export class FollowerStreams {
 
   /** Sends a committed update to the followers. */
   publish(update: LogUpdate): void {
-    if (update.type === 'snapshot') this.#recent = [];
-    else if (this.#recent.push(...update.entries) >= 2 * recentMax) this.#recent = this.#recent.slice(-recentMax);
-    const concerned =
-      update.type === 'entries' && this.#followers.size > promptFollowersMax ? concernedBy(update.entries) : null;
+    if (update.type === 'snapshot') {
+      this.#recent = [];
+      return this.#wake();
+    }
+    this.#recent.push(...update.entries);
+    if (this.#recent.length >= 2 * recentMax) this.#recent = this.#recent.slice(-recentMax);
+
+    const concerned = this.#followers.size > promptFollowersMax ? concernedBy(update.entries) : null;
     if (concerned === null) return this.#wake();
     for (const [node, follower] of this.#followers)
       if (concerned.has(node) || node === this.#options.consensus.writer) follower.wake();
     this.#batchTimer.within(batchMsPerFollower * this.#followers.size);
   }
 
+  /** Whether a machine seems to run a version without job logs. */
   isOutdated(node: NodeId): boolean {
     return !this.#options.copy().state.levels.can.resilientJobs && (this.#unanswered.get(node) ?? 0) >= unansweredMax;
   }
@@ -140,10 +147,10 @@ export class FollowerStreams {
     }
   }
 
-  async #waitWhile(holds: (node: NodeId, follower: Follower, now: Instant) => boolean): Promise<void> {
+  async #waitWhile(isPending: (node: NodeId, follower: Follower, now: Instant) => boolean): Promise<void> {
     const { clock } = this.#options;
-    while ([...this.#followers].some(([node, follower]) => holds(node, follower, clock.now())))
-      if (!(await pause(clock, 5, this.#stopping.signal))) return;
+    while ([...this.#followers].some(([node, follower]) => isPending(node, follower, clock.now())))
+      if (!(await pause(clock, waitPollMs, this.#stopping.signal))) return;
   }
 
   #wake(): void {
@@ -161,23 +168,38 @@ export class FollowerStreams {
     );
   }
 
+  /** Runs one stream: merges the follower's branch if it has one, then sends it updates and accepts its requests. */
   async #lead(stream: Exchange, follower: Follower): Promise<void> {
-    const { known, branch, elsewhere, ...reply } = await stream.read(this.#options.service.response);
+    const {
+      known: followerSlot,
+      branch,
+      elsewhere: hasDeclined,
+      ...reply
+    } = await stream.read(this.#options.service.response);
     follower.state = 'answered';
-    if (elsewhere === true) return;
+    if (hasDeclined === true) return;
+
     const digests = new Map(reply.digests);
-    await this.#merging.run(
-      async () => branch && this.#mergeBranch({ epoch: branch.edition, slot: branch.slot }, digests, stream),
-    );
+    await this.#merging.run(async () => {
+      if (branch) return this.#mergeBranch({ epoch: branch.edition, slot: branch.slot }, digests, stream);
+    });
+
     follower.state = 'following';
-    this.#sendUpdates(stream, follower, known, digests).catch((error: unknown) => stream.abort(String(error)));
-    for (let batch; (batch = await readRequests(stream)) !== null;) await this.#options.take(stream.peer, batch);
+    this.#sendUpdates(stream, follower, followerSlot, digests).catch((error: unknown) => stream.abort(String(error)));
+    for (;;) {
+      const batch = await readRequests(stream);
+      if (batch === null) return;
+      await this.#options.acceptRequests(stream.peer, batch);
+    }
   }
 
   async #mergeBranch(branch: LogPosition, digests: JobDigests, stream: Exchange): Promise<void> {
     const { copy, roleOf, merge } = this.#options;
-    if (!mayWriteLogs(roleOf(stream.peer)) || (this.#merged.get(branch.epoch) ?? -1) >= branch.slot)
+    const isMerged = (this.#merged.get(branch.epoch) ?? -1) >= branch.slot;
+    if (!mayWriteLogs(roleOf(stream.peer)) || isMerged)
       return stream.send(messages.logWanted, { wanted: false, except: null });
+
+    // The follower leaves out the jobs on which both copies agree.
     const except = [...jobDigests(copy())].flatMap(([job, digest]) => (digests.get(job) === digest ? job : []));
     await stream.send(messages.logWanted, { wanted: true, except });
     const update = await readUpdate(stream);
@@ -186,21 +208,22 @@ export class FollowerStreams {
     this.#merged.set(branch.epoch, branch.slot);
   }
 
-  async #sendUpdates(stream: Exchange, follower: Follower, known: Slot, digests: JobDigests): Promise<void> {
+  async #sendUpdates(stream: Exchange, follower: Follower, followerSlot: Slot, digests: JobDigests): Promise<void> {
     while (follower.state === 'following' && !this.#stopping.signal.aborted) {
       const copy = this.#options.copy();
-      const from = known + 1 - (this.#recent[0]?.slot ?? Infinity);
-      if (known === copy.slot) {
+      const recentIndex = followerSlot + 1 - (this.#recent[0]?.slot ?? Infinity);
+      if (followerSlot === copy.slot) {
         if (this.#isDraining) return stream.closeWrite();
-        if (await this.#waitForWork(follower)) await writeUpdate(stream, null);
-      } else if (from >= 0 && known < copy.slot) {
-        const entries = this.#recent.slice(from, from + entriesPerMessage);
-        known = slot(known + entries.length);
+        const isKeepAliveDue = await this.#waitForWork(follower);
+        if (isKeepAliveDue) await writeUpdate(stream, null);
+      } else if (recentIndex >= 0 && followerSlot < copy.slot) {
+        const entries = this.#recent.slice(recentIndex, recentIndex + entriesPerMessage);
+        followerSlot = slot(followerSlot + entries.length);
         await writeUpdate(stream, { type: 'entries', entries });
       } else {
         // An unfinished job may have changed at the follower and then changed back here, so it is always sent.
         const snapshot = copy.snapshot((job) => job.endedAt === null || digests.get(job.id) !== jobDigest(job));
-        known = copy.slot;
+        followerSlot = copy.slot;
         digests = jobDigests(copy);
         await writeUpdate(stream, { type: 'snapshot', snapshot });
       }
@@ -219,11 +242,14 @@ export class FollowerStreams {
   }
 }
 
-/** The machines that are waiting for these entries; null if any may be. */
+/** The commands that matter at once only to their sender and to the workers that they name. */
+const routineCommands = /^(tasks-assigned|attempts-|inputs-copied|session-opened|machine-described)/;
+
+/** The machines that are waiting for these entries; null if any machine may be. */
 function concernedBy(entries: readonly LogEntry[]): ReadonlySet<NodeId> | null {
   const nodes = new Set<NodeId>();
   for (const { client, command } of entries.map(({ logged }) => logged.request)) {
-    if (!/^(tasks-assigned|attempts-|inputs-copied|session-opened|machine-described)/.test(command.type)) return null;
+    if (!routineCommands.test(command.type)) return null;
     nodes.add(ownerOf(client));
     if (command.type === 'tasks-assigned') for (const { node } of command.assignments) nodes.add(node);
   }

@@ -9,19 +9,22 @@ import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 /** A digest per job. Two copies of a log compare digests to skip the jobs that they already agree on. */
 export type JobDigests = ReadonlyMap<JobId, string>;
 
+/** 132 bits of the hash, in base64. */
+const digestChars = 22;
+
 /** The tasks of a finished job only change together with its header, so they are hashed once. */
 const finishedCache = new WeakMap<MutableJob, { readonly header: string; readonly digest: string }>();
 
 export function jobDigest(job: MutableJob): string {
   const header = toCanonicalJson(jobToSnapshot(job));
-  const known = finishedCache.get(job);
-  if (known?.header === header) return known.digest;
+  const cached = finishedCache.get(job);
+  if (cached?.header === header) return cached.digest;
   const digest = createHash('sha256')
     .update(header)
     .update(serializeTaskRows([job]))
     .update(job.packed.text())
     .digest('base64')
-    .slice(0, 22);
+    .slice(0, digestChars);
   if (job.endedAt !== null) finishedCache.set(job, { header, digest });
   return digest;
 }

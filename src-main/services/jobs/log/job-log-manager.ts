@@ -41,6 +41,7 @@ export class JobLogManager {
   readonly own: JobLog;
   readonly #options: JobLogManagerOptions;
   readonly #logs = new Map<string, JobLog>();
+  /** The logs in which an announcement of this machine is waiting for its answer. */
   readonly #announcing = new Set<JobLog>();
   #cancelTick: (() => void) | null = null;
   #ticks = 0;
@@ -112,30 +113,36 @@ export class JobLogManager {
 
   #tick(): void {
     if (this.#isLeaving) return;
-    // Not the shared tick: two of those can be slightly closer than the interval, and a grace period would then last one more.
+    // `clock.onTick` is not used: two of its ticks can be slightly closer than the interval, which would make a grace
+    // period last one tick longer.
     this.#cancelTick = this.#options.clock.setTimer(tickMs, () => this.#tick());
     for (const log of this.#logs.values()) log.tick();
-    if (++this.#ticks % ticksPerAnnouncement === 0) this.announce();
+    this.#ticks += 1;
+    if (this.#ticks % ticksPerAnnouncement === 0) this.announce();
   }
 
   #open(service: LogService, owner: NodeId, folder: JobLogFolder | null): JobLog {
-    const known = this.#logs.get(`${service.service}/${owner}`);
-    if (known !== undefined) return known;
+    const key = `${service.service}/${owner}`;
+    const existing = this.#logs.get(key);
+    if (existing !== undefined) return existing;
+
     const { stores } = this.#options;
     const emit = (event: StoreEvent): void => {
-      if (
+      const mayNeedAnnouncement =
         event.type !== 'applied' ||
-        event.events.some(({ type }) => type === 'session-ended' || type === 'level-raised' || type === 'job-submitted')
-      )
-        void this.#announceIn(log);
+        event.events.some(
+          ({ type }) => type === 'session-ended' || type === 'level-raised' || type === 'job-submitted',
+        );
+      if (mayNeedAnnouncement) void this.#announceIn(log);
       stores.emit(event, log);
     };
     const log = new JobLog({ ...this.#options, service, owner, folder, emit });
-    this.#logs.set(`${service.service}/${owner}`, log);
+    this.#logs.set(key, log);
     stores.add(log);
     return log;
   }
 
+  /** Handles a stream from a machine that claims to write a job log. */
   async #follow(
     service: LogService,
     { author, edition, level }: RequestOf<LogService>,
@@ -143,12 +150,12 @@ export class JobLogManager {
   ): Promise<void> {
     const { roleOf, isRemoved, folders, clock } = this.#options;
     const owner = author ?? stream.peer;
-    const isCurrent = service === requests.followLog;
-    const mayWrite = stream.peer === owner || (isCurrent && mayWriteLogs(roleOf(stream.peer)));
-    const isKnown = roleOf(owner) !== null || isRemoved(owner);
+    const isCurrentProtocol = service === requests.followLog;
+    const mayWrite = stream.peer === owner || (isCurrentProtocol && mayWriteLogs(roleOf(stream.peer)));
+    const isOwnerKnown = roleOf(owner) !== null || isRemoved(owner);
     const upstream = new WriterStream(stream, { epoch: edition, level }, clock);
-    if (this.#isLeaving || !mayWrite || !isKnown) return upstream.decline();
-    await this.#open(service, owner, isCurrent ? folders.of(owner) : null).follow(upstream);
+    if (this.#isLeaving || !mayWrite || !isOwnerKnown) return upstream.decline();
+    await this.#open(service, owner, isCurrentProtocol ? folders.of(owner) : null).follow(upstream);
   }
 
   async #announceIn(log: JobLog): Promise<void> {
@@ -161,17 +168,20 @@ export class JobLogManager {
     this.#options.clock.setTimer(answer.ok ? 0 : 2 * tickMs, () => void this.#announceIn(log));
   }
 
+  /** The next command that brings this machine's session, capacity or attributes in a log up to date; null if all are. */
   #nextAnnouncement({ owner, writer, state: { sessions, inventory, levels } }: JobLog): Command | null {
     const { self, run: session, name, consensus } = this.#options;
-    const known = sessions.get(session);
+    const loggedSession = sessions.get(session);
     const capacity = this.#options.capacity(writer !== owner);
-    if (known === null) {
+    if (loggedSession === null) {
       const program = { version, supports: supportedLevel };
       return { type: 'session-opened', session, node: self, name: name(), ttlMs: leaseMs, capacity, program };
     }
-    if (toCanonicalJson(known.capacity) !== toCanonicalJson(capacity))
+    if (toCanonicalJson(loggedSession.capacity) !== toCanonicalJson(capacity))
       return { type: 'capacity-changed', session, capacity };
-    const facts = !levels.can.attributesInJobLogs ? null : consensus.state.inventory.attributesOf(self);
+
+    if (!levels.can.attributesInJobLogs) return null;
+    const facts = consensus.state.inventory.attributesOf(self);
     if (facts === null || toCanonicalJson(facts) === toCanonicalJson(inventory.attributesOf(self) ?? {})) return null;
     return { type: 'machine-described', session, facts };
   }

@@ -36,31 +36,32 @@ export async function writeUpdate(exchange: Exchange, update: LogUpdate | null):
 
 /** Reads the next update, skipping keep-alives. Returns null when the other side has closed the stream. */
 export async function readUpdate(exchange: Exchange): Promise<LogUpdate | null> {
-  for (let update; (update = await exchange.next(messages.logUpdate)) !== null;) {
+  for (;;) {
+    const update = await exchange.next(messages.logUpdate);
+    if (update === null) return null;
     if ('from' in update) {
       const { from } = update;
-      const logged = update.entries.map((entry) => unwrapResult(decodeLogEntry(fromBase64(entry))));
-      return { type: 'entries', entries: logged.map((each, at) => ({ slot: slot(from + at), logged: each })) };
+      const decoded = update.entries.map((entry) => unwrapResult(decodeLogEntry(fromBase64(entry))));
+      return { type: 'entries', entries: decoded.map((logged, index) => ({ slot: slot(from + index), logged })) };
     }
     if (!('bytes' in update)) continue;
     const state = (await exchange.buffer(update.bytes)).toString();
     return { type: 'snapshot', snapshot: { slot: update.page, state, jobs: update.jobs } };
   }
-  return null;
 }
 
 /** Sends requests to the writer. An empty list is a keep-alive. */
-export async function writeRequests(exchange: Exchange, all: readonly Request[]): Promise<void> {
-  for (let at = 0; at === 0 || at < all.length; at += requestsPerMessage)
+export async function writeRequests(exchange: Exchange, batch: readonly Request[]): Promise<void> {
+  for (let start = 0; start === 0 || start < batch.length; start += requestsPerMessage)
     await exchange.send(messages.logRequests, {
-      requests: all.slice(at, at + requestsPerMessage).map((each) => toBase64(encodeLogRequest(each))),
+      requests: batch.slice(start, start + requestsPerMessage).map((request) => toBase64(encodeLogRequest(request))),
     });
 }
 
-/** Null when the other side has closed the stream. */
+/** Reads a follower's next requests. Returns null when the other side has closed the stream. */
 export async function readRequests(exchange: Exchange): Promise<readonly Request[] | null> {
   const batch = await exchange.next(messages.logRequests);
-  return batch?.requests.map((each) => unwrapResult(decodeLogRequest(fromBase64(each)))) ?? null;
+  return batch?.requests.map((text) => unwrapResult(decodeLogRequest(fromBase64(text)))) ?? null;
 }
 
 const fromBase64 = (text: string): Uint8Array => Buffer.from(text, 'base64');

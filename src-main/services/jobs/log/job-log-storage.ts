@@ -18,7 +18,9 @@ const compactionSlackBytes = 8 * 1_024 * 1_024;
  * also compacted after this many jobs, unless the snapshot is much larger than what it would replace.
  */
 const replayedJobsMax = 250;
+/** Replaying an incremental snapshot counts as replaying this many jobs. */
 const jobsPerSnapshot = 25;
+/** Compacting for a faster replay needs the journal to have grown by this factor. */
 const growthMin = 1.125;
 const partBytes = 1_024 * 1_024;
 /** The first byte of a record: an entry, a part of a snapshot, or its last part. */
@@ -38,6 +40,7 @@ export class JobLogStorage {
   #journal: Promise<Journal> | null = null;
   #closing: Promise<void> = Promise.resolve();
   #compactedBytes = 0;
+  /** The cost of replaying the journal after its full snapshot, in jobs. */
   #replayedJobs = 0;
   /** Whether the next write must start from a full snapshot. */
   #needsSnapshot = true;
@@ -62,8 +65,8 @@ export class JobLogStorage {
         const logged = unwrapResult(decodeLogEntry(body));
         updatedAt = logged.at;
         if (isSubmission({ logged })) this.#replayedJobs += 1;
-        if (!copy?.apply({ slot: slot(copy.slot + 1), logged }))
-          throw failureError('corrupt', msg('status.jobLogDamaged'));
+        const applied = copy?.apply({ slot: slot(copy.slot + 1), logged });
+        if (!applied) throw failureError('corrupt', msg('status.jobLogDamaged'));
       } else parts.push(body);
       if (kind !== recordKinds.lastPart) continue;
       const text = Buffer.concat(parts.splice(0));
@@ -73,30 +76,41 @@ export class JobLogStorage {
       copy = unwrapResult(LogCopy.restore(owner, JSON.parse(text.toString('utf8')) as LogSnapshot, copy));
     }
     this.#needsSnapshot = copy === null || parts.length > 0;
-    return copy && { copy, updatedAt };
+    return copy === null ? null : { copy, updatedAt };
   }
 
   /** Must be called before `update` is applied to `copy`. Rejects with a FailureError; the next call then rewrites the log. */
   async append(copy: LogCopy, update: LogUpdate, sync: boolean): Promise<void> {
-    const opening = (this.#journal ??= this.#closing.then(async () => unwrapResult(await this.#folder.open()).journal));
-    const isFull = update.type === 'snapshot' && update.snapshot.jobs === undefined;
-    const head = isFull ? update.snapshot : this.#needsSnapshot ? copy.snapshot() : null;
+    this.#journal ??= this.#closing.then(async () => unwrapResult(await this.#folder.open()).journal);
+    const opening = this.#journal;
+
+    // `head` is a full snapshot that replaces everything in the journal.
+    const isFullSnapshot = update.type === 'snapshot' && update.snapshot.jobs === undefined;
+    let head: LogSnapshot | null = null;
+    if (isFullSnapshot) head = update.snapshot;
+    else if (this.#needsSnapshot) head = copy.snapshot();
     this.#needsSnapshot = false;
     if (head !== null) this.#replayedJobs = 0;
-    if (!isFull)
+    if (!isFullSnapshot)
       this.#replayedJobs += update.type === 'snapshot' ? jobsPerSnapshot : update.entries.filter(isSubmission).length;
+
     try {
       const journal = await opening;
-      await Promise.all([
-        head &&
-          promisifyWrite((done) => journal.replaceHead(encodeRecords({ type: 'snapshot', snapshot: head }), done)),
-        isFull || promisifyWrite((done) => journal.append(encodeRecords(update), { sync }, done)),
-      ]);
+      const writes: Promise<void>[] = [];
+      if (head !== null) {
+        const headUpdate: LogUpdate = { type: 'snapshot', snapshot: head };
+        writes.push(promisifyWrite((done) => journal.replaceHead(encodeRecords(headUpdate), done)));
+      }
+      if (!isFullSnapshot) writes.push(promisifyWrite((done) => journal.append(encodeRecords(update), { sync }, done)));
+      await Promise.all(writes);
+
       if (head !== null) this.#compactedBytes = journal.bytes;
       const isSlowToReplay = this.#replayedJobs >= replayedJobsMax && journal.bytes >= growthMin * this.#compactedBytes;
-      if (!isSlowToReplay && journal.bytes < 2 * this.#compactedBytes + compactionSlackBytes) return;
-      this.#needsSnapshot = true;
-      this.#compactedBytes = journal.bytes;
+      const isTooLarge = journal.bytes >= 2 * this.#compactedBytes + compactionSlackBytes;
+      if (isSlowToReplay || isTooLarge) {
+        this.#needsSnapshot = true;
+        this.#compactedBytes = journal.bytes;
+      }
     } catch (error) {
       if (this.#journal === opening) void this.close();
       throw error;

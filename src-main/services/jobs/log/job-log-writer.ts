@@ -39,7 +39,7 @@ interface JobLogWriterOptions extends JobLogContext {
 export class JobLogWriter {
   readonly followers: FollowerStreams;
   readonly #options: JobLogWriterOptions;
-  readonly #duties: WriterMaintenance;
+  readonly #maintenance: WriterMaintenance;
   readonly #queue: LoggedRequest[] = [];
   /** The chain that serialises writes. */
   #writes: Promise<void> = Promise.resolve();
@@ -48,17 +48,18 @@ export class JobLogWriter {
 
   constructor(options: JobLogWriterOptions) {
     this.#options = options;
-    this.#duties = new WriterMaintenance(options.self);
+    this.#maintenance = new WriterMaintenance(options.self);
     this.followers = new FollowerStreams({
       ...options,
       merge: (branch) => this.#serialize(() => this.#merge(branch)),
-      take: async (from, requests) => {
+      acceptRequests: async (from, requests) => {
         for (const request of requests)
           if (!this.accept(from, request)) throw malformed('a job log request without permission');
         if (this.#queue.length > entriesPerWrite) await this.#writes;
       },
     });
     const copy = options.copy();
+    // A deputy starts with an incremental snapshot of no jobs, which moves the log past a gap of slots (see `slotGapMax`).
     if (copy.owner !== options.self) void this.#serialize(() => this.#replace(copy.state, copy.slot, new Set()));
   }
 
@@ -73,9 +74,9 @@ export class JobLogWriter {
   tick(): Promise<void> {
     const { copy, clock, consensus } = this.#options;
     const client = `${copy().owner}#book`;
-    for (const command of this.#duties.dueCommands(copy(), clock.now(), consensus.state.levels.level, (node) =>
-      this.followers.contactWith(node),
-    ))
+    const contactWith = (node: NodeId) => this.followers.contactWith(node);
+    const commands = this.#maintenance.dueCommands(copy(), clock.now(), consensus.state.levels.level, contactWith);
+    for (const command of commands)
       this.#enqueue({ request: { client, sequence: 0, answeredBelow: 0, command }, at: clock.wall() });
     return this.#writes;
   }
@@ -87,9 +88,11 @@ export class JobLogWriter {
     const { client, sequence, command } = request;
     const role = roleOf(from);
     const isAssignment = command.type === 'tasks-assigned' && client.startsWith(`${from}#`) && sequence > 0;
-    if (role === null || !belongsInJobLog(owner, command) || !(isAssignment || mayPropose(from, request, state.locks)))
-      return false;
-    if (state.clients.resultOf(client, sequence) !== null) return true;
+    if (role === null || !belongsInJobLog(owner, command)) return false;
+    if (!isAssignment && !mayPropose(from, request, state.locks)) return false;
+    const isDuplicate = state.clients.resultOf(client, sequence) !== null;
+    if (isDuplicate) return true;
+
     // The right to assign does not follow from a role: `#filterAssignments` checks it.
     this.#enqueue({
       request: this.#filterAssignments(from, request),
@@ -110,7 +113,8 @@ export class JobLogWriter {
     if (command.type === 'tasks-taken')
       return { ...request, command: { ...command, tasks: command.tasks.filter(mayStart) } };
     if (command.type !== 'tasks-assigned') return request;
-    const assignments = from === self || from === consensus.writer ? command.assignments.filter(mayStart) : [];
+    const mayAssign = from === self || from === consensus.writer;
+    const assignments = mayAssign ? command.assignments.filter(mayStart) : [];
     return assignments.length === command.assignments.length
       ? request
       : { ...request, command: { ...command, assignments } };
@@ -134,24 +138,24 @@ export class JobLogWriter {
     });
   }
 
+  /** Merges a follower's copy from another epoch into the log, and writes the result if it adds anything. */
   async #merge(branch: LogCopy): Promise<void> {
     const { self, clock } = this.#options;
-    const own = this.#options.copy();
-    const before = jobDigests(own);
-    const state = mergeLogs(own, branch, clock.wall(), self === own.owner);
+    const local = this.#options.copy();
+    const before = jobDigests(local);
+    const state = mergeLogs(local, branch, clock.wall(), self === local.owner);
     const changed = new Set([...state.tasks.records()].filter((job) => before.get(job.id) !== jobDigest(job)));
-    const clients = new Set(own.state.clients.toSnapshot().map(({ client }) => client));
-    if (
-      changed.size > 0 ||
-      state.levels.level > own.state.levels.level ||
-      state.clients.toSnapshot().some(({ client }) => !clients.has(client))
-    )
-      await this.#replace(state, Math.max(own.slot, branch.slot), changed);
+    const clients = new Set(local.state.clients.toSnapshot().map(({ client }) => client));
+    const hasHigherLevel = state.levels.level > local.state.levels.level;
+    const hasNewClients = state.clients.toSnapshot().some(({ client }) => !clients.has(client));
+    if (changed.size > 0 || hasHigherLevel || hasNewClients)
+      await this.#replace(state, Math.max(local.slot, branch.slot), changed);
   }
 
-  #replace(state: SwarmState, after: number, changed: ReadonlySet<MutableJob>): Promise<void> {
+  /** Continues the log with `state`, by writing an incremental snapshot of the changed jobs. */
+  #replace(state: SwarmState, afterSlot: number, changed: ReadonlySet<MutableJob>): Promise<void> {
     const { copy, random } = this.#options;
-    const next = new LogCopy(copy().owner, state, slot(after + 1 + Math.floor(random() * slotGapMax)));
+    const next = new LogCopy(copy().owner, state, slot(afterSlot + 1 + Math.floor(random() * slotGapMax)));
     return this.#write({ type: 'snapshot', snapshot: next.snapshot((job) => changed.has(job)) });
   }
 
@@ -162,12 +166,14 @@ export class JobLogWriter {
     this.followers.publish(update);
   }
 
+  /** Runs `write` after all earlier writes. A failure stops this writer, so the returned promise does not reject. */
   #serialize(write: () => Promise<void>): Promise<void> {
-    return (this.#writes = this.#writes
+    this.#writes = this.#writes
       .then(() => (this.#isStopped ? undefined : write()))
       .catch((error: unknown) => {
         void this.stop();
         this.#options.failed(toFailure(error));
-      }));
+      });
+    return this.#writes;
   }
 }

@@ -45,6 +45,7 @@ export class JobLog implements JobStore {
   #copy: LogCopy;
   /** The epoch of the local copy; an empty string while the copy is empty. */
   #epoch = '';
+  /** How often this run has begun to write the log. */
   #epochs = 0;
   #loading: 'due' | 'running' | 'done' = 'due';
   #storedAt = 0;
@@ -52,7 +53,9 @@ export class JobLog implements JobStore {
   /** Resolves when the last write of the previous writer has taken effect. */
   #steppedDown: Promise<void> = Promise.resolve();
   #upstream: WriterStream | null = null;
+  /** Whether the local copy is in the epoch of the upstream writer. */
   #isInSync = false;
+  /** Since when no other machine has been writing the log, as far as this one knows. */
   #silentSince: Instant;
   #fault: { readonly failure: Failure; readonly at: Instant } | null = null;
   #isStopped = false;
@@ -62,7 +65,7 @@ export class JobLog implements JobStore {
     this.owner = owner;
     this.session = run;
     this.#options = options;
-    this.#disk = folder && new JobLogStorage(folder);
+    this.#disk = folder === null ? null : new JobLogStorage(folder);
     this.#copy = LogCopy.empty(owner, options.random());
     this.#silentSince = clock.now();
     const send = createBatcher<Request>((requests) => this.#send(requests));
@@ -148,9 +151,13 @@ export class JobLog implements JobStore {
   /** Called twice a second. */
   tick(): void {
     if (this.#isStopped || this.#upstream !== null || this.#isDiskBackingOff) return;
-    if (!this.isLoaded) return void this.load();
+    if (!this.isLoaded) {
+      void this.load();
+      return;
+    }
     if (this.#writer === null && this.#shouldBecomeWriter()) this.#startWriting();
-    if (this.state.tasks.records().next().done !== true) this.#writer?.followers.dial();
+    const hasJobs = this.state.tasks.records().next().done !== true;
+    if (hasJobs) this.#writer?.followers.dial();
     void this.#writer?.tick();
   }
 
@@ -166,18 +173,20 @@ export class JobLog implements JobStore {
     const { self, service, clock, emit } = this.#options;
     await this.load();
     if (this.#isStopped || !this.isLoaded) return upstream.decline();
-    const current = this.owner === self || this.#writer !== null ? self : this.#upstream?.peer;
-    if (current !== undefined && outranks(this.owner, current, upstream.peer)) {
+    const currentWriter = this.owner === self || this.#writer !== null ? self : this.#upstream?.peer;
+    if (currentWriter !== undefined && outranks(this.owner, currentWriter, upstream.peer)) {
       // A deputy is dialling, so the log has jobs even if this machine has lost them.
       this.#writer?.followers.dial();
       return upstream.decline();
     }
+
     this.#upstream?.close();
     this.#upstream = upstream;
     this.#isInSync = false;
     try {
       await this.#stepDown();
-      await upstream.handshake(this.#copy, this.#epoch, service === requests.followLog && this.#epoch !== '');
+      const offersBranch = service === requests.followLog && this.#epoch !== '';
+      await upstream.handshake(this.#copy, this.#epoch, offersBranch);
       while (this.#upstream === upstream) {
         if (!this.#isInSync && this.#epoch === upstream.hello.epoch) {
           this.#isInSync = true;
@@ -218,7 +227,9 @@ export class JobLog implements JobStore {
     if (this.#disk === null) return;
     if (self !== this.owner) logger.info('taking over the job log of an unreachable machine', { owner: this.owner });
     const base = { epoch: this.#epoch, slot: this.#copy.slot };
-    const epoch = (this.#epoch = `${run}/${++this.#epochs}`);
+    this.#epochs += 1;
+    const epoch = `${run}/${this.#epochs}`;
+    this.#epoch = epoch;
     this.#writer = new JobLogWriter({
       ...this.#options,
       epoch,
@@ -244,6 +255,7 @@ export class JobLog implements JobStore {
     return this.#steppedDown;
   }
 
+  /** Called when the log has a new writer, which gets all pending requests. */
   #resume(): void {
     this.#send([...this.#pending.values()]);
     this.#options.emit({ type: 'contact-changed' });
@@ -298,9 +310,11 @@ export class JobLog implements JobStore {
     }
   }
 
+  /** Resolves the `propose` call that made a request, if it is one of this machine's. */
   #answer(request: Request, result: CommandResult | null): void {
-    if (result !== null && request.client === this.session && this.#pending.delete(request.sequence))
-      this.#requests.onEvent({ type: 'request-answered', request, result });
+    if (result === null || request.client !== this.session) return;
+    const wasPending = this.#pending.delete(request.sequence);
+    if (wasPending) this.#requests.onEvent({ type: 'request-answered', request, result });
   }
 
   #recordFault(failure: Failure): void {

@@ -25,10 +25,10 @@ const signedBytes = (swarm: SwarmId, { submitter, spec, taskCount, manifest }: S
 /** Replaces lone surrogates (`\udXXX` in JSON) with U+FFFD, as the log's encoding does. */
 function normalizeSurrogates(spec: JobSpec): JobSpec {
   const text = JSON.stringify(spec);
-  const whole = text.replace(/\\(?:u(d[89a-f]..)|.)/g, (escape, half?: string) =>
-    half === undefined ? escape : '\ufffd',
+  const wellFormed = text.replace(/\\(?:u(d[89a-f]..)|.)/g, (escape, surrogate?: string) =>
+    surrogate === undefined ? escape : '\ufffd',
   );
-  return whole === text ? spec : (JSON.parse(whole) as JobSpec);
+  return wellFormed === text ? spec : (JSON.parse(wellFormed) as JobSpec);
 }
 
 /** Verifies that jobs were signed by the submitter named in the log. The result is cached per job. */
@@ -47,16 +47,17 @@ export class JobSignatures {
    * signatures.
    */
   refusalOf(job: SignedJobFields & Pick<Job, 'signature'>, id: JobId): Text | null {
-    const known = this.#checked.get(job.spec);
-    if (known !== undefined) return known;
+    const cached = this.#checked.get(job.spec);
+    if (cached !== undefined) return cached;
     const refusal = job.signature === undefined ? null : this.#check(job, id, job.signature);
     this.#checked.set(job.spec, refusal);
     return refusal;
   }
 
   #check(job: SignedJobFields, id: JobId, signature: string): Text | null {
-    const isOwn = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
-    if (!isOwn) return msg('status.signatureMismatch');
+    const isValid = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
+    if (!isValid) return msg('status.signatureMismatch');
+    // A signed entry that is replayed under a new number must not run again.
     const first = this.#jobs().find((other) => other.signature === signature && other.id < id);
     return first === undefined ? null : msg('status.signatureReused', { id: first.id });
   }

@@ -44,6 +44,7 @@ export class JobStores {
     this.#all = [...this.#all, store];
   }
 
+  /** The log that holds a job; null if this machine does not know the job. */
   of(job: JobId): JobStore | null {
     return this.#all.find(({ state }) => state.tasks.job(job) !== null) ?? null;
   }

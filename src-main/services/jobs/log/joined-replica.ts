@@ -59,9 +59,9 @@ export class JoinedReplica implements Replica {
     const store = 'job' in command ? stores.of(command.job) : null;
     if (store === null || store.owner === null) return log.propose(command, options);
     // A job log has no coordinator to refuse an entry that its older followers could not read.
-    const tooNew =
-      requiredLevelOf(command).level > store.state.levels.level ? checkCommandLevel({ command }, levels()) : null;
-    const failure = tooNew ?? (isEssential(command) ? null : refusal());
+    const isTooNew = requiredLevelOf(command).level > store.state.levels.level;
+    const levelFailure = isTooNew ? checkCommandLevel({ command }, levels()) : null;
+    const failure = levelFailure ?? (isEssential(command) ? null : refusal());
     if (failure !== null) return Promise.resolve({ ok: false, failure });
     // From feature level 34 on a deputy takes over within seconds, so it is worth waiting.
     if (store.writer !== null || store.state.levels.can.resilientJobs) return store.propose(command, options);
@@ -76,12 +76,12 @@ export class JoinedReplica implements Replica {
     return this.#options.log.progress();
   }
 
-  leaseLeftMs(...of: Parameters<Replica['leaseLeftMs']>): number | null {
-    return this.#options.log.leaseLeftMs(...of);
+  leaseLeftMs(...args: Parameters<Replica['leaseLeftMs']>): number | null {
+    return this.#options.log.leaseLeftMs(...args);
   }
 
-  delayLeftMs(...of: Parameters<Replica['delayLeftMs']>): number | null {
-    return this.#options.log.delayLeftMs(...of);
+  delayLeftMs(...args: Parameters<Replica['delayLeftMs']>): number | null {
+    return this.#options.log.delayLeftMs(...args);
   }
 
   onEvent(listener: (event: NodeEvent) => void): () => void {
@@ -89,6 +89,8 @@ export class JoinedReplica implements Replica {
   }
 
   onJobEvent(listener: (event: NodeEvent) => void): () => void {
-    return this.#options.stores.onEvent((event) => (event.type === 'contact-changed' ? undefined : listener(event)));
+    return this.#options.stores.onEvent((event) => {
+      if (event.type !== 'contact-changed') listener(event);
+    });
   }
 }

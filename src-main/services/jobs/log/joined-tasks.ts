@@ -5,7 +5,7 @@ import { ExpectedRunTime } from '../../../core/tasks/run-times.ts';
 import { noResources, addResources, type TaskResources } from '../../../core/tasks/task-resources.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 
-/** The jobs of several logs as one table. */
+/** Presents the task tables of several logs as one. A query about a job goes to the table that has the job. */
 export class JoinedTasks implements TaskTableView {
   readonly #tables: readonly TaskTableView[];
 
@@ -77,16 +77,16 @@ export class JoinedTasks implements TaskTableView {
   }
 
   expected(...[job]: Parameters<TaskTableView['expected']>): ReturnType<TaskTableView['expected']> {
-    const own = this.#tableWith(job.id)?.expected(job) ?? new ExpectedRunTime();
+    const fromOwnLog = this.#tableWith(job.id)?.expected(job) ?? new ExpectedRunTime();
+    if (fromOwnLog.isCertain) return fromOwnLog;
     // Another machine may have submitted the same command before.
-    return own.isCertain
-      ? own
-      : (this.#tables.map((table) => table.expected(job)).find(({ isCertain }) => isCertain) ?? own);
+    const fromAllLogs = this.#tables.map((table) => table.expected(job));
+    return fromAllLogs.find(({ isCertain }) => isCertain) ?? fromOwnLog;
   }
 
   pastPeak(spec: Job['spec']): ReturnType<TaskTableView['pastPeak']> {
-    const known = this.#tables.flatMap((table) => table.pastPeak(spec) ?? []);
-    return known.sort((one, other) => other.bytes - one.bytes)[0] ?? null;
+    const peaks = this.#tables.flatMap((table) => table.pastPeak(spec) ?? []);
+    return peaks.sort((one, other) => other.bytes - one.bytes)[0] ?? null;
   }
 
   filesOf(...[job]: Parameters<TaskTableView['filesOf']>): ReturnType<TaskTableView['filesOf']> {
@@ -101,7 +101,7 @@ export class JoinedTasks implements TaskTableView {
     return this.#tables.find((table) => table.job(id) !== null);
   }
 
-  #sum(of: (table: TaskTableView) => number): number {
-    return this.#tables.reduce((sum, table) => sum + of(table), 0);
+  #sum(countIn: (table: TaskTableView) => number): number {
+    return this.#tables.reduce((sum, table) => sum + countIn(table), 0);
   }
 }

@@ -19,12 +19,15 @@ export function legacyOutcome(outcome: AttemptOutcome): AttemptOutcome | null {
   if (outcome.type === 'lost') return null;
   if (outcome.type === 'returned') return { type: 'broken', reason: outcome.reason, retryable: true };
   if (outcome.type !== 'broken') return outcome;
-  const { unstarted: _unstarted, ...known } = outcome;
-  return known;
+  const { unstarted: _unstarted, ...legacyFields } = outcome;
+  return legacyFields;
 }
 
-/** Handing a task back counts as an attempt that could not start, and that must not be what fails the task. */
-export const mayHandBackLegacy = ({ spec, key }: AttemptWork): boolean => traitsOf(spec).mayRepeat && key.attempt <= 3;
+const handBacksMax = 3;
+
+/** Such a log records a task that is handed back as a failed start. Too many of those would fail the task. */
+export const mayHandBackLegacy = ({ spec, key }: AttemptWork): boolean =>
+  traitsOf(spec).mayRepeat && key.attempt <= handBacksMax;
 
 /** The submitter accepts results that were kept while it was away only for these jobs. */
 export const continuesLegacy = ({ assign }: JobSpec): boolean => assign === 'decentralized';
@@ -35,20 +38,24 @@ interface LegacyLogs {
   readonly propose: (store: JobStore, command: Command) => Promise<Result<CommandResult>>;
 }
 
-/** Only some jobs with an explicit assignment strategy go to a job log. */
+/** Submits a job as older versions do: to the consensus log, except for some jobs with an explicit assignment strategy. */
 export async function submitLegacy(
   { attended: _attended, ...job }: CommandOf<'job-submitted'>,
   { consensus, logs, propose }: LegacyLogs,
 ): Promise<Result<CommandResult>> {
   const { assign, after } = job.spec;
-  if (assign === 'balanced' || (assign !== undefined && traitsOf(job.spec).log === 'job-log' && after === undefined)) {
+  const fitsJobLog = assign !== undefined && traitsOf(job.spec).log === 'job-log' && after === undefined;
+  if (assign === 'balanced' || fitsJobLog) {
     const log = assign === 'balanced' ? await logs.legacy() : logs.own;
     await log.prepare();
     return propose(log, job);
   }
-  const isSigned = (): boolean => taskRulesOf(consensus.state).requiresSignatures;
-  if (isSigned()) return propose(consensus, job);
+
+  const requiresSignature = (): boolean => taskRulesOf(consensus.state).requiresSignatures;
+  if (requiresSignature()) return propose(consensus, job);
   // The last old machine may be upgraded while the unsigned job is in flight, which makes signatures mandatory.
   const answer = await propose(consensus, { ...job, signature: undefined });
-  return !answer.ok && answer.failure.code === 'precondition-failed' && isSigned() ? propose(consensus, job) : answer;
+  return !answer.ok && answer.failure.code === 'precondition-failed' && requiresSignature()
+    ? propose(consensus, job)
+    : answer;
 }

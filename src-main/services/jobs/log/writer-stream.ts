@@ -8,6 +8,7 @@ import type { Exchange } from '../../common/exchange.ts';
 import { jobDigests } from './job-digests.ts';
 import { keepAliveMs, readUpdate, writeRequests, writeUpdate } from './job-log-protocol.ts';
 
+/** What a writer announces when it opens a stream. */
 export interface LogHello {
   readonly epoch: string;
   readonly level: number;
@@ -33,24 +34,27 @@ export class WriterStream {
     return this.#stream.peer;
   }
 
+  /** Tells the writer that this machine will not follow it. */
   async decline(): Promise<void> {
     await this.#stream.send(requests.followLog.response, { known: slot(0), elsewhere: true });
     await this.#stream.closeWrite();
   }
 
   /**
-   * Reports this machine's position to the writer. If `offers` is set, also offers a copy from another epoch for
+   * Reports this machine's position to the writer. If `offersBranch` is set, also offers a copy from another epoch for
    * merging.
    */
-  async handshake(copy: LogCopy, epoch: string, offers: boolean): Promise<void> {
-    const isSame = epoch === this.hello.epoch;
-    const branch = offers && !isSame ? { edition: epoch, slot: copy.slot } : null;
+  async handshake(copy: LogCopy, epoch: string, offersBranch: boolean): Promise<void> {
+    const isSameEpoch = epoch === this.hello.epoch;
+    const branch = offersBranch && !isSameEpoch ? { edition: epoch, slot: copy.slot } : null;
     const digests = canAt(this.hello.level).resilientJobs ? [...jobDigests(copy)] : [];
-    await this.#stream.send(requests.followLog.response, { known: isSame ? copy.slot : slot(0), branch, digests });
-    const answer = branch && (await this.#stream.read(messages.logWanted));
-    const except = new Set(answer?.except);
-    if (answer?.wanted === true)
-      await writeUpdate(this.#stream, { type: 'snapshot', snapshot: copy.snapshot(({ id }) => !except.has(id)) });
+    await this.#stream.send(requests.followLog.response, { known: isSameEpoch ? copy.slot : slot(0), branch, digests });
+    if (branch === null) return;
+
+    const answer = await this.#stream.read(messages.logWanted);
+    if (!answer.wanted) return;
+    const except = new Set(answer.except);
+    await writeUpdate(this.#stream, { type: 'snapshot', snapshot: copy.snapshot(({ id }) => !except.has(id)) });
   }
 
   /** The next update; null once either side has closed the stream. */

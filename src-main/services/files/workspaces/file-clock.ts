@@ -1,17 +1,23 @@
+/**
+ * Reads the file system's clock, so that the files that a command writes in a workspace can be told from older ones.
+ */
 import { stat, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * Writes `marker`, and returns a time such that earlier changes have a smaller timestamp, and later ones do not.
- * `Date.now()` is no such time: the file system's clock advances in ticks, and lags behind it.
+ * Writes the file `marker` until its ctime advances, and returns that ctime. Every earlier change has a smaller
+ * timestamp, and no later change has. `Date.now()` cannot guarantee that: the file system's clock advances in ticks,
+ * and lags behind it.
  */
 export async function nextFileTime(marker: string, content = '\n'): Promise<number> {
   const touch = async (): Promise<number> => {
     await writeFile(marker, content);
     return (await stat(marker)).ctimeMs;
   };
-  for (const before = await touch(); ; await sleep(1)) {
+  const before = await touch();
+  for (;;) {
     const now = await touch();
     if (now !== before) return now;
+    await sleep(1);
   }
 }

@@ -1,6 +1,9 @@
 /**
- * A file has its own modification time in a workspace, unless it replaces a version that a build may have seen. Its own would be too
- * early for `make` if it was restored from a backup, was saved during a build, or replaces what a command made of it, or if clocks differ.
+ * Chooses the modification times of the files that are written into a workspace, so that tools such as `make` rebuild
+ * the right targets. A file normally keeps its original time from the user's folder. If it replaces a version that a
+ * build may have seen, it gets the current time instead. The original time would be too early if the file was restored
+ * from a backup, was saved during a build or replaces a version that a command wrote, or if the machines' clocks
+ * differ.
  */
 import type { FileStamp, SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
@@ -10,22 +13,23 @@ import type { FileStat } from '../../../ports/file-stats.ts';
 import { isSameContent } from '../manifests/compare-files.ts';
 import type { Mirrored, MirroredEntry } from './mirrored.ts';
 
-/** A file that is older than this has its date for another reason than a running build or a wrong clock. */
+/** If a file is older than this, neither a running build nor a wrong clock explains its date. */
 const recentMs = 3_600_000;
 
 export interface TimeOptions {
   readonly store: ContentStore;
   readonly clock: Clock;
+  /** The workspace's entries after its previous update. */
   readonly before: Mirrored;
   /** When a command last ran in the folder. */
   readonly usedAt: number;
-  /** Called for a file that gets the current time although its own is much earlier. */
+  /** Called for a file that gets the current time although its original time is much earlier. */
   readonly onRedated?: (path: string) => void;
 }
 
 /**
- * The time for a file that takes the place of `found`; null for the current time. `hasLeftovers` tells whether the workspace holds
- * files that the user's folder does not.
+ * Returns the modification time for `entry`, or null for the current time. `found` is the stat of the file that it
+ * replaces. `hasLeftovers` says whether the workspace has ignored files, such as the products of a build.
  */
 export async function timeFor(
   entry: StagedFile,
@@ -33,49 +37,59 @@ export async function timeFor(
   hasLeftovers: boolean,
   { before, usedAt, store, clock, onRedated }: TimeOptions,
 ): Promise<number | null> {
-  const ownMs = entry.modifiedMs;
+  const originalMs = entry.modifiedMs;
   const foundMs = found?.modifiedMs ?? 0;
-  if (ownMs === null || ownMs > Math.max(usedAt, foundMs)) return ownMs;
-  const known = before.get(entry.path);
-  if (!(await isOtherVersion(entry, found, known, store))) {
+  if (originalMs === null || originalMs > Math.max(usedAt, foundMs)) return originalMs;
+
+  const previous = before.get(entry.path);
+  if (!(await isOtherVersion(entry, found, previous, store))) {
     // A file that is merely written again keeps the time that an earlier update gave it.
-    return known?.entry.type === 'file' && known.entry.modifiedMs === ownMs ? known.stamp.modifiedMs : ownMs;
+    const isSameOriginalTime = previous?.entry.type === 'file' && previous.entry.modifiedMs === originalMs;
+    return isSameOriginalTime ? previous.stamp.modifiedMs : originalMs;
   }
-  const isOld = Math.min(usedAt, clock.wall()) - ownMs > recentMs;
-  if (found === undefined || (isOld && !hasLeftovers)) return ownMs;
+
+  const isOld = Math.min(usedAt, clock.wall()) - originalMs > recentMs;
+  if (found === undefined || (isOld && !hasLeftovers)) return originalMs;
   if (isOld) onRedated?.(entry.path);
   // Setuptools gives its copy the time of the source, which may lie in the future, and compares whole seconds.
   return foundMs > clock.wall() ? foundMs + 1_000 : null;
 }
 
+/** Whether `entry` differs from the version that is in the workspace, or that the previous update wrote there. */
 async function isOtherVersion(
   entry: StagedFile,
   found: FileStat | undefined,
-  known: MirroredEntry | undefined,
+  previous: MirroredEntry | undefined,
   store: ContentStore,
 ): Promise<boolean> {
-  const ownMs = entry.modifiedMs ?? 0;
-  // A result that has come back has the time that the command gave it here.
-  if (found?.type === 'file' && found.modifiedMs !== known?.stamp.modifiedMs)
-    return Math.abs(ownMs - found.modifiedMs) >= 1;
-  const old = known?.entry;
-  if (old?.type !== 'file') return false;
-  return ownMs >= (old.modifiedMs ?? 0) + 1 || !(await isSameContent(entry, old, store).catch(() => false));
+  const originalMs = entry.modifiedMs ?? 0;
+  // A command has written the file here. If it was returned and the user has not touched it, the two times are equal.
+  if (found?.type === 'file' && found.modifiedMs !== previous?.stamp.modifiedMs)
+    return Math.abs(originalMs - found.modifiedMs) >= 1;
+
+  const previousEntry = previous?.entry;
+  if (previousEntry?.type !== 'file') return false;
+  const isNewer = originalMs >= (previousEntry.modifiedMs ?? 0) + 1;
+  return isNewer || !(await isSameContent(entry, previousEntry, store).catch(() => false));
 }
 
-const keyOf = ({ bytes, modifiedMs }: SizeAndTime): string => `${bytes} ${modifiedMs}`;
+const sizeAndTimeKey = ({ bytes, modifiedMs }: SizeAndTime): string => `${bytes} ${modifiedMs}`;
 
-/** Returns a function that gives a result's time. One that still has a time from `timeFor` has only been moved, and gets its own back. */
+/**
+ * Returns a function that gives the modification time with which a result is returned. A result that still has the time
+ * that `timeFor` gave one of the `inputs` is that input, moved by the command, and gets the input's original time back.
+ */
 export function ownTimesAmong(inputs: Iterable<MirroredEntry>): (result: FileStamp) => number {
-  const redated: { stamp: MirroredEntry['stamp']; ownMs: number }[] = [];
+  const redated: { stamp: MirroredEntry['stamp']; originalMs: number }[] = [];
   for (const { entry, stamp } of inputs)
     if (entry.type === 'file' && entry.modifiedMs !== null && Math.abs(stamp.modifiedMs - entry.modifiedMs) >= 1)
-      redated.push({ stamp, ownMs: entry.modifiedMs });
-  const byInode = new Map(redated.map((input) => [`${input.stamp.inode} ${keyOf(input.stamp)}`, input]));
-  const bySizeAndTime = Map.groupBy(redated, ({ stamp }) => keyOf(stamp));
+      redated.push({ stamp, originalMs: entry.modifiedMs });
+
+  const byInode = new Map(redated.map((input) => [`${input.stamp.inode} ${sizeAndTimeKey(input.stamp)}`, input]));
+  const bySizeAndTime = Map.groupBy(redated, ({ stamp }) => sizeAndTimeKey(stamp));
   return (result) => {
-    const alike = bySizeAndTime.get(keyOf(result));
-    const input = alike?.length === 1 ? alike[0] : byInode.get(`${result.inode} ${keyOf(result)}`);
-    return input?.ownMs ?? result.modifiedMs;
+    const candidates = bySizeAndTime.get(sizeAndTimeKey(result));
+    const input = candidates?.length === 1 ? candidates[0] : byInode.get(`${result.inode} ${sizeAndTimeKey(result)}`);
+    return input?.originalMs ?? result.modifiedMs;
   };
 }

@@ -1,4 +1,8 @@
-/** Finds the ignored files that a command has written in a workspace, and that stay there. */
+/**
+ * Finds the ignored files that a command has written in a workspace. They are not returned, so the submitter is told
+ * about them: one of them may be an output that the user expects, or the only copy of a file that the command has
+ * moved.
+ */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
@@ -9,7 +13,7 @@ import type { Mirrored } from './mirrored.ts';
 import { isInGitFolder } from '../paths/relative-paths.ts';
 import type { TreeScan } from './tree-index.ts';
 
-/** A search looks at this many entries of one ignored folder, and of all together, unless it has to be complete. */
+/** Unless its depth is `all`, a search examines at most this many entries in one ignored folder, and in total. */
 const entriesPerFolderMax = 2_000;
 const entriesMax = 10_000;
 const foldersPerListing = 32;
@@ -18,6 +22,7 @@ export interface IgnoredChangeOptions {
   readonly statReader: TreeReader;
   /** When the command started, on the file system's clock. */
   readonly since: number;
+  /** Whether a file may be an input that the command has moved. See `movedAmong`. */
   readonly isMoved: (file: SizeAndTime) => boolean;
   readonly isReturned: (path: string) => boolean;
   /**
@@ -27,11 +32,11 @@ export interface IgnoredChangeOptions {
   readonly depth: 'all' | 'outputs' | 'quick';
 }
 
-/** These are among the topmost ignored paths. */
+/** Both lists name only topmost ignored paths, such as `build` for `build/lib/a.o`. */
 export interface IgnoredChanges {
-  /** Those at or below which a file was written. */
+  /** The paths at or below which a file was written. */
   readonly written: readonly { readonly path: string; readonly isCache: boolean }[];
-  /** The folders that are too large to tell. */
+  /** The folders that were too large to search to the end. */
   readonly unchecked: readonly string[];
 }
 
@@ -41,35 +46,43 @@ export async function findIgnoredChanges(
   options: IgnoredChangeOptions,
 ): Promise<IgnoredChanges> {
   const { since, depth } = options;
-  const search = new Search(root, options);
-  const written = new Map<string, boolean>();
+  const search = new WrittenFileSearch(root, options);
+  const isCacheByWrittenPath = new Map<string, boolean>();
   const unchecked = new Set<string>();
-  const caches = new Map<string, boolean>();
+  const isCacheByFolder = new Map<string, boolean>();
   const isCache = (folder: string): boolean => {
-    const known = caches.get(folder) ?? (folder !== '.' && existsSync(join(root, folder, 'CACHEDIR.TAG')));
-    caches.set(folder, known);
-    return known;
+    const hasCacheTag =
+      isCacheByFolder.get(folder) ?? (folder !== '.' && existsSync(join(root, folder, 'CACHEDIR.TAG')));
+    isCacheByFolder.set(folder, hasCacheTag);
+    return hasCacheTag;
   };
+
   for (const [path, stat] of ignored) {
-    const top = isSelfIgnored(posix.dirname(path), ignored) ? posix.dirname(path) : path;
-    if (written.has(top) || isBytecode(path)) continue;
+    const parent = posix.dirname(path);
+    const reportedPath = isSelfIgnored(parent, ignored) ? parent : path;
+    if (isCacheByWrittenPath.has(reportedPath) || isBytecode(path)) continue;
     if (stat.type !== 'folder') {
-      if (search.isWritten(path, stat)) written.set(top, top !== path && isCache(top));
+      if (search.isWritten(path, stat))
+        isCacheByWrittenPath.set(reportedPath, reportedPath !== path && isCache(reportedPath));
       continue;
     }
+
     if (depth === 'quick' && stat.changedMs < since) continue;
-    if (depth !== 'all' && (isInGitFolder(path) || isPackageFolder(root, top) || isCache(top))) continue;
-    const outcome = await search.below(path, stat).catch(() => 'written');
-    if (outcome === 'written') written.set(top, isCache(top));
-    else if (outcome === 'unknown') unchecked.add(top);
+    if (depth !== 'all' && (isInGitFolder(path) || isPackageFolder(root, reportedPath) || isCache(reportedPath)))
+      continue;
+    const outcome = await search.searchFolder(path, stat).catch(() => 'written');
+    if (outcome === 'written') isCacheByWrittenPath.set(reportedPath, isCache(reportedPath));
+    else if (outcome === 'unknown') unchecked.add(reportedPath);
   }
+
   return {
-    written: [...written].map(([path, isCached]) => ({ path, isCache: isCached })),
-    unchecked: [...unchecked].filter((path) => !written.has(path)),
+    written: [...isCacheByWrittenPath].map(([path, isCached]) => ({ path, isCache: isCached })),
+    unchecked: [...unchecked].filter((path) => !isCacheByWrittenPath.has(path)),
   };
 }
 
-class Search {
+/** Searches ignored folders for a file that the command has written. All folders share one budget of entries. */
+class WrittenFileSearch {
   readonly #root: string;
   readonly #options: IgnoredChangeOptions;
   #entriesLeft = entriesMax;
@@ -84,26 +97,29 @@ class Search {
     return stat.type !== 'folder' && (stat.changedMs >= since || isMoved(stat)) && !isReturned(path);
   }
 
-  /** Commands tend to write where they have written before, so the folders with the latest changes come first. */
-  async below(path: string, stat: FileStat): Promise<'written' | 'unchanged' | 'unknown'> {
+  /**
+   * Stops at the first written file. Returns `unknown` if the budget runs out. Commands tend to write where they have
+   * written before, so the most recently changed folders are searched first.
+   */
+  async searchFolder(path: string, stat: FileStat): Promise<'written' | 'unchanged' | 'unknown'> {
     const { statReader, depth } = this.#options;
     let entriesLeft = depth === 'all' ? Infinity : Math.min(entriesPerFolderMax, this.#entriesLeft);
-    const waiting = [{ path, stat }];
-    while (waiting.length > 0) {
+    const pendingFolders = [{ path, stat }];
+    while (pendingFolders.length > 0) {
       if (entriesLeft <= 0) return 'unknown';
-      if (depth !== 'all') waiting.sort((one, other) => one.stat.changedMs - other.stat.changedMs);
-      const folders = waiting.splice(-foldersPerListing);
+      if (depth !== 'all') pendingFolders.sort((one, other) => one.stat.changedMs - other.stat.changedMs);
+      const folders = pendingFolders.splice(-foldersPerListing);
       const paths = folders.map((folder) => join(this.#root, folder.path));
       const listings = await statReader.listAll(paths, entriesLeft + 1);
       for (const [index, { names, founds }] of listings.entries()) {
         entriesLeft -= names.length;
         this.#entriesLeft -= names.length;
-        for (const [at, name] of names.entries()) {
-          const entry = `${folders[index]?.path}/${name}`;
-          const found = founds[at];
-          if (!found || isBytecode(entry)) continue;
-          if (found.type === 'folder') waiting.push({ path: entry, stat: found });
-          else if (this.isWritten(entry, found)) return 'written';
+        for (const [nameIndex, name] of names.entries()) {
+          const entryPath = `${folders[index]?.path}/${name}`;
+          const found = founds[nameIndex];
+          if (!found || isBytecode(entryPath)) continue;
+          if (found.type === 'folder') pendingFolders.push({ path: entryPath, stat: found });
+          else if (this.isWritten(entryPath, found)) return 'written';
         }
       }
     }
@@ -111,13 +127,20 @@ class Search {
   }
 }
 
-/** Caches such as `.pytest_cache` bring a `.gitignore` that ignores everything, itself included. */
+/**
+ * Whether a folder has a `.gitignore` that ignores itself. Caches such as `.pytest_cache` have one that ignores
+ * everything.
+ */
 export const isSelfIgnored = (folder: string, ignored: TreeScan['ignored']): boolean =>
   folder !== '.' && ignored.has(`${folder}/.gitignore`);
 
-/** Returns a test for whether a file may be one of the deleted ones. Renaming a folder does not change the times of its files. */
+/**
+ * Returns a test for whether a file may be one of the `deleted` inputs at a new path. It compares size and modification
+ * time, because renaming a folder does not change the ctimes of its files.
+ */
 export function movedAmong(deleted: readonly string[], mirrored: Mirrored): IgnoredChangeOptions['isMoved'] {
   const keyOf = ({ bytes, modifiedMs }: SizeAndTime): string => `${bytes} ${modifiedMs}`;
-  const keys = new Set(deleted.flatMap((path) => mirrored.get(path) ?? []).map(({ stamp }) => keyOf(stamp)));
+  const deletedInputs = deleted.map((path) => mirrored.get(path)).filter((input) => input !== undefined);
+  const keys = new Set(deletedInputs.map(({ stamp }) => keyOf(stamp)));
   return (file) => keys.size > 0 && keys.has(keyOf(file));
 }

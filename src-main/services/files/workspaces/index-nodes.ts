@@ -1,14 +1,16 @@
-/** What a `TreeIndex` remembers about the entries of a tree. */
+/** The nodes of a `TreeIndex`: the state of each file and folder that is cached from one scan to the next. */
 import type { FileStat } from '../../../ports/file-stats.ts';
 
 export interface IndexEntry {
   readonly name: string;
+  /** Relative to the root of the index. */
   readonly path: string;
   readonly absolute: string;
-  /** Null if it has disappeared. */
+  /** Null if the entry has disappeared. */
   stat: FileStat | null;
+  /** Whether the last scan included the entry. A scan's `override` takes precedence over `isExcluded`. */
   isIncluded: boolean;
-  /** What the ignore rules say, if they have been asked. */
+  /** The cached verdict of the ignore rules; undefined until they have been applied to the entry. */
   isExcluded?: boolean | undefined;
   /** Present for an included folder. */
   folder?: IndexFolder | undefined;
@@ -19,12 +21,16 @@ export interface IndexFolder {
   readonly parent: IndexFolder | null;
   /** Sorted by name. */
   entries: readonly IndexEntry[];
-  /** Its stat before it was listed; null if the entries may change while that stays the same. */
-  listedAt: FileStat | null;
-  /** The names among its entries that affect the ignore rules, once they have been looked for. */
+  /**
+   * The folder's stat just before it was listed. While its stat stays the same, `entries` is current. Null if the stat
+   * cannot be trusted to show a change.
+   */
+  statWhenListed: FileStat | null;
+  /** The names of the entries that affect the ignore rules; undefined until they have been looked for. */
   ruleFiles: readonly string[] | undefined;
-  /** What those files said when its entries were decided, and a number that changes with that and with the rules above. */
+  /** The contents of `ruleFiles` from which the entries' `isExcluded` was computed. */
   ruleText: string;
+  /** Increases whenever the rules of this folder or of an ancestor have changed. */
   rulesVersion: number;
 }
 
@@ -32,7 +38,7 @@ export const newFolder = (entry: IndexEntry, parent: IndexFolder | null): IndexF
   entry,
   parent,
   entries: [],
-  listedAt: null,
+  statWhenListed: null,
   ruleFiles: undefined,
   ruleText: '',
   rulesVersion: 0,

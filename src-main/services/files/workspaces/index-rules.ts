@@ -1,26 +1,33 @@
-/** Applies ignore rules to the entries of a `TreeIndex`, once for each as long as the rules stay the same. */
+/** Applies ignore rules to the entries of a `TreeIndex`, and caches each entry's verdict until the rules change. */
 import { join } from 'node:path';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { type GitRules, IgnoreRules, isRuleFile, ruleTextOf } from '../inputs/ignore-rules.ts';
 import type { IndexEntry, IndexFolder } from './index-nodes.ts';
 
+/** The rules that apply to the entries of one folder. */
 interface Scope {
   readonly rules: IgnoreRules;
-  /** The folder is entered only for the paths that are included whatever the rules say. */
+  /**
+   * Whether the folder itself is ignored. A scan enters such a folder only for the paths that its `override` includes.
+   */
   readonly isInIgnored: boolean;
 }
 
-/** The matchers remember every path that they have seen, so they are dropped after this many. */
+/**
+ * The matchers of the `ignore` library cache every path that they have seen, so they are discarded after this many
+ * decisions.
+ */
 const decisionsMax = 1_000;
 
 export class IndexRules {
   readonly #root: string;
   #ignore: IgnorePatterns = { exclude: [], git: [] };
   #git: GitRules | undefined;
+  /** Identifies the rules that were passed to `use`, to detect when they change. */
   #outerText = '';
   #outerVersion = 0;
   #lastVersion = 0;
-  /** Most folders of a known tree need none. */
+  /** Built on demand: after the first scan, most folders have no new entry to decide about. */
   #scopes = new WeakMap<IndexFolder, Scope>();
   #decisions = 0;
 
@@ -37,12 +44,16 @@ export class IndexRules {
     this.#git = git;
   }
 
-  /** Forgets what was decided in a folder if its rules have changed. Call it for parents first. Ignore files are compared by content. */
+  /**
+   * Clears the cached verdicts in a folder if its ignore files or the rules above it have changed. Ignore files are
+   * compared by content. Call it for a parent before its subfolders.
+   */
   revalidate(folder: IndexFolder): void {
     folder.ruleFiles ??= folder.entries.map(({ name }) => name).filter(isRuleFile);
     const text = folder.ruleFiles.length === 0 ? '' : ruleTextOf(this.#pathOf(folder), folder.ruleFiles, this.#git);
-    const above = folder.parent?.rulesVersion ?? this.#outerVersion;
-    if (text === folder.ruleText && folder.rulesVersion > above) return;
+    const parentVersion = folder.parent?.rulesVersion ?? this.#outerVersion;
+    if (text === folder.ruleText && folder.rulesVersion > parentVersion) return;
+
     folder.ruleText = text ?? '';
     folder.rulesVersion = ++this.#lastVersion;
     this.#scopes.delete(folder);
@@ -58,6 +69,7 @@ export class IndexRules {
     return entry.isExcluded;
   }
 
+  /** Call after a scan, to limit the memory that the matchers use. */
   trim(): void {
     if (this.#decisions < decisionsMax) return;
     this.#scopes = new WeakMap();
@@ -74,6 +86,7 @@ export class IndexRules {
     const { parent, entry, ruleFiles } = folder;
     if (parent === null)
       return { rules: IgnoreRules.ofProject(this.#root, this.#ignore, this.#git), isInIgnored: false };
+
     const { rules } = this.#scopeOf(parent);
     const repository = this.#ignore.nested?.find(({ path }) => path === entry.path);
     if (repository !== undefined)

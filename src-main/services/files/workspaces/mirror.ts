@@ -1,3 +1,7 @@
+/**
+ * Keeps a workspace's folder a mirror of the user's project. Before a command runs, `updateMirror` writes the files
+ * that differ, like rsync. Afterwards, `changesIn` finds the files that the command has changed or deleted.
+ */
 import { chmod } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
@@ -22,11 +26,14 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { Mirrored, MirroredEntry } from './mirrored.ts';
 
+/** The worker must be able to enter and change every folder, whatever its mode on the submitter. */
+const ownerAccess = 0o700;
+
 export interface MirrorOptions {
   readonly store: ContentStore;
   readonly index: TreeIndex;
   readonly ignore: IgnorePatterns;
-  /** Paths that belong to the folder although no rule ignores them. */
+  /** Paths that the set-up has installed. Scans treat them as ignored, even if no rule ignores them. */
   readonly kept: readonly string[];
 }
 
@@ -36,8 +43,9 @@ interface UpdateOptions extends MirrorOptions, TimeOptions {
 }
 
 /**
- * Makes a folder equal to `entries` except for its ignored files, and writes only what differs. No process may be using the
- * folder. An earlier one may have left links anywhere, so only paths that the scan has found are touched.
+ * Makes a folder equal to `entries`, apart from its ignored files, and writes only the entries that differ. No process
+ * may be using the folder. An earlier command may have left symlinks anywhere, so only paths that the scan has found
+ * are touched.
  */
 export async function updateMirror(
   root: string,
@@ -46,38 +54,47 @@ export async function updateMirror(
 ): Promise<Map<string, MirroredEntry>> {
   const { before, index } = options;
   const wanted = withParents(entries);
-  const isKnown = (path: string): boolean => wanted.has(path) || before.has(path);
+  const isMirrorPath = (path: string): boolean => wanted.has(path) || before.has(path);
   let oldParents: ReadonlySet<string> | undefined;
-  const isIncluded = (path: string): boolean =>
-    isKnown(path) ||
-    (oldParents ??= parentsOf(before.keys())).has(path) ||
-    // A commit or tag that a command made here would change what git answers later.
-    isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
-  let { found, ignored } = await scan(options, isIncluded);
-  while (await settleOldFolders(root, { wanted, found, before, index }))
-    ({ found, ignored } = await scan(options, isIncluded));
-  const mirrored = await reconcile(root, wanted, { found, ignored }, options);
+  const isIncluded = (path: string): boolean => {
+    if (isMirrorPath(path)) return true;
+    oldParents ??= parentsOf(before.keys());
+    if (oldParents.has(path)) return true;
+    // A `.git` folder that was sent is mirrored exactly: a commit or tag left by a command would change git's later answers.
+    const gitFolder = /^(.*\/)?\.git(?=\/)/.exec(path)?.[0];
+    return gitFolder !== undefined && isMirrorPath(gitFolder);
+  };
+
+  let tree = await scan(options, isIncluded);
+  while (await settleOldFolders(root, { wanted, found: tree.found, before, index }))
+    tree = await scan(options, isIncluded);
+  const mirrored = await reconcile(root, wanted, tree, options);
+
+  const { found, ignored } = tree;
   const isChangedRuleFile = (path: string): boolean =>
     affectsIgnoreRules(path) && found.get(path) !== mirrored.get(path)?.stamp;
   if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRuleFile)) return mirrored;
   // The first scan used the old ignore files. Remove files that are no longer ignored, or they would be returned as results.
-  const again = await scan(options, isIncluded);
-  return reconcile(root, wanted, again, { ...options, before: mirrored });
+  const treeWithNewRules = await scan(options, isIncluded);
+  return reconcile(root, wanted, treeWithNewRules, { ...options, before: mirrored });
 }
 
 const affectsIgnoreRules = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
 
-/** What a command has left in a folder, as `changesIn` found it. */
+/** The previous task in a workspace: its changes as `changesIn` found them, and its inputs. */
 export interface LastUse extends Changes {
+  /** The inputs that all tasks of the job get. */
   readonly shared: readonly StagedEntry[];
+  /** The inputs of this task alone. */
   readonly own: readonly StagedEntry[];
 }
 
 const sharedWithParents = new WeakMap<readonly StagedEntry[], ReadonlyMap<string, StagedEntry>>();
 
 /**
- * Like `updateMirror` for the next task of a job, but looks only at the paths that the last one touched. Returns null if that would
- * not do. Otherwise it changes `before`, and returns it.
+ * A faster `updateMirror` for the next task of the same job. It does not scan, and handles only the paths that the last
+ * task changed and the two tasks' own inputs. Updates `options.before` in place and returns it. Returns null if a full
+ * update is needed.
  */
 export async function revertMirror(
   root: string,
@@ -86,28 +103,32 @@ export async function revertMirror(
   options: UpdateOptions & { readonly before: Map<string, MirroredEntry> },
 ): Promise<Map<string, MirroredEntry> | null> {
   if (shared !== last.shared || last.touched.some(affectsIgnoreRules)) return null;
-  const common = sharedWithParents.get(shared) ?? withParents(shared);
-  sharedWithParents.set(shared, common);
-  const items = withParents(own);
-  const oldItems = withParents(last.own);
-  if ([...items.keys()].some((path) => last.ignored.has(path))) return null;
-  const changed = [...last.touched, ...oldItems.keys(), ...items.keys()];
+  const sharedEntries = sharedWithParents.get(shared) ?? withParents(shared);
+  sharedWithParents.set(shared, sharedEntries);
+  const taskEntries = withParents(own);
+  const lastTaskEntries = withParents(last.own);
+  if ([...taskEntries.keys()].some((path) => last.ignored.has(path))) return null;
+
+  const changed = [...last.touched, ...lastTaskEntries.keys(), ...taskEntries.keys()];
   const paths = [...new Set([...changed, ...parentsOf(changed)])].sort(compareText);
-  const among = <Value>(valueAt: (path: string) => Value | undefined): Map<string, Value> =>
-    new Map(paths.flatMap((path) => [valueAt(path) ?? []].flat().map((value) => [path, value as Value] as const)));
-  const wanted = among((path) => common.get(path) ?? items.get(path));
-  const reverted = await reconcile(
-    root,
-    wanted,
-    { found: among((path) => last.found.get(path)), ignored: last.ignored },
-    options,
-  );
+  const wanted = new Map<string, StagedEntry>();
+  const found = new Map<string, FileStat>();
+  for (const path of paths) {
+    const entry = sharedEntries.get(path) ?? taskEntries.get(path);
+    if (entry !== undefined) wanted.set(path, entry);
+    const stat = last.found.get(path);
+    if (stat !== undefined) found.set(path, stat);
+  }
+
+  const reverted = await reconcile(root, wanted, { found, ignored: last.ignored }, options);
   for (const path of paths) options.before.delete(path);
   for (const [path, entry] of reverted) options.before.set(path, entry);
   return options.before;
 }
 
-/** Makes the paths that are `found` or `wanted` as they are wanted. */
+/**
+ * Removes the `found` paths that are unwanted or out of date, and writes the `wanted` entries that are then missing.
+ */
 async function reconcile(
   root: string,
   wanted: ReadonlyMap<string, StagedEntry>,
@@ -120,7 +141,7 @@ async function reconcile(
   const surplus: [string, FileStat][] = [];
   for (const [path, stamp] of found) {
     const entry = wanted.get(path);
-    const known = before.get(path);
+    const previous = before.get(path);
     if (entry?.type === 'folder' && stamp.type === 'folder') {
       const folder = {
         entry,
@@ -128,83 +149,110 @@ async function reconcile(
       };
       mirrored.set(path, folder);
       keptFolders.push(folder);
-    } else if (entry !== undefined && known !== undefined && isCurrent(entry, stamp, known))
-      mirrored.set(path, known.entry === entry && known.stamp === stamp ? known : { entry, stamp });
-    else surplus.push([path, stamp]);
+    } else if (entry !== undefined && previous !== undefined && isCurrent(entry, stamp, previous)) {
+      // Reusing the object saves an allocation for each unchanged file.
+      const isIdentical = previous.entry === entry && previous.stamp === stamp;
+      mirrored.set(path, isIdentical ? previous : { entry, stamp });
+    } else surplus.push([path, stamp]);
   }
+
+  // In reverse order, a folder comes after its contents.
   for (const [path, { type }] of surplus.reverse()) {
     // A folder that still holds ignored files stays, as with git.
     if (type === 'folder' && !wanted.has(path)) await removeIfEmpty(join(root, path));
     else if (!(await removeTree(join(root, path))))
       throw failureError('bad-input', msg('files.mountedInWorkspace', { path: readableName(join(root, path)) }));
   }
+
   const missing = [...wanted.values()].filter(({ path }) => !mirrored.has(path));
   const hasLeftovers = [...ignored.keys()].some((path) => !isBytecode(path));
   const written: StagedEntry[] = [];
-  for (const entry of await fetch(missing))
-    if (entry.type === 'file')
-      written.push({ ...entry, modifiedMs: await timeFor(entry, found.get(entry.path), hasLeftovers, options) });
-    else written.push(entry.type === 'folder' ? { ...entry, mode: entry.mode | 0o700 } : entry);
-  // Writing and removing files has changed the times of their folders.
-  const disturbed = new Set([...surplus.map(([path]) => path), ...missing.map(({ path }) => path)].map(posix.dirname));
-  for (const { entry, stamp } of keptFolders)
-    if (entry.modifiedMs !== null && (disturbed.has(entry.path) || Math.abs(stamp.modifiedMs - entry.modifiedMs) >= 1))
-      written.push({ ...entry, mode: entry.mode | 0o700 });
+  for (const entry of await fetch(missing)) {
+    if (entry.type === 'file') {
+      const modifiedMs = await timeFor(entry, found.get(entry.path), hasLeftovers, options);
+      written.push({ ...entry, modifiedMs });
+    } else if (entry.type === 'folder') written.push({ ...entry, mode: entry.mode | ownerAccess });
+    else written.push(entry);
+  }
+
+  // Writing or removing a file changes the time of its folder. Unpacking the folder's entry again restores that time.
+  const changedPaths = [...surplus.map(([path]) => path), ...missing.map(({ path }) => path)];
+  const changedFolders = new Set(changedPaths.map(posix.dirname));
+  for (const { entry, stamp } of keptFolders) {
+    if (entry.modifiedMs === null) continue;
+    const hasWrongTime = changedFolders.has(entry.path) || Math.abs(stamp.modifiedMs - entry.modifiedMs) >= 1;
+    if (hasWrongTime) written.push({ ...entry, mode: entry.mode | ownerAccess });
+  }
+
   if (written.length > 0) unwrapResult(await store.unpack(written, root));
   for (const [path, entry] of await stampEntries(root, missing, store)) mirrored.set(path, entry);
   return mirrored;
 }
 
-/** What commands have done to a folder since it was mirrored, without ignored files. */
+/** The changes that commands have made to a folder since it was mirrored, apart from ignored files. */
 export interface Changes extends TreeScan {
   readonly changed: readonly SelectedEntry[];
   readonly deleted: readonly string[];
-  /** The paths of both. */
+  /** The paths of the `changed` and `deleted` entries. */
   readonly touched: readonly string[];
 }
 
 export async function changesIn(root: string, mirrored: Mirrored, options: MirrorOptions): Promise<Changes> {
   const { found, ignored } = await scan(options, (path) => mirrored.has(path));
   const changed: [string, FileStat][] = [];
-  let known = 0;
+  let mirroredFoundCount = 0;
   for (const [path, stamp] of found) {
     const before = mirrored.get(path);
-    if (before !== undefined) known++;
+    if (before !== undefined) mirroredFoundCount++;
     if (before === undefined || !isCurrent(before.entry, stamp, before)) changed.push([path, stamp]);
   }
-  const deleted = known === mirrored.size ? [] : [...mirrored.keys()].filter((path) => !found.has(path));
+
+  const deleted = mirroredFoundCount === mirrored.size ? [] : [...mirrored.keys()].filter((path) => !found.has(path));
   const touched = [...changed.map(([path]) => path), ...deleted];
   return { changed: await toEntries(root, changed), deleted, touched, found, ignored };
 }
 
-/** What is in the kept paths, apart from packages, ignored files and the project's own. */
+/**
+ * Scans the paths that the set-up has installed, where a command may write results too. Leaves out package folders,
+ * ignored files and the project's files.
+ */
 export async function scanKept(
   root: string,
   mirrored: Mirrored,
   { store, ignore, kept }: MirrorOptions,
 ): Promise<TreeScan['found']> {
-  const packages = new Set(kept.filter((path) => isPackageFolder(root, path)));
-  const tops = kept.filter((path) => !packages.has(path));
-  if (tops.length === 0) return new Map();
-  const parents = parentsOf(tops);
+  const packageFolders = new Set(kept.filter((path) => isPackageFolder(root, path)));
+  const scannedPaths = kept.filter((path) => !packageFolders.has(path));
+  if (scannedPaths.length === 0) return new Map();
+  const parents = parentsOf(scannedPaths);
   const { found } = await scanTree(root, {
     statReader: store.statReader,
     ignore,
     entriesMax: Infinity,
-    override: (path) => parents.has(path) || (!packages.has(path) && isInstalled(tops, path) && undefined),
+    override: (path) => {
+      if (parents.has(path)) return true;
+      if (packageFolders.has(path) || !isInstalled(scannedPaths, path)) return false;
+      // The ignore rules decide about the paths that remain.
+      return undefined;
+    },
   });
   return new Map([...found].filter(([path]) => !mirrored.has(path) && !parents.has(path)));
 }
 
-const scan = ({ index, ignore, kept }: MirrorOptions, isKnown: (path: string) => boolean): Promise<TreeScan> =>
+/**
+ * Scans the folder. Paths that pass `isMirrorPath` are included even if ignored, and other installed paths are left
+ * out.
+ */
+const scan = ({ index, ignore, kept }: MirrorOptions, isMirrorPath: (path: string) => boolean): Promise<TreeScan> =>
   index.scan({
     ignore,
     override: (path) => {
-      if (isKnown(path)) return true;
+      if (isMirrorPath(path)) return true;
       return isInstalled(kept, path) ? false : undefined;
     },
   });
 
+/** Returns the entries by path, with an entry added for each parent folder that has none. */
 function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {
   const all = new Map(entries.map((entry) => [entry.path, entry]));
   for (const path of parentsOf(all.keys()))
@@ -212,24 +260,34 @@ function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, Stage
   return all;
 }
 
+/** Pairs entries that have just been written with their stats. */
 async function stampEntries(
   root: string,
   entries: readonly StagedEntry[],
   { statReader }: ContentStore,
 ): Promise<Mirrored> {
   const stamps = await statReader.stat(entries.map(({ path }) => `${root}/${path}`));
-  return new Map(entries.flatMap((entry, at) => (stamps[at] ? [[entry.path, { entry, stamp: stamps[at] }]] : [])));
+  const mirrored = new Map<string, MirroredEntry>();
+  for (const [index, entry] of entries.entries()) {
+    const stamp = stamps[index];
+    if (stamp) mirrored.set(entry.path, { entry, stamp });
+  }
+  return mirrored;
 }
 
-/** Windows has no such permissions. */
+/** Always true on Windows, which has no permission bits. */
 const hasModeOf = ({ mode }: StagedFolder, stamp: FileStat): boolean =>
-  stamp.mode === (mode | 0o700) || process.platform === 'win32';
+  stamp.mode === (mode | ownerAccess) || process.platform === 'win32';
 
+/** Gives the folder at `path` the entry's mode, and returns its updated stat. A failure is ignored. */
 async function withModeOf({ mode }: StagedFolder, path: string, stamp: FileStat): Promise<FileStat> {
-  const wanted = mode | 0o700;
+  const wanted = mode | ownerAccess;
   return (await succeeds(chmod(toFsPath(path), wanted))) ? { ...stamp, mode: wanted } : stamp;
 }
 
+/**
+ * Whether a path whose stat is now `stamp` is unchanged since it was mirrored as `before`, and still equals `entry`.
+ */
 function isCurrent(entry: StagedEntry, stamp: FileStat, before: MirroredEntry | undefined): boolean {
   if (entry.type === 'folder') return stamp.type === 'folder' && stamp.mode === before?.stamp.mode;
   if (before === undefined || !hasSameStat(before.stamp, stamp)) return false;

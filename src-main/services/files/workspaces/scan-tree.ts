@@ -5,6 +5,9 @@ export interface SingleScanOptions extends ScanOptions {
   readonly statReader: TreeReader;
 }
 
-/** Scans a folder once. See `TreeIndex.scan`. */
+/**
+ * Lists a folder recursively with its ignore rules applied, without keeping an index for later scans. See
+ * `TreeIndex.scan`.
+ */
 export const scanTree = (root: string, options: SingleScanOptions): Promise<TreeScan> =>
   new TreeIndex(root, options.statReader).scan(options);

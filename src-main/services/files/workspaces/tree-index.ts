@@ -1,6 +1,6 @@
 /**
- * Scans a folder again and again, like git with its index and untracked cache. A scan stats the known paths in one batch, lists only the
- * folders whose times have changed, and applies ignore rules only to new names.
+ * Makes repeated scans of a project or a workspace fast, like git's index and untracked cache. A scan stats the known
+ * paths in one batch, lists only the folders whose times have changed, and applies ignore rules only to new names.
  */
 import { join } from 'node:path';
 import { failureError, FailureError } from '../../../../shared/domain/failure.ts';
@@ -19,7 +19,9 @@ import type { Clock } from '../../../ports/clock.ts';
 export interface ScanOptions {
   /** Patterns that apply besides the tree's own ignore files. */
   readonly ignore: IgnorePatterns;
-  /** Whether a path is included (true) or left out (false) whatever the rules say. */
+  /**
+   * Returns true to include a path or false to leave it out, whatever the rules say, and undefined to let them decide.
+   */
   readonly override?: (path: string) => boolean | undefined;
   readonly git?: GitRules | undefined;
   readonly entriesMax?: number;
@@ -40,9 +42,9 @@ export class TreeIndex {
   readonly #statReader: TreeReader;
   readonly #clock: Pick<Clock, 'wall'> | undefined;
   readonly #rules: IndexRules;
-  #top: IndexFolder;
-  /** The top, and the entries of all folders that the last scan has entered. */
-  #known: IndexEntry[] = [];
+  #rootFolder: IndexFolder;
+  /** The root's entry, and the entries of all folders that the last scan has entered. */
+  #knownEntries: IndexEntry[] = [];
 
   /** Without a clock, every scan lists every folder. */
   constructor(root: string, statReader: TreeReader, clock?: Pick<Clock, 'wall'>) {
@@ -50,24 +52,27 @@ export class TreeIndex {
     this.#root = root;
     this.#statReader = statReader;
     this.#rules = new IndexRules(root);
-    this.#top = this.#forget();
+    this.#rootFolder = this.#reset();
   }
 
-  /** Lists the folder without what its ignore files exclude. Never follows a link. Calls must not overlap. Throws a FailureError. */
+  /**
+   * Lists the folder recursively, except for ignored paths. Never follows a symlink. Calls must not overlap. Throws a
+   * FailureError.
+   */
   async scan({ ignore, git, override, entriesMax = 2 * tasksPerJobMax }: ScanOptions): Promise<TreeScan> {
     try {
-      // A known path may now lie behind a link or in a closed folder.
+      // A stat can fail because a known path now lies behind a symlink or in an unreadable folder.
       await this.#refreshStats().catch(() => this.#startOver());
       this.#rules.use(ignore, git);
       let count = 0;
-      for (let level = [this.#top]; level.length > 0; level = level.flatMap(subfoldersOf)) {
-        await this.#list(level.filter((folder) => !hasCurrentList(folder)));
+      for (let level = [this.#rootFolder]; level.length > 0; level = level.flatMap(subfoldersOf)) {
+        await this.#list(level.filter((folder) => !hasCurrentListing(folder)));
         for (const folder of level) count += this.#select(folder, override);
         if (count > entriesMax) throw tooManyFiles();
       }
       return this.#collect();
     } catch (error) {
-      this.#forget();
+      this.#reset();
       if (error instanceof FailureError) throw error;
       const { path = this.#root } = error as NodeJS.ErrnoException;
       throw new FailureError(readFailure(readableName(path), error), { cause: error });
@@ -76,60 +81,66 @@ export class TreeIndex {
     }
   }
 
-  /** Whether the rules exclude a folder that the last scan has entered all the same. */
+  /** Whether `path` is an ignored folder that the last scan has entered because of its `override`. */
   isIgnored(path: string): boolean {
-    let folder: IndexFolder | undefined = this.#top;
+    let folder: IndexFolder | undefined = this.#rootFolder;
     for (const name of path.split('/')) folder = folder?.entries.find((entry) => entry.name === name)?.folder;
     return folder !== undefined && folder.parent !== null && this.#rules.excludes(folder.parent, folder.entry);
   }
 
-  #forget(): IndexFolder {
-    // The dot follows a link to the folder itself.
+  #reset(): IndexFolder {
+    // The trailing `/.` makes the stat follow the root if that is a symlink.
     const entry: IndexEntry = { name: '', path: '', absolute: `${this.#root}/.`, stat: null, isIncluded: true };
-    this.#known = [entry];
-    this.#top = newFolder(entry, null);
-    return this.#top;
+    this.#knownEntries = [entry];
+    this.#rootFolder = newFolder(entry, null);
+    return this.#rootFolder;
   }
 
   #startOver(): Promise<void> {
-    this.#forget();
+    this.#reset();
     return this.#refreshStats();
   }
 
   async #refreshStats(): Promise<void> {
-    const entries = this.#known;
+    const entries = this.#knownEntries;
     const stats = await this.#statReader.stat(
       entries.map(({ absolute }) => absolute),
       entries.map(({ stat }) => stat),
     );
-    for (const [at, entry] of entries.entries()) setStat(entry, stats[at] ?? null);
+    for (const [index, entry] of entries.entries()) setStat(entry, stats[index] ?? null);
   }
 
   async #list(folders: readonly IndexFolder[]): Promise<void> {
     if (folders.length === 0) return;
     const startedAt = this.#clock?.wall() ?? -Infinity;
     const listings = await this.#statReader.listAll(folders.map(({ entry }) => join(this.#root, entry.path)));
-    for (const [at, folder] of folders.entries()) {
+    for (const [index, folder] of folders.entries()) {
       const { stat, absolute } = folder.entry;
       const isSettled = stat !== null && startedAt - Math.max(stat.changedMs, stat.modifiedMs) > racyMs;
-      folder.listedAt = isSettled && this.#statReader.keepsFolderTimes(absolute, stat.device) ? stat : null;
-      folder.entries = this.#entriesOf(folder, listings[at] ?? { names: [], founds: [] });
+      folder.statWhenListed = isSettled && this.#statReader.keepsFolderTimes(absolute, stat.device) ? stat : null;
+      folder.entries = this.#entriesOf(folder, listings[index] ?? { names: [], founds: [] });
       folder.ruleFiles = undefined;
     }
   }
 
   #entriesOf(folder: IndexFolder, { names, founds }: FolderListing): IndexEntry[] {
     const prefix = folder.parent === null ? '' : `${folder.entry.path}/`;
-    const known = new Map(folder.entries.map((entry) => [entry.name, entry]));
-    return names.map((name, at) => {
+    const knownEntries = new Map(folder.entries.map((entry) => [entry.name, entry]));
+    return names.map((name, index) => {
       const path = prefix + name;
-      const entry = known.get(name) ?? { name, path, absolute: `${this.#root}/${path}`, stat: null, isIncluded: false };
-      setStat(entry, founds[at] ?? null);
+      const entry = knownEntries.get(name) ?? {
+        name,
+        path,
+        absolute: `${this.#root}/${path}`,
+        stat: null,
+        isIncluded: false,
+      };
+      setStat(entry, founds[index] ?? null);
       return entry;
     });
   }
 
-  /** Decides about the entries of a folder. Returns how many are included. */
+  /** Decides which entries of a folder are included, and returns their number. */
   #select(folder: IndexFolder, override: ScanOptions['override']): number {
     this.#rules.revalidate(folder);
     let count = 0;
@@ -145,29 +156,33 @@ export class TreeIndex {
   #collect(): TreeScan {
     const found = new Map<string, FileStat>();
     const ignored = new Map<string, FileStat>();
-    const known = [this.#top.entry];
+    const knownEntries = [this.#rootFolder.entry];
     const visit = (folder: IndexFolder): void => {
       for (const entry of folder.entries) {
-        known.push(entry);
-        if (entry.stat !== null) (entry.isIncluded ? found : ignored).set(entry.path, entry.stat);
+        knownEntries.push(entry);
+        if (entry.stat === null) continue;
+        if (entry.isIncluded) found.set(entry.path, entry.stat);
+        else ignored.set(entry.path, entry.stat);
       }
       for (const entry of folder.entries) if (entry.folder !== undefined) visit(entry.folder);
     };
-    visit(this.#top);
-    this.#known = known;
+    visit(this.#rootFolder);
+    this.#knownEntries = knownEntries;
     return { found, ignored };
   }
 }
 
-/** An unchanged entry keeps its object, which others may hold too. */
+/** An unchanged entry keeps its stat object, because `hasCurrentListing` and the mirror compare stats by identity. */
 function setStat(entry: IndexEntry, stat: FileStat | null): void {
   if (stat === entry.stat) return;
   if (stat?.type !== entry.stat?.type) entry.isExcluded = undefined;
-  if (stat === null || entry.stat === null || !hasSameStat(stat, entry.stat) || stat.mode !== entry.stat.mode)
-    entry.stat = stat;
+  const isUnchanged =
+    stat !== null && entry.stat !== null && hasSameStat(stat, entry.stat) && stat.mode === entry.stat.mode;
+  if (!isUnchanged) entry.stat = stat;
 }
 
-const hasCurrentList = ({ entry, listedAt }: IndexFolder): boolean => listedAt !== null && listedAt === entry.stat;
+const hasCurrentListing = ({ entry, statWhenListed }: IndexFolder): boolean =>
+  statWhenListed !== null && statWhenListed === entry.stat;
 
 const subfoldersOf = ({ entries }: IndexFolder): IndexFolder[] =>
   entries.map(({ folder }) => folder).filter((folder) => folder !== undefined);

@@ -17,20 +17,24 @@ import { removeFile } from '../../../os/single-files.ts';
 import { removeTree } from '../../../os/own-folders.ts';
 
 /**
- * Keeps what a command wrote in a workspace if its run ended without returning it, as after a crash or a cancellation. The next
- * run would otherwise overwrite those files. It returns them instead, in a folder of their own.
+ * Rescues the files that a command wrote in a workspace but never returned, for example after a crash or a
+ * cancellation. The next update would overwrite them, so they are copied aside, and the next job returns them in a
+ * separate folder.
  */
 export class UnreturnedFiles {
+  /**
+   * A file that names the job whose results have not been returned yet. Its ctime is the start of that job's command.
+   */
   readonly #marker: string;
-  readonly #rescued: string;
+  readonly #rescuedFolder: string;
   readonly #workspace: Workspace;
-  readonly #scanning: Pick<SingleScanOptions, 'statReader' | 'ignore'>;
+  readonly #scanOptions: Pick<SingleScanOptions, 'statReader' | 'ignore'>;
 
-  constructor(workspace: Workspace, scanning: Pick<SingleScanOptions, 'statReader' | 'ignore'>) {
+  constructor(workspace: Workspace, scanOptions: Pick<SingleScanOptions, 'statReader' | 'ignore'>) {
     this.#marker = join(workspace.directory, 'unreturned');
-    this.#rescued = join(workspace.directory, 'rescued');
+    this.#rescuedFolder = join(workspace.directory, 'rescued');
     this.#workspace = workspace;
-    this.#scanning = scanning;
+    this.#scanOptions = scanOptions;
   }
 
   /** Call before the command starts. Returns a time of the file system that separates its changes from all earlier ones. */
@@ -38,36 +42,45 @@ export class UnreturnedFiles {
     return nextFileTime(this.#marker, String(job));
   }
 
-  /** Call before the workspace is updated for a task of `job`, whose own earlier attempts do not count. */
-  async rescue(job: JobId, { shared, own }: Pick<LastUse, 'shared' | 'own'>): Promise<void> {
-    const earlier = Number(await readFile(this.#marker, 'utf8').catch(nullIfNotFound(this.#marker)));
-    if (earlier > 0 && earlier !== job) {
-      const { folder, record } = this.#workspace;
-      const { ctimeMs } = await stat(this.#marker);
-      const paths = new Set([...shared, ...own].map(({ path }) => path));
-      const override = (path: string) =>
-        isInGitFolder(path) || (record.installed.includes(path) && isPackageFolder(folder, path))
-          ? false
-          : paths.has(path) || undefined;
-      for (const [path, { type, changedMs }] of (
-        await scanTree(folder, { ...this.#scanning, override, entriesMax: Infinity })
-      ).found) {
-        if (type !== 'file' || changedMs < ctimeMs) continue;
-        const target = join(this.#rescued, english(msg('results.unfinishedFolder', { job: earlier })), path);
-        await mkdir(toFsPath(dirname(target)), { recursive: true });
-        await copyFile(toFsPath(join(folder, path)), toFsPath(target), constants.COPYFILE_FICLONE);
-      }
-    }
+  /**
+   * Call before the workspace is updated for a task of `job`. Files left by an earlier attempt of the same job are not
+   * rescued.
+   */
+  async rescue(job: JobId, inputs: Pick<LastUse, 'shared' | 'own'>): Promise<void> {
+    const earlierJob = Number(await readFile(this.#marker, 'utf8').catch(nullIfNotFound(this.#marker)));
+    if (earlierJob > 0 && earlierJob !== job) await this.#copyFilesWrittenBy(earlierJob, inputs);
     await removeFile(this.#marker);
   }
 
+  async #copyFilesWrittenBy(earlierJob: number, { shared, own }: Pick<LastUse, 'shared' | 'own'>): Promise<void> {
+    const { folder, record } = this.#workspace;
+    const { ctimeMs: startedAt } = await stat(this.#marker);
+    const inputPaths = new Set([...shared, ...own].map(({ path }) => path));
+    const override = (path: string): boolean | undefined => {
+      if (isInGitFolder(path)) return false;
+      if (record.installed.includes(path) && isPackageFolder(folder, path)) return false;
+      // The update overwrites an input even if it is ignored.
+      return inputPaths.has(path) ? true : undefined;
+    };
+    const { found } = await scanTree(folder, { ...this.#scanOptions, override, entriesMax: Infinity });
+
+    for (const [path, { type, changedMs }] of found) {
+      if (type !== 'file' || changedMs < startedAt) continue;
+      const target = join(this.#rescuedFolder, english(msg('results.unfinishedFolder', { job: earlierJob })), path);
+      await mkdir(toFsPath(dirname(target)), { recursive: true });
+      await copyFile(toFsPath(join(folder, path)), toFsPath(target), constants.COPYFILE_FICLONE);
+    }
+  }
+
+  /** The rescued files, which are returned with the current job's results. */
   async list(): Promise<readonly SelectedEntry[]> {
-    if (!existsSync(this.#rescued)) return [];
-    return toEntries(this.#rescued, (await scanTree(this.#rescued, { ...this.#scanning, override: () => true })).found);
+    if (!existsSync(this.#rescuedFolder)) return [];
+    const { found } = await scanTree(this.#rescuedFolder, { ...this.#scanOptions, override: () => true });
+    return toEntries(this.#rescuedFolder, found);
   }
 
   async markReturned(): Promise<void> {
     await removeFile(this.#marker);
-    if (existsSync(this.#rescued)) await removeTree(this.#rescued);
+    if (existsSync(this.#rescuedFolder)) await removeTree(this.#rescuedFolder);
   }
 }

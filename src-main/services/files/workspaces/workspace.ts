@@ -26,19 +26,27 @@ import type { Drop } from '../../../formats/followed-files.ts';
 
 type WorkspaceRecord = ValueOfRecord<typeof records.workspace>;
 
-/** Package managers rewrite these, which no task depends on. */
-const packageRecord = /[.-]lock(b|\.json|\.ya?ml)?$|package\.json$|\.egg-info\/|\.pyc$/;
+/**
+ * Lock files and similar metadata. Package managers rewrite them during a set-up, but no task depends on those edits.
+ */
+const packageMetadata = /[.-]lock(b|\.json|\.ya?ml)?$|package\.json$|\.egg-info\/|\.pyc$/;
+/** File times come from a clock that may lag behind the wall clock by this much. */
 const clockTickMs = 20;
 const noPatterns: IgnorePatterns = { exclude: [], git: [] };
 
-/** One copy of a project on a worker, with what its builds and its set-up have left there. */
+/**
+ * One copy of a project on a worker. It persists between jobs, with the files that builds and the `--setup` command
+ * have left in it, so that a later job transfers and rebuilds only the changes. `Workspaces` leases it to tasks.
+ */
 export class Workspace {
+  /** Holds the workspace's record and index, and the project's `folder`. */
   readonly directory: string;
-  /** As last measured. */
+  /** The size on disk, as of the last call of `measure`. */
   bytes = 0;
   /** The inputs that the set-up has changed since the last update. */
   editedInputs: string[] = [];
-  #measuredUse = -1;
+  /** The record's `usedAt` when `bytes` was measured. */
+  #usedAtWhenMeasured = -1;
   readonly #store: ContentStore;
   readonly #clock: Clock;
   #record: WorkspaceRecord;
@@ -47,7 +55,7 @@ export class Workspace {
   #index: TreeIndex | null = null;
   /** Set once a task's changes have been read, and until the next update. */
   lastUse: LastUse | null = null;
-  /** The ignored folders of which the user has been told that they are too large to check. */
+  /** The ignored folders that have already been reported to the user as too large to search for changes. */
   readonly uncheckedFolders = new Set<string>();
   #lastOutputs: { readonly job: JobId; readonly patterns: readonly string[] } | null = null;
 
@@ -68,7 +76,10 @@ export class Workspace {
     return this.#record;
   }
 
-  /** It has the project's own name, which tools such as Docker Compose use. */
+  /**
+   * The folder with the project's files. It has the same name as on the submitter, because tools such as Docker Compose
+   * use that.
+   */
   get folder(): string {
     return join(this.directory, 'copy', this.#record.name);
   }
@@ -79,7 +90,7 @@ export class Workspace {
     return packageFolders.filter((path) => !this.#mirrored?.has(path));
   }
 
-  /** The paths that belong to the workspace although no rule ignores them. */
+  /** The paths that the set-up has installed. They stay in the workspace even if no rule ignores them. */
   get keptPaths(): readonly string[] {
     const { installed, packageFolders = [] } = this.#record;
     return [...installed, ...packageFolders];
@@ -90,7 +101,11 @@ export class Workspace {
     return { store: this.#store, index: this.#index, kept: this.keptPaths, ignore };
   }
 
-  /** Drops the files that came back from a workspace, and that differ from the user's now. Call it before `update`. */
+  /**
+   * Removes the ignored files that were returned to the user and now differ from the user's version (see
+   * `drop-files.ts`). Empties the workspace if the job asks for that, or if it has missed drops that are no longer
+   * listed. Call it before `update`.
+   */
   async follow(
     { serial, emptiedAt, list }: FollowedState,
     { shared, own }: Pick<LastUse, 'shared' | 'own'>,
@@ -123,86 +138,101 @@ export class Workspace {
   ): Promise<Mirrored> {
     const last = this.lastUse;
     this.lastUse = null;
+
     // A command may have replaced the folder with a link, through which the project would be written elsewhere.
     const isIntact = isOwnPath(this.folder);
     if (!isIntact) await removeTree(join(this.directory, 'copy'));
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
-    const before = (this.#mirrored ??= await this.#readIndex());
-    // After a crash, the index may be older than the files, and a command may have run for longer than recorded.
-    const usedAt = (await succeeds(writeFile(join(this.directory, 'in-use'), '', { flag: 'wx' })))
-      ? this.#record.usedAt
-      : Infinity;
+    this.#mirrored ??= await this.#readIndex();
+    const before = this.#mirrored;
+
+    // `close` removes the marker. If it still exists, the last use ended in a crash: the index may be older than the
+    // files, and a command may have run for longer than recorded.
+    const wasClosed = await succeeds(writeFile(join(this.directory, 'in-use'), '', { flag: 'wx' }));
+    const usedAt = wasClosed ? this.#record.usedAt : Infinity;
     await this.#undoUnfinishedSetup();
+
     const { installed } = this.#record;
     const mirror = { ...this.mirrorOptions(options.ignore), kept: installed };
-    const updating = { ...options, ...mirror, clock: this.#clock, before, usedAt };
+    const updateOptions = { ...options, ...mirror, clock: this.#clock, before, usedAt };
     this.#isIndexSaved = false;
-    const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updating) : null;
+    const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updateOptions) : null;
     if (reverted !== null) return reverted;
-    this.#mirrored = await updateMirror(this.folder, [...entries.shared, ...entries.own], updating);
-    // The user may have deleted a file or folder of the set-up that had come back.
+    this.#mirrored = await updateMirror(this.folder, [...entries.shared, ...entries.own], updateOptions);
+
+    // An installed file or folder may have been returned to the user, who then deleted it. The update has removed it
+    // here too, so the set-up has to create it again.
     const isLost = (path: string): boolean => isInstalled(installed, path) && this.#mirrored?.has(path) === false;
     if (installed.length > 0 && [...before.keys()].some(isLost)) await this.repeatSetup();
     return this.#mirrored;
   }
 
   /**
-   * Removes the ignored files that this task and the job's last one here both name as their output. The submitter merges those, and would
-   * get the other task's lines again. Call it after `update`.
+   * Removes the ignored files that both this task and the job's previous task in this workspace name as an output. The
+   * submitter merges such files, and would otherwise get the previous task's lines twice. Call it after `update`.
    */
   async dropSharedOutputs(job: JobId, patterns: readonly string[]): Promise<void> {
-    const earlier = this.#lastOutputs?.job === job ? this.#lastOutputs.patterns : [];
+    const earlierPatterns = this.#lastOutputs?.job === job ? this.#lastOutputs.patterns : [];
     this.#lastOutputs = { job, patterns };
-    const shared = patterns
-      .filter((pattern) => earlier.includes(pattern))
+    const sharedOutputs = patterns
+      .filter((pattern) => earlierPatterns.includes(pattern))
       .map((pattern) => posix.normalize(pattern))
       .filter((path) => isSafeRelativePath(path) && !this.#mirrored?.has(path) && !isInstalled(this.keptPaths, path));
-    const stats = await this.#store.userFiles.inspect(shared.map((path) => join(this.folder, path)));
-    const files = shared.filter((_, at) => stats[at]?.type === 'file');
+    const stats = await this.#store.userFiles.inspect(sharedOutputs.map((path) => join(this.folder, path)));
+    const files = sharedOutputs.filter((_, index) => stats[index]?.type === 'file');
     await dropPaths(this.folder, files);
   }
 
-  /** Calls `run` unless the same set-up has succeeded here and its files still exist, and returns whether it did. If `run` throws, they are removed. */
+  /**
+   * Calls `run` unless the same set-up has already succeeded here and its files still exist. Returns whether `run` was
+   * called. If `run` throws, the files that it has created are removed.
+   */
   async setUp(setupKey: string, run: () => Promise<Pick<WorkspaceRecord, 'activation'> | void>): Promise<boolean> {
-    const present = await this.#store.statReader
+    const installedStats = await this.#store.statReader
       .stat(this.#record.installed.map((path) => join(this.folder, path)))
       .catch(() => [null]);
-    if (setupKey === this.#record.setupKey && !present.includes(null)) return false;
+    if (setupKey === this.#record.setupKey && !installedStats.includes(null)) return false;
+
     // After a crash, the index tells the project's files from those of the set-up.
     await this.saveIndex();
     await this.#save({ setupKey: undefined, setupStartedAt: this.#clock.wall() });
     try {
-      const learned = await run();
-      // A folder that has come back with results is the project's now, but still the set-up's too.
-      const shared = this.#record.installed.filter((path) => this.#mirrored?.has(path));
-      const installed = [...shared, ...(await this.#madeBySetup()).filter((path) => !isInstalled(shared, path))];
+      const setupResult = await run();
+      // An installed folder that was returned with results now belongs to the project, but it still counts as installed.
+      const alsoInProject = this.#record.installed.filter((path) => this.#mirrored?.has(path));
+      const madeBySetup = await this.#madeBySetup();
+      const installed = [...alsoInProject, ...madeBySetup.filter((path) => !isInstalled(alsoInProject, path))];
       const packageFolders = await findPackageFolders(this.folder, installed);
-      await this.#save({ ...learned, setupKey, setupStartedAt: undefined, installed, packageFolders });
+      await this.#save({ ...setupResult, setupKey, setupStartedAt: undefined, installed, packageFolders });
       return true;
     } finally {
       await this.#undoUnfinishedSetup();
     }
   }
 
-  /** Has the next update replace or remove these paths, although they lie among the set-up's. */
+  /**
+   * Treats these paths as the project's, although they lie in installed folders, so that the next update replaces or
+   * removes them.
+   */
   adopt(found: readonly (readonly [string, FileStamp])[]): void {
     if (found.length === 0 || this.#mirrored === null) return;
     this.lastUse = null;
     const mirrored = new Map(this.#mirrored);
-    // No file equals a folder's entry.
+    // The folder entry is a placeholder: it equals no file entry, so the update never takes such a file to be current.
     for (const [path, stamp] of found)
       mirrored.set(path, { stamp, entry: { type: 'folder', path, mode: 0o755, modifiedMs: null } });
     this.#mirrored = mirrored;
     this.#isIndexSaved = false;
   }
 
-  /** The next update undoes such edits, so the set-up has to make them again. */
+  /** Sets `editedInputs`. The next update undoes those edits, so if there are any, the set-up will run again. */
   async findEditedInputs(): Promise<void> {
-    const inputs = [...(this.#mirrored?.values() ?? [])].filter(({ entry }) => !packageRecord.test(entry.path));
+    const mirrored = [...(this.#mirrored?.values() ?? [])];
+    const inputs = mirrored.filter(({ entry }) => !packageMetadata.test(entry.path));
     const stats = await this.#store.statReader.stat(inputs.map(({ entry }) => join(this.folder, entry.path)));
     this.editedInputs = [];
-    for (const [at, { entry, stamp }] of inputs.entries()) {
-      const now = stats[at];
+    for (const [index, { entry, stamp }] of inputs.entries()) {
+      const now = stats[index];
       if (entry.type !== 'file' || now?.type !== 'file' || hasSameStat(now, stamp)) continue;
       const path = join(this.folder, entry.path);
       if (isOwnPath(dirname(path)) && !(await isSameFile(path, entry, this.#store))) this.editedInputs.push(entry.path);
@@ -210,18 +240,18 @@ export class Workspace {
     if (this.editedInputs.length > 0) await this.repeatSetup();
   }
 
-  /** Has the next use run the set-up again, on top of what it has installed. */
+  /** Makes the next task run the set-up again, on top of the files that it has already installed. */
   repeatSetup(): Promise<void> {
     this.lastUse = null;
     return this.#save({ setupKey: undefined });
   }
 
-  /** Has the next use remove what the set-up installed, and run it again. */
+  /** Makes the next task run the set-up from scratch, without the files that it has installed. */
   async forgetSetup(): Promise<void> {
     const { setupKey, packages, installed } = this.#record;
     if (setupKey === undefined) return;
     await this.#save({ setupKey: undefined, setupStartedAt: this.#clock.wall() });
-    // Undoing a set-up spares a project's older folders.
+    // In a project's workspace, `#undoUnfinishedSetup` spares the folders of earlier set-ups, so they are removed here.
     if (packages === undefined) for (const path of installed) await succeeds(removeTree(join(this.folder, path)));
   }
 
@@ -239,7 +269,7 @@ export class Workspace {
     this.lastUse = null;
   }
 
-  /** If the index is lost, files are merely written again. */
+  /** Saves which entry each file was written from. If this index is lost, the files are merely written again. */
   async saveIndex(): Promise<void> {
     if (this.#mirrored === null || this.#isIndexSaved) return;
     await new StoredRecord(records.workspaceIndex, this.directory).write([...this.#mirrored.values()]);
@@ -248,24 +278,26 @@ export class Workspace {
 
   async #readIndex(): Promise<Map<string, MirroredEntry>> {
     const index = await new StoredRecord(records.workspaceIndex, this.directory).read().catch(fallbackOnFailure(null));
-    return new Map(index?.map((each) => [each.entry.path, each]));
+    return new Map(index?.map((mirrored) => [mirrored.entry.path, mirrored]));
   }
 
+  /** Updates `bytes` if the workspace has been used since it was last measured. */
   async measure(): Promise<void> {
     const sizeOf = async (folder: string): Promise<number> => {
       const { names, founds } = await this.#store.statReader
         .list(folder, Number.MAX_SAFE_INTEGER)
         .catch(() => ({ names: [], founds: [] }));
       let bytes = 0;
-      for (const [at, name] of names.entries())
-        bytes += founds[at]?.type === 'folder' ? await sizeOf(join(folder, name)) : (founds[at]?.bytes ?? 0);
+      for (const [index, name] of names.entries())
+        bytes += founds[index]?.type === 'folder' ? await sizeOf(join(folder, name)) : (founds[index]?.bytes ?? 0);
       return bytes;
     };
     const { usedAt } = this.#record;
-    if (usedAt !== this.#measuredUse) this.bytes = await sizeOf(this.directory);
-    this.#measuredUse = usedAt;
+    if (usedAt !== this.#usedAtWhenMeasured) this.bytes = await sizeOf(this.directory);
+    this.#usedAtWhenMeasured = usedAt;
   }
 
+  /** Returns the topmost paths outside the project's files that this set-up or an earlier one has created. */
   async #madeBySetup(): Promise<string[]> {
     const { installed, setupStartedAt = 0 } = this.#record;
     const override = (path: string): boolean => this.#mirrored?.has(path) === true;
@@ -275,17 +307,18 @@ export class Workspace {
       override,
     });
     // A set-up that changes only files deep inside a package folder leaves no trace on the folder itself.
-    return [...ignored].flatMap(([path, { changedMs }]) =>
-      changedMs > setupStartedAt - clockTickMs || isInstalled(installed, path) || isPackageFolder(this.folder, path)
-        ? path
-        : [],
-    );
+    const isFromSetup = (path: string, { changedMs }: FileStamp): boolean =>
+      changedMs > setupStartedAt - clockTickMs || isInstalled(installed, path) || isPackageFolder(this.folder, path);
+    return [...ignored].filter(([path, stamp]) => isFromSetup(path, stamp)).map(([path]) => path);
   }
 
+  /** Removes the files of a set-up that has failed or was interrupted, if there is one. */
   async #undoUnfinishedSetup(): Promise<void> {
     const { setupStartedAt, installed, packages } = this.#record;
     if (setupStartedAt === undefined) return;
-    // The folders of an earlier set-up may hold what commands have written since, such as checkpoints.
+
+    // The folders of an earlier set-up are spared, because commands may have written files there since, such as
+    // checkpoints. In those folders, only the files that the unfinished set-up has changed are removed.
     const spared = packages === undefined ? installed.filter((path) => !isPackageFolder(this.folder, path)) : [];
     const parents = parentsOf(spared);
     const { found } = await scanTree(this.folder, {
@@ -294,9 +327,12 @@ export class Workspace {
       entriesMax: Infinity,
       override: (path) => parents.has(path) || isInstalled(spared, path),
     });
-    const touched = [...found].flatMap(([path, { type, changedMs }]) =>
-      type !== 'folder' && changedMs > setupStartedAt - clockTickMs && !this.#mirrored?.has(path) ? path : [],
-    );
+
+    const touched: string[] = [];
+    for (const [path, { type, changedMs }] of found) {
+      const isChangedFile = type !== 'folder' && changedMs > setupStartedAt - clockTickMs;
+      if (isChangedFile && !this.#mirrored?.has(path)) touched.push(path);
+    }
     const made = (await this.#madeBySetup()).filter((path) => !isInstalled(spared, path));
     for (const path of [...touched, ...made]) await removeTree(join(this.folder, path));
     for (const [path, { type }] of [...found].reverse())

@@ -11,18 +11,20 @@ import { Workspace } from './workspace.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { listOwn, removeTree } from '../../../os/own-folders.ts';
 
+/** The index of a workspace is saved once it has been idle for this long. */
 const saveAfterMs = 60_000;
-/** Someone who edits and builds is back within this time. */
+/** An idle workspace stays in memory for this long, which covers the pauses of a user who edits and builds. */
 const unloadAfterMs = 15 * 60_000;
+/** A workspace that has not been used for this long is deleted. */
 const unusedMsMax = 30 * 24 * 3_600_000;
 
 export interface WorkspaceRequest {
   readonly submitter: NodeId;
   readonly id: string;
   readonly name: string;
-  /** Tasks with the same key only read the workspace, and may use it together. Null for one that works in it. */
+  /** Tasks with the same key only read the workspace, and may use it together. Null for a task that runs inside it. */
   readonly sharingKey: string | null;
-  /** Present for an environment. */
+  /** Present if the workspace holds a package environment instead of a project. */
   readonly packages?: readonly string[];
 }
 
@@ -30,7 +32,10 @@ export interface WorkspaceLease {
   readonly workspace: Workspace;
   /** Runs `work` unless another task that shares the workspace has already done so successfully. */
   prepare(work: () => Promise<void>): Promise<void>;
-  /** Call when the task's process has ended. If no other is left, runs `collect`, which returns whether the workspace was written to. */
+  /**
+   * Call when the task's process has ended. If no other task is running, this calls `collect`, which returns whether
+   * tasks have written to the workspace. If they have, the next task prepares it again.
+   */
   finish(collect: (preparedAt: number) => Promise<boolean>): Promise<void>;
   /** Call when the task has given up its slot, and only needs the copy for its results. */
   leaveSlot(): void;
@@ -39,11 +44,12 @@ export interface WorkspaceLease {
   discard(): Promise<void>;
 }
 
+/** One of a project's workspaces, with the state of its leases. */
 interface Copy {
   readonly workspace: Workspace;
   users: number;
   sharingKey: string | null;
-  /** On the file system's clock. */
+  /** When the workspace was prepared for its current leases, on the file system's clock; null if it has not been. */
   preparedAt: number | null;
   /** The leases whose process may be running. */
   readonly running: Set<WorkspaceLease>;
@@ -51,7 +57,10 @@ interface Copy {
   readonly finishing: Set<WorkspaceLease>;
 }
 
-/** The workspaces on this machine. Runs of a project at the same time get different copies: one for each slot, and a spare. */
+/**
+ * Leases this machine's workspaces to tasks, and deletes old ones. Tasks that run in a project at the same time get
+ * different copies of it: at most one for each slot, and a spare.
+ */
 export class Workspaces {
   readonly #directory: string;
   readonly #store: ContentStore;
@@ -100,22 +109,30 @@ export class Workspaces {
     );
   }
 
-  /** Like `lease`, but waits for a copy whose task is finishing, unless that is the spare. */
+  /**
+   * Like `lease`, but avoids creating a copy when one is about to be released. One copy may be held by tasks that are
+   * only returning their results: it is the spare. If more are, and none is free, this waits for a release.
+   */
   async leaseWhenFree(request: WorkspaceRequest, signal: AbortSignal): Promise<WorkspaceLease> {
     for (;;) {
       signal.throwIfAborted();
-      const copies = this.#copiesOf(projectOf(request));
-      const finishing = copies.filter(({ users, finishing }) => users > 0 && finishing.size === users);
-      if (freeCopyAmong(copies, request) !== undefined || finishing.length <= 1) return this.lease(request);
+      const copies = this.#copiesOf(projectKeyOf(request));
+      const finishingCopies = copies.filter(({ users, finishing }) => users > 0 && finishing.size === users);
+      if (freeCopyAmong(copies, request) !== undefined || finishingCopies.length <= 1) return this.lease(request);
       await unlessAborted(this.#nextRelease.promise, signal);
     }
   }
 
   lease(request: WorkspaceRequest): WorkspaceLease {
     const { sharingKey } = request;
-    const copy = freeCopyAmong(this.#copiesOf(projectOf(request)), request) ?? this.#create(request);
+    const copy = freeCopyAmong(this.#copiesOf(projectKeyOf(request)), request) ?? this.#create(request);
     const { workspace } = copy;
-    if (copy.users++ === 0) Object.assign(copy, { sharingKey, preparedAt: null });
+    if (copy.users === 0) {
+      copy.sharingKey = sharingKey;
+      copy.preparedAt = null;
+    }
+    copy.users++;
+
     const lease: WorkspaceLease = {
       workspace,
       prepare: (work) =>
@@ -127,14 +144,18 @@ export class Workspaces {
       finish: (collect) =>
         this.#mutex.run(workspace.directory, async () => {
           copy.running.delete(lease);
-          if (copy.running.size === 0 && copy.preparedAt !== null && (await collect(copy.preparedAt)))
-            copy.preparedAt = null;
+          if (copy.running.size > 0 || copy.preparedAt === null) return;
+          const wasWritten = await collect(copy.preparedAt);
+          if (wasWritten) copy.preparedAt = null;
         }),
-      leaveSlot: () => void copy.finishing.add(lease),
+      leaveSlot: () => {
+        copy.finishing.add(lease);
+      },
       release: () => {
         copy.running.delete(lease);
         copy.finishing.delete(lease);
-        if (--copy.users === 0) void this.#maintain(workspace.directory, () => workspace.close());
+        copy.users--;
+        if (copy.users === 0) void this.#maintain(workspace.directory, () => workspace.close());
         this.#nextRelease.resolve();
         this.#nextRelease = Promise.withResolvers();
       },
@@ -148,6 +169,7 @@ export class Workspaces {
     for (const copy of this.#copies.values()) {
       const { workspace } = copy;
       const { directory } = workspace;
+      // Wait for a pending `close`, which updates `usedAt`.
       if (copy.users === 0) await this.#mutex.run(directory, async () => undefined);
       const idleMs = copy.users === 0 ? this.#clock.wall() - workspace.record.usedAt : 0;
       if (idleMs > unusedMsMax || (copy.users === 0 && this.#isSurplus(copy))) await this.#remove(directory);
@@ -160,10 +182,12 @@ export class Workspaces {
   /** Removes idle workspaces, least recently used first, until `bytes` are freed. Returns the bytes freed. */
   async evict(bytes: number): Promise<number> {
     let freed = 0;
-    for (const copy of [...this.#copies.values()].sort(
+    const oldestFirst = [...this.#copies.values()].sort(
       (a, b) => a.workspace.record.usedAt - b.workspace.record.usedAt,
-    )) {
-      if (freed >= bytes || copy.users > 0 || this.#copies.get(copy.workspace.directory) !== copy) continue;
+    );
+    for (const copy of oldestFirst) {
+      const isAlreadyRemoved = this.#copies.get(copy.workspace.directory) !== copy;
+      if (freed >= bytes || copy.users > 0 || isAlreadyRemoved) continue;
       await this.#remove(copy.workspace.directory);
       freed += copy.workspace.bytes;
     }
@@ -176,14 +200,17 @@ export class Workspaces {
       await this.#maintain(workspace.directory, () => workspace.unload());
   }
 
-  /** The lowest number first. */
+  /** The copies of a project, whose folders are named `PROJECT-NUMBER`, in the order of their numbers. */
   #copiesOf(project: string): readonly Copy[] {
     return [...this.#copies.values()]
       .filter(({ workspace }) => basename(workspace.directory).startsWith(`${project}-`))
       .sort((one, other) => numberOf(one) - numberOf(other));
   }
 
-  /** Release 0.7 made any number of copies, and the owner may have lowered the slots. */
+  /**
+   * Whether a project has more copies than it may. Release 0.7 had no limit, and the machine's owner may have lowered
+   * the slots.
+   */
   #isSurplus(copy: Copy): boolean {
     const [project = ''] = basename(copy.workspace.directory).split('-');
     return this.#copiesOf(project).indexOf(copy) > this.#slots();
@@ -191,11 +218,17 @@ export class Workspaces {
 
   #create(request: WorkspaceRequest): Copy {
     const { name, submitter, packages } = request;
-    const directoryOf = (number: number): string => join(this.#directory, `${projectOf(request)}-${number}`);
-    let unused = 1;
-    while (this.#copies.has(directoryOf(unused))) unused++;
-    const record = { name, submitter, usedAt: 0, installed: [], packages: packages && [...packages] };
-    return this.#add(new Workspace(directoryOf(unused), this.#store, this.#clock, record));
+    const directoryOf = (number: number): string => join(this.#directory, `${projectKeyOf(request)}-${number}`);
+    let freeNumber = 1;
+    while (this.#copies.has(directoryOf(freeNumber))) freeNumber++;
+    const record = {
+      name,
+      submitter,
+      usedAt: 0,
+      installed: [],
+      packages: packages === undefined ? undefined : [...packages],
+    };
+    return this.#add(new Workspace(directoryOf(freeNumber), this.#store, this.#clock, record));
   }
 
   #add(workspace: Workspace): Copy {
@@ -219,6 +252,7 @@ export class Workspaces {
     );
   }
 
+  /** Runs housekeeping under the workspace's mutex. A failure is only logged. */
   async #maintain(directory: string, work: () => Promise<unknown>): Promise<void> {
     await this.#mutex
       .run(directory, work)
@@ -228,7 +262,7 @@ export class Workspaces {
   }
 }
 
-const projectOf = ({ submitter, id }: WorkspaceRequest): string =>
+const projectKeyOf = ({ submitter, id }: WorkspaceRequest): string =>
   createHash('sha256').update(`${submitter}/${id}`).digest('hex').slice(0, 20);
 
 const numberOf = ({ workspace }: Copy): number => Number(/\d+$/.exec(workspace.directory)?.[0]);

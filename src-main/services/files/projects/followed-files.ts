@@ -1,7 +1,9 @@
 /**
- * An ignored file is not sent, so a workspace's version of it could differ from the user's unnoticed. This remembers the ones that have
- * come back. When the user has changed or deleted one, or another workspace has returned it, each workspace learns with its next job to
- * drop its own. Methods throw on disk errors.
+ * Keeps the ignored files in a project's workspaces consistent with the user's folder. Runs on the submitter. Ignored
+ * files are not sent with a job, so a workspace's version of one could differ from the user's unnoticed. This module
+ * therefore follows each ignored file that a task has returned. When the user changes or deletes one, or another
+ * workspace returns it, the file gets a `Drop` with a new serial number. The next job carries the list of drops, and
+ * each workspace removes its stale version (`workspaces/drop-files.ts`). Methods throw on disk errors.
  */
 import { hash } from 'node:crypto';
 import { dirname, join } from 'node:path';
@@ -27,8 +29,11 @@ import { reviewFollowed } from './review-followed.ts';
 import { composed } from '../../../os/composed-names.ts';
 
 const openLogsMax = 8;
-/** A workspace that has not been used for 30 days is deleted. One that has missed a drop this old all the same is emptied. */
-const dropsKeptMs = 45 * 24 * 3_600_000;
+/**
+ * How long a drop stays in the list. Workspaces are deleted after 30 days without use. If a workspace has nevertheless
+ * missed a drop that has expired, it is emptied.
+ */
+const dropRetentionMs = 45 * 24 * 3_600_000;
 
 interface Options {
   readonly home: string;
@@ -36,20 +41,23 @@ interface Options {
   readonly clock: Clock;
 }
 
+/** A file or folder that a task has returned to the project. */
 export interface Arrival {
   readonly path: string;
   readonly version: Version;
-  /** The command has not written it: the set-up or an earlier command has. */
+  /** The file was written by the set-up or by an earlier command, not by this task's command. */
   readonly isUntouched?: boolean;
+  /** Whether `--output` has named it. */
   readonly isOutput?: boolean;
 }
 
-/** What a project's next job has to tell the workspaces. */
+/** Describes the project of a job that is being submitted. */
 export interface FollowedPlan {
   /** The real path of the project. */
   readonly root: string;
+  /** Whether a path is sent with the job, because no rule ignores it. */
   readonly isInProject: (path: string) => boolean;
-  /** Every workspace starts empty. */
+  /** Whether the job asks for every workspace to be emptied first. */
   readonly isFresh: boolean;
 }
 
@@ -57,7 +65,8 @@ export class FollowedFiles {
   readonly #options: Options;
   readonly #placed: Pick<PlacedFiles, 'inFolder'>;
   readonly #logs = new Map<string, FollowedLog>();
-  readonly #lists = new WeakMap<FollowedLog, FollowedState>();
+  /** The last published state of each log, so that an unchanged list of drops is not stored again. */
+  readonly #published = new WeakMap<FollowedLog, FollowedState>();
   readonly #mutex = new KeyedMutex();
 
   constructor(options: Options, placed: Pick<PlacedFiles, 'inFolder'>) {
@@ -67,12 +76,15 @@ export class FollowedFiles {
 
   /** Records the results that a task has returned to the project at the real path `root`. */
   arrived(root: string, arrivals: readonly Arrival[]): Promise<void> {
-    return this.#use(root, async (log) => log.add(await this.#linesFor(root, arrivals, log)));
+    return this.#withLog(root, async (log) => log.add(await this.#linesFor(root, arrivals, log)));
   }
 
-  /** The followed files that the user has changed, and the deleted paths that a workspace may still have. */
+  /**
+   * Compares the followed files with the user's folder, and records the drops that are needed. Returns the files that
+   * the user has changed, and the deleted paths that a workspace may still have.
+   */
   review({ root, isInProject }: FollowedPlan): Promise<Record<'changed' | 'deleted', readonly string[]>> {
-    return this.#use(root, async (log) => {
+    return this.#withLog(root, async (log) => {
       const { updates, changed } = await reviewFollowed(root, log.files, isInProject, this.#options.store);
       await succeeds(log.add(this.#withSerial(updates, log)));
       const deleted = [...log.files.values()].filter(
@@ -82,29 +94,36 @@ export class FollowedFiles {
     });
   }
 
-  /** Stores the list of drops as of the last review, and holds it. Returns undefined if there has never been any. */
+  /**
+   * Stores the list of drops as of the last `review` in a blob, pinned by `hold`, and returns the state for the job's
+   * manifest. Returns undefined if the project has never had a drop and has never been emptied.
+   */
   publish({ root, isFresh }: FollowedPlan, hold: BlobPin): Promise<FollowedState | undefined> {
     const { store, clock } = this.#options;
-    return this.#use(root, async (log) => {
+    return this.#withLog(root, async (log) => {
       if (isFresh) await log.add([{ emptiedAt: this.#nextSerial(log) }], { sync: true });
-      await succeeds(log.add(expiredLines(log, clock.wall() - dropsKeptMs)));
+      await succeeds(log.add(expiredLines(log, clock.wall() - dropRetentionMs)));
       const { serial, emptiedAt = 0 } = log;
       if (serial === 0) return undefined;
-      const known = this.#lists.get(log);
-      if (known?.serial === serial && known.list !== undefined) {
-        hold.keep([known.list]);
-        if (await store.has(known.list)) return { serial, emptiedAt, list: known.list };
+
+      const published = this.#published.get(log);
+      if (published?.serial === serial && published.list !== undefined) {
+        hold.keep([published.list]);
+        if (await store.has(published.list)) return { serial, emptiedAt, list: published.list };
       }
+
       const drops = dropsIn(log);
       if (drops.length === 0) return { serial, emptiedAt };
-      const blob = unwrapResult(await store.putBytes(await compress(Buffer.from(JSON.stringify(drops))), hold));
+      const compressed = await compress(Buffer.from(JSON.stringify(drops)));
+      const blob = unwrapResult(await store.putBytes(compressed, hold));
       const state = { serial, emptiedAt, list: blob.hash };
-      this.#lists.set(log, state);
+      this.#published.set(log, state);
       return state;
     });
   }
 
-  #use<Value>(root: string, work: (log: FollowedLog) => Promise<Value>): Promise<Value> {
+  /** Runs `work` with exclusive access to the log of the project at `root`. */
+  #withLog<Value>(root: string, work: (log: FollowedLog) => Promise<Value>): Promise<Value> {
     const key = hash('sha256', pathKey(root)).slice(0, 32);
     return this.#mutex.run(key, async () => {
       const log = this.#logs.get(key) ?? (await this.#open(root, key));
@@ -113,7 +132,7 @@ export class FollowedFiles {
     });
   }
 
-  /** A new log begins with the results that the ledger knows, which releases up to 0.7 have delivered. */
+  /** Releases up to 0.7 kept no such log, so a new log starts with the delivered results that the ledger lists. */
   async #open(root: string, key: string): Promise<FollowedLog> {
     const folder = join(this.#options.home, dirname(lineLogs.followedFiles.file));
     const log = await FollowedLog.open(new LineLog(lineLogs.followedFiles, folder, key));
@@ -124,27 +143,32 @@ export class FollowedFiles {
     return log;
   }
 
+  /** Returns the log records for files that have just been returned. */
   async #linesFor(root: string, arrivals: readonly Arrival[], log: FollowedLog): Promise<FollowedFile[]> {
     const stats = await statEach(
       this.#options.store.statReader,
       arrivals.map(({ path }) => join(root, path)),
     );
     return arrivals.map(({ path, version, isUntouched, isOutput }, index) => {
-      const known = log.files.get(path);
-      if (version.type === 'folder') return { path, version, serial: known?.serial };
-      // Another drop would only repeat the set-up that has made this file again.
-      if (isUntouched === true && known?.isChanged === true && isSameVersion(known.version ?? null, version))
-        return known;
+      const previous = log.files.get(path);
+      if (version.type === 'folder') return { path, version, serial: previous?.serial };
+
+      const isSameAsPrevious = isSameVersion(previous?.version ?? null, version);
+      // The set-up has recreated a file that was dropped because the user changed it. Another drop would only make the
+      // set-up run again.
+      if (isUntouched === true && previous?.isChanged === true && isSameAsPrevious) return previous;
+
+      // A result that is not in place was saved beside the user's file or appended to it. It gets no stamp, so that the
+      // next review reads the user's file.
       const stat = stats[index];
-      // Otherwise the result has been saved beside the user's file or appended to it, and the next review reads that.
       const isInPlace = stat?.type === 'file' && version.type === 'file' && isAsWritten(stat, version);
-      const isRepeated =
-        known?.isNew !== true && known?.isChanged !== true && isSameVersion(known?.version ?? null, version);
       const stamp = isInPlace ? formatStamp(stat, 'contents') : undefined;
-      return { path, version, stamp, isOutput, serial: known?.serial, isNew: !isRepeated };
+      const isRepeated = previous?.isNew !== true && previous?.isChanged !== true && isSameAsPrevious;
+      return { path, version, stamp, isOutput, serial: previous?.serial, isNew: !isRepeated };
     });
   }
 
+  /** Turns each update that is marked `isNew` into a drop, by giving it the next serial. */
   #withSerial(updates: readonly FollowedFile[], log: FollowedLog): FollowedFile[] {
     const serial = this.#nextSerial(log);
     return updates.map(({ isNew, ...file }) => (isNew === true ? { ...file, serial } : file));
@@ -156,16 +180,20 @@ export class FollowedFiles {
   }
 }
 
-/** An emptied workspace has nothing older to drop. */
+/**
+ * Returns the drops after `emptiedAt`. Older ones are not needed, because a workspace that has missed them is emptied.
+ */
 function dropsIn({ files, emptiedAt = 0 }: FollowedLog): Drop[] {
   const drops: Drop[] = [];
   for (const { path, serial = 0, version, isChanged } of files.values()) {
-    const isKept = version?.type !== 'folder' && isChanged !== true;
-    if (serial > emptiedAt) drops.push({ path: composed(path), serial, version: isKept ? version : undefined });
+    // A workspace keeps a file that equals the drop's version. Without a version, it always removes the path.
+    const userHasVersion = version?.type !== 'folder' && isChanged !== true;
+    if (serial > emptiedAt) drops.push({ path: composed(path), serial, version: userHasVersion ? version : undefined });
   }
   return drops;
 }
 
+/** Returns log lines that retire the drops older than `before`, and advance `emptiedAt` to the latest of them. */
 function expiredLines({ files, emptiedAt = 0 }: FollowedLog, before: number): FollowedLine[] {
   const expired = [...files.values()].filter(({ serial }) => serial !== undefined && serial < before);
   if (expired.length === 0) return [];

@@ -2,14 +2,18 @@ import { parseJson } from '../../../../shared/domain/json.ts';
 import { type FollowedFile, type FollowedLine, followedLineSchema } from '../../../formats/followed-files.ts';
 import type { LineLog } from '../../../store/line-log.ts';
 
+/** The log is compacted once it has this many lines more than twice the number of files. */
 const spareLines = 1_000;
 
-/** The followed files of one project, in memory and on disk. Methods throw on disk errors. */
+/**
+ * The state of `FollowedFiles` for one project: a map in memory, backed by an append-only log in which a later line
+ * replaces an earlier one for the same path. Methods throw on disk errors.
+ */
 export class FollowedLog {
   readonly files = new Map<string, FollowedFile>();
-  /** The highest so far. */
+  /** The highest serial in the log. */
   serial = 0;
-  /** Undefined until the project's first job has been submitted. */
+  /** A workspace that has seen only lower serials than this must be emptied. Undefined in a log that is still new. */
   emptiedAt: number | undefined;
   readonly #log: LineLog;
   #lineCount = 0;
@@ -27,7 +31,7 @@ export class FollowedLog {
     return followed;
   }
 
-  /** The lines hold in memory even if they cannot be written. */
+  /** Applies the lines in memory first, so that they take effect even if they cannot be written. */
   async add(lines: readonly FollowedLine[], { sync = false } = {}): Promise<void> {
     if (lines.length === 0) return;
     for (const line of lines) this.#apply(line);
@@ -35,19 +39,23 @@ export class FollowedLog {
       await this.#log.append(formatLines(lines), sync);
       return;
     }
+
     this.#lineCount = this.files.size;
     const { emptiedAt } = this;
-    await this.#log.replace(
-      `${formatLines([...(emptiedAt === undefined ? [] : [{ emptiedAt }]), ...this.files.values()])}\n`,
-    );
+    const header: FollowedLine[] = emptiedAt === undefined ? [] : [{ emptiedAt }];
+    await this.#log.replace(`${formatLines([...header, ...this.files.values()])}\n`);
   }
 
   #apply(line: FollowedLine): void {
     this.#lineCount++;
-    if ('emptiedAt' in line) this.emptiedAt = line.emptiedAt;
-    else if (line.version === undefined && line.serial === undefined) this.files.delete(line.path);
+    if ('emptiedAt' in line) {
+      this.emptiedAt = line.emptiedAt;
+      this.serial = Math.max(this.serial, line.emptiedAt);
+      return;
+    }
+    if (line.version === undefined && line.serial === undefined) this.files.delete(line.path);
     else this.files.set(line.path, line);
-    this.serial = Math.max(this.serial, 'emptiedAt' in line ? line.emptiedAt : (line.serial ?? 0));
+    this.serial = Math.max(this.serial, line.serial ?? 0);
   }
 }
 

@@ -5,10 +5,13 @@ import { type ScanOptions, TreeIndex, type TreeScan } from '../workspaces/tree-i
 import type { Clock } from '../../../ports/clock.ts';
 
 const projectsMax = 4;
-/** Someone who edits and builds is back within this time. */
+/** The indexes are freed after this long without a scan, which covers the pauses of a user who edits and builds. */
 const idleMs = 15 * 60_000;
 
-/** The indexes of the projects that this machine has last sent. */
+/**
+ * Caches a `TreeIndex` for each project that this machine has recently submitted, so that the next submission scans it
+ * quickly.
+ */
 export class ProjectIndexes {
   readonly #statReader: TreeReader;
   readonly #indexes = new Map<string, TreeIndex>();

@@ -1,4 +1,7 @@
-/** Compares the files that have come back into a project with what the user has there now. */
+/**
+ * Before a project is submitted, compares the ignored files that tasks have returned with the files that are in the
+ * user's folder now. `followed-files.ts` turns the differences into drops for the workspaces.
+ */
 import { join } from 'node:path';
 import { formatStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { FollowedFile } from '../../../formats/followed-files.ts';
@@ -15,19 +18,23 @@ export interface Review {
   readonly changed: readonly string[];
 }
 
-/** `isInProject` tells the paths that no rule ignores. Every update of a workspace takes care of those. */
+/**
+ * `isInProject` is true for paths that no rule ignores. Such files no longer need to be followed, because they are sent
+ * with every job.
+ */
 export async function reviewFollowed(
   root: string,
-  known: ReadonlyMap<string, FollowedFile>,
+  records: ReadonlyMap<string, FollowedFile>,
   isInProject: (path: string) => boolean,
   store: ContentStore,
 ): Promise<Review> {
   const updates = new Map<string, FollowedFile>();
   const followed: FollowedFile[] = [];
-  for (const file of known.values()) {
+  for (const file of records.values()) {
     if (file.version === undefined) continue;
-    const mayBeIgnoredThere = file.version.type === 'folder' || file.isOutput === true;
-    if (isInProject(file.path) && !mayBeIgnoredThere) updates.set(file.path, { path: file.path, serial: file.serial });
+    const mayBeIgnoredInWorkspace = file.version.type === 'folder' || file.isOutput === true;
+    if (isInProject(file.path) && !mayBeIgnoredInWorkspace)
+      updates.set(file.path, { path: file.path, serial: file.serial });
     else followed.push(file);
   }
 
@@ -43,16 +50,16 @@ export async function reviewFollowed(
     const stat = stats[index];
     if (!stat) deleted.push(file.path);
     else if (file.version?.type !== 'folder') {
-      const now = await compare(root, file, stat, store);
-      if (now !== file || now.isNew === true) updates.set(file.path, now);
-      if (now.isChanged === true) changed.push(file.path);
+      const updated = await compareWithDisk(root, file, stat, store);
+      if (updated !== file || updated.isNew === true) updates.set(file.path, updated);
+      if (updated.isChanged === true) changed.push(file.path);
     }
   }
 
   const parents = [...parentsOf(deleted)];
   const parentStats = await statAll(parents);
   const missing = new Set([...deleted, ...parents.filter((_, index) => !parentStats[index])]);
-  // A deleted folder goes whole, which covers all that was in it.
+  // One drop removes a deleted folder with all its contents, so the paths inside it need none.
   for (const path of missing) {
     const isInMissingFolder = path.includes('/') && missing.has(path.slice(0, path.lastIndexOf('/')));
     updates.set(path, isInMissingFolder ? { path } : { path, isNew: true });
@@ -60,15 +67,23 @@ export async function reviewFollowed(
   return { updates: [...updates.values()], changed };
 }
 
-/** Returns `file` itself if nothing has happened to it. */
-async function compare(root: string, file: FollowedFile, stat: FileStat, store: ContentStore): Promise<FollowedFile> {
+/** Returns the updated record of a followed file, or `file` itself if its stat is unchanged. */
+async function compareWithDisk(
+  root: string,
+  file: FollowedFile,
+  stat: FileStat,
+  store: ContentStore,
+): Promise<FollowedFile> {
   const { path, version = null } = file;
   const stamp = formatStamp(stat, 'contents');
   if (stamp === file.stamp) return file;
+
   const hasOtherSize = version?.type === 'file' && version.bytes !== stat.bytes;
   const [found] = hasOtherSize ? [] : await readPaths(store.userFiles, [join(root, path)]);
   const isChanged = found === undefined || !isAt(found, version);
-  // A new tag or time alone is no reason to drop anything.
+  // A change of only the file's metadata, such as a tag or a time, needs no drop.
   const isNew = file.isNew === true || isChanged || file.isChanged === true;
-  return { ...file, stamp: found?.stat?.isRacy === true && !isChanged ? undefined : stamp, isChanged, isNew };
+  // A file that was written a moment ago can change again without a new stamp, so the next review must read it again.
+  const mustReadAgain = found?.stat?.isRacy === true && !isChanged;
+  return { ...file, stamp: mustReadAgain ? undefined : stamp, isChanged, isNew };
 }

@@ -31,10 +31,10 @@ export class BrowserUploads {
     return join(this.#root, upload);
   }
 
-  /** Throws a FailureError. */
+  /** Writes one part of an uploaded file at its offset. Throws a FailureError. */
   async write({ upload, path, offset, modifiedMs }: UploadPart, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-    const isWhole = [offset, modifiedMs].every((value) => Number.isSafeInteger(value) && value >= 0);
-    if (!/^[0-9a-f-]{36}$/.test(upload) || !isSafeRelativePath(path) || !isWhole)
+    const hasValidNumbers = [offset, modifiedMs].every((value) => Number.isSafeInteger(value) && value >= 0);
+    if (!/^[0-9a-f-]{36}$/.test(upload) || !isSafeRelativePath(path) || !hasValidNumbers)
       throw failureError('bad-input', msg('files.invalidUpload', { path: path.slice(0, 200) }));
     const folder = this.folderOf(upload);
     const file = join(folder, path);
@@ -70,13 +70,13 @@ export class BrowserUploads {
   /** Deletes uploads untouched for `abandonedMs`. Throws `limit-reached` if too many remain. */
   async #removeAbandoned(upload: string): Promise<void> {
     const others = (await listOwn(this.#root).catch(() => [])).filter((name) => name !== upload);
-    let active = 0;
+    let activeCount = 0;
     for (const name of others) {
       const found = await stat(join(this.#root, name)).catch(() => null);
       if (found !== null && this.#clock.wall() - found.mtimeMs > abandonedMs) await this.remove(name);
-      else active += 1;
+      else activeCount += 1;
     }
-    if (active >= uploadsMax)
+    if (activeCount >= uploadsMax)
       throw failureError('limit-reached', msg('files.tooManyUploads'), msg('files.waitAMoment'));
   }
 }

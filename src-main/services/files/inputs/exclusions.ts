@@ -34,7 +34,8 @@ export class Exclusions {
    */
   excludedBy(path: string, isFolder: boolean): RuleSource | null {
     const parent = path === this.#base ? null : this.#folder(dirname(path));
-    return parent === null ? null : (parent.excludedBy ?? parent.rules.excludedBy(basename(path), isFolder));
+    if (parent === null) return null;
+    return parent.excludedBy ?? parent.rules.excludedBy(basename(path), isFolder);
   }
 
   /** Like `excludedBy`, for a path of unknown type. Calls `lstat` only if the type matters. */
@@ -50,9 +51,10 @@ export class Exclusions {
     return this.#folder(folder)?.rules ?? null;
   }
 
+  /** Returns null for a folder outside the base. */
   #folder(path: string): Folder | null {
-    const known = this.#folders.get(path);
-    if (known !== undefined) return known;
+    const cached = this.#folders.get(path);
+    if (cached !== undefined) return cached;
     const parent = dirname(path) === path ? null : this.#folder(dirname(path));
     if (parent === null) return null;
     const folder = { rules: parent.rules.enter(basename(path), path), excludedBy: this.excludedBy(path, true) };
@@ -61,7 +63,10 @@ export class Exclusions {
   }
 }
 
-/** Also accepts a path as a shell completes it: `./build`, `.\build\`, or an absolute one. */
+/**
+ * Converts an `--exclude` value to `.gitignore` syntax. It may be a path as a shell completes it: `./build`,
+ * `.\build\`, or an absolute one.
+ */
 export function asIgnorePattern(pattern: string, base: string): string {
   const inside = isAbsolute(pattern) ? pathWithin(base, pattern) : null;
   if (inside !== null) return `/${inside}`;

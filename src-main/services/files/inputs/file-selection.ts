@@ -1,3 +1,7 @@
+/**
+ * Expands a user's paths and globs into a list of files, folders and symlinks, each with its path in a task's folder.
+ * The submitter selects a job's inputs with it, and a worker selects a task's outputs.
+ */
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, posix, resolve, sep } from 'node:path';
 import { fail, FailureError, ok, usageError, type Result } from '../../../../shared/domain/failure.ts';
@@ -32,7 +36,9 @@ export interface FileSelectionOptions {
   readonly filesMax: number;
   /** Whether patterns may match nothing. */
   readonly mayMiss?: boolean;
-  /** A task folder is not named in messages, because it means nothing to the user. */
+  /**
+   * Whether `cwd` is a task's folder. Messages do not name such a folder, because its path means nothing to the user.
+   */
   readonly isTaskFolder?: boolean;
   /** Whether `cwd` itself counts as a match even if it is empty. */
   readonly mayBeEmpty?: boolean;
@@ -55,6 +61,7 @@ export interface FileSelection {
 interface Root {
   /** The path with symlinks resolved in all but its last component. */
   readonly real: string;
+  /** Its path in the task's folder; empty for `cwd` itself. */
   readonly path: string;
   /** Null if the path has disappeared since it was matched. */
   readonly found: FileStat | null;
@@ -71,73 +78,97 @@ export async function selectFiles(
   const { statReader, cwd, foldersWhole, filesMax, inputs } = options;
   const entries = new Map<string, SelectedEntry>();
   const remarks: Text[] = [];
-  let reading = cwd;
+  // The pattern or path that is named if reading fails.
+  let beingRead = cwd;
   try {
     const matches = new Map<string, readonly string[]>();
     for (const pattern of patterns) {
-      reading = pattern;
+      beingRead = pattern;
       matches.set(pattern, await sortedMatches(pattern, patterns.length === 1, options));
     }
+
     const roots = await resolveRoots(new Set([...matches.values()].flat()), options);
     const within = options.staysInside === true ? await realPath(cwd) : null;
-    if (within !== null)
-      for (const [absolute, { real, path }] of roots)
-        if (!isBelow(real, within, sep)) {
-          remarks.push(msg('files.outsideFolder', { path: readableName(path) }));
-          roots.delete(absolute);
-        }
+    if (within !== null) {
+      for (const [absolute, { real, path }] of roots) {
+        if (isBelow(real, within, sep)) continue;
+        remarks.push(msg('files.outsideFolder', { path: readableName(path) }));
+        roots.delete(absolute);
+      }
+    }
+
     const walk: WalkOptions = {
       statReader,
-      besides: new Map(foldersWhole ? [...roots.values()].map(({ real, path }) => [real, path]) : []),
+      selectedRoots: new Map(foldersWhole ? [...roots.values()].map(({ real, path }) => [real, path]) : []),
       filesOnly: !foldersWhole,
       within,
-      take: (entry) => void entries.set(entry.path, rejectCollision(entries.get(entry.path), entry)),
+      take: (entry) => {
+        throwOnCollision(entries.get(entry.path), entry);
+        entries.set(entry.path, entry);
+      },
       remark: (text) => remarks.push(text),
       remaining: () => filesMax + 1 - entries.size,
       listingMax: () => (inputs === undefined ? walk.remaining() : Number.MAX_SAFE_INTEGER),
     };
     for (const [absolute, root] of roots) {
-      reading = absolute;
+      beingRead = absolute;
       if (walk.remaining() > 0) await selectRoot(root, walk, () => inputs?.rulesIn(absolute) ?? null);
     }
+
     // A literally named path is included even if the walk of a parent folder ignored it.
-    for (const absolute of [...(inputs?.literal ?? [])].filter((path) => !roots.has(path)).sort(compareText)) {
-      reading = absolute;
+    const literalPaths = [...(inputs?.literal ?? [])].filter((path) => !roots.has(path));
+    for (const absolute of literalPaths.sort(compareText)) {
+      beingRead = absolute;
       const path = pathBelow(roots, absolute);
       if (entries.has(path) || isBehindSymlink(path, entries)) continue;
       const [found = null] = await statReader.stat([absolute]);
       const real = join((await realPath(dirname(absolute))) ?? dirname(absolute), basename(absolute));
       await selectRoot({ real, path, found }, walk, () => inputs?.rulesIn(absolute) ?? null);
     }
+
     if (walk.remaining() <= 0)
       return fail(
         'limit-reached',
         msg('files.tooManyMatches', { max: filesMax }),
         inputs === undefined ? msg('files.narrowPatterns') : msg('files.excludeSome'),
       );
+
     const wasSelected = (absolute: string): boolean => {
       const path = roots.get(absolute)?.path;
-      return path === undefined || (path === '' ? options.mayBeEmpty === true || entries.size > 0 : entries.has(path));
+      // Not a root: the match lies in a folder that was selected whole, or a remark says why it was skipped.
+      if (path === undefined) return true;
+      if (path === '') return options.mayBeEmpty === true || entries.size > 0;
+      return entries.has(path);
     };
-    const isUnmatched = (pattern: string): boolean =>
-      matches.get(pattern)?.some(wasSelected) !== true && (entries.size === 0 || inputs?.hasExcluded(pattern) !== true);
+    const isUnmatched = (pattern: string): boolean => {
+      if (matches.get(pattern)?.some(wasSelected) === true) return false;
+      // A pattern whose matches are all excluded is acceptable if other patterns have selected something.
+      return entries.size === 0 || inputs?.hasExcluded(pattern) !== true;
+    };
     const unmatched = options.mayMiss === true ? undefined : patterns.find(isUnmatched);
     if (unmatched === undefined) return ok({ entries: [...entries.values()], remarks });
-    const pattern = readableName(unmatched);
-    const noMatch =
-      options.isTaskFolder === true
-        ? msg('files.noMatchInTask', { pattern })
-        : msg('files.noMatch', { pattern, folder: readableName(cwd) });
-    const why = await explainNoMatch(unmatched, matches.get(unmatched) ?? [], options);
-    return fail(
-      'not-found',
-      joined([noMatch, ...why, ...remarks, ...(await literalFolderHint(unmatched, cwd))], ' '),
-      msg('files.checkPattern'),
-    );
+    return await failUnmatched(unmatched, matches.get(unmatched) ?? [], remarks, options);
   } catch (error) {
     if (error instanceof FailureError) return { ok: false, failure: error.failure };
-    return { ok: false, failure: readFailure(readableName(reading), error) };
+    return { ok: false, failure: readFailure(readableName(beingRead), error) };
   }
+}
+
+async function failUnmatched(
+  unmatched: string,
+  matches: readonly string[],
+  remarks: readonly Text[],
+  options: FileSelectionOptions,
+): Promise<Result<FileSelection>> {
+  const { cwd, isTaskFolder } = options;
+  const pattern = readableName(unmatched);
+  const noMatch =
+    isTaskFolder === true
+      ? msg('files.noMatchInTask', { pattern })
+      : msg('files.noMatch', { pattern, folder: readableName(cwd) });
+  const reasons = await explainNoMatch(unmatched, matches, options);
+  const hints = await literalFolderHint(unmatched, cwd);
+  return fail('not-found', joined([noMatch, ...reasons, ...remarks, ...hints], ' '), msg('files.checkPattern'));
 }
 
 async function sortedMatches(
@@ -159,8 +190,8 @@ function pathBelow(roots: ReadonlyMap<string, Root>, absolute: string): string {
 }
 
 function isBehindSymlink(path: string, entries: ReadonlyMap<string, SelectedEntry>): boolean {
-  const above = posix.dirname(path);
-  return above !== '.' && (entries.get(above)?.type === 'link' || isBehindSymlink(above, entries));
+  const parent = posix.dirname(path);
+  return parent !== '.' && (entries.get(parent)?.type === 'link' || isBehindSymlink(parent, entries));
 }
 
 /** Returns sentences for the user that may explain why a pattern matched nothing. */
@@ -173,9 +204,10 @@ async function explainNoMatch(
   if (excluded !== undefined)
     return [msg('files.excluded', { path: readableName(pathWithin(cwd, excluded) ?? excluded) })];
   if (matches.length > 0 && !foldersWhole) return [msg('files.onlyFolders', { pattern })];
-  const above = dirname(resolve(cwd, pattern));
+  const parent = dirname(resolve(cwd, pattern));
   if (!basename(pattern).startsWith('*')) return [];
-  const [hidden] = (await readdir(toFsPath(above)).catch(() => [])).filter((name) => name.startsWith('.'));
+  const names = await readdir(toFsPath(parent)).catch(() => []);
+  const hidden = names.find((name) => name.startsWith('.'));
   return hidden === undefined ? [] : [msg('files.hiddenFilesSkipped', { hidden })];
 }
 
@@ -193,36 +225,36 @@ async function resolveRoots(
   matches: ReadonlySet<string>,
   { statReader, cwd, foldersWhole, byName = false }: FileSelectionOptions,
 ): Promise<Map<string, Root>> {
-  const insideOf = (path: string): string | null => (path === cwd ? '' : pathWithin(cwd, path));
-  const insides = new Map([...matches].map((path) => [path, byName ? null : insideOf(path)]));
-  const taken = new Set([...insides.values()].map((path) => path?.split('/')[0] ?? ''));
-  const outsides = nameOutsidePaths(
-    [...matches].filter((path) => insides.get(path) === null),
-    taken,
-  );
-  const folders = new Map<string, string>();
+  // A match inside `cwd` keeps its relative path. Any other match gets a top-level name that is not yet taken.
+  const relativeToCwd = (path: string): string | null => (path === cwd ? '' : pathWithin(cwd, path));
+  const insidePaths = new Map([...matches].map((path) => [path, byName ? null : relativeToCwd(path)]));
+  const takenNames = new Set([...insidePaths.values()].map((path) => path?.split('/')[0] ?? ''));
+  const outsideMatches = [...matches].filter((path) => insidePaths.get(path) === null);
+  const outsidePaths = nameOutsidePaths(outsideMatches, takenNames);
+
+  const realFolders = new Map<string, string>();
   const roots = new Map<string, Root>();
   const chosen = [...matches].filter((absolute) => !foldersWhole || !hasMatchedAncestor(absolute, matches));
   const found = await statReader.stat(chosen);
-  for (const [at, absolute] of chosen.entries()) {
+  for (const [index, absolute] of chosen.entries()) {
     const folder = dirname(absolute);
-    const real = folders.get(folder) ?? (await realPath(folder)) ?? folder;
-    folders.set(folder, real);
-    const path = insides.get(absolute) ?? outsides.get(absolute) ?? basename(absolute);
-    roots.set(absolute, { real: join(real, basename(absolute)), path, found: found[at] ?? null });
+    const real = realFolders.get(folder) ?? (await realPath(folder)) ?? folder;
+    realFolders.set(folder, real);
+    const path = insidePaths.get(absolute) ?? outsidePaths.get(absolute) ?? basename(absolute);
+    roots.set(absolute, { real: join(real, basename(absolute)), path, found: found[index] ?? null });
   }
   return roots;
 }
 
 function hasMatchedAncestor(path: string, matches: ReadonlySet<string>): boolean {
-  for (let above = dirname(path); above !== path; path = above, above = dirname(above))
-    if (matches.has(above)) return true;
-  return false;
+  const parent = dirname(path);
+  if (parent === path) return false;
+  return matches.has(parent) || hasMatchedAncestor(parent, matches);
 }
 
 /** Folders from several places may merge, but a file must not replace another entry. */
-function rejectCollision(known: SelectedEntry | undefined, entry: SelectedEntry): SelectedEntry {
-  if (known === undefined || (known.type === 'folder' && entry.type === 'folder')) return entry;
+function throwOnCollision(existing: SelectedEntry | undefined, entry: SelectedEntry): void {
+  if (existing === undefined || (existing.type === 'folder' && entry.type === 'folder')) return;
   const path = readableName(entry.path);
   throw usageError(msg('files.inputsCollide', { path }), msg('files.renameInput'));
 }

@@ -1,3 +1,7 @@
+/**
+ * Walks the folders that `selectFiles` has matched, applies the ignore rules, and decides for each symlink whether it
+ * stays a link or is replaced by its target. Also declares the entries that a selection consists of.
+ */
 import { readlink } from 'node:fs/promises';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { nameFromBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -20,7 +24,10 @@ export interface SelectedFile extends FileStamp {
   readonly absolute: string;
   /** Permission bits. */
   readonly mode: number;
-  /** One of the system's own files, which is sent only because its folder is. It is no reason to repeat a task. */
+  /**
+   * Set for a system file such as `.DS_Store`, which is sent only because its folder is. A change to it is no reason to
+   * repeat a task.
+   */
   readonly isIncidental?: boolean;
   /** Set if the bytes are not to be read from `absolute`: for a piece of that file, or a result on a worker. */
   readonly stored?: StoredFile;
@@ -43,13 +50,16 @@ export interface SelectedTree {
 export interface WalkOptions {
   readonly statReader: FileStatReader;
   /** The other selected roots, from real path to path in the task's folder. A symlink into one of them stays a symlink. */
-  readonly besides: ReadonlyMap<string, string>;
+  readonly selectedRoots: ReadonlyMap<string, string>;
+  /** Adds an entry to the selection. */
   readonly take: (entry: SelectedEntry) => void;
   /** Called with a sentence for the user about something that is skipped or will not work. */
   readonly remark: (text: Text) => void;
   /** How many more entries may be selected. */
   readonly remaining: () => number;
-  /** How many entries of one folder to list: all of them where some may be ignored. */
+  /**
+   * How many entries of one folder to list. If ignore rules apply, all must be listed, since any number may be ignored.
+   */
   readonly listingMax: () => number;
   /** Whether to skip folders that symlinks point to. */
   readonly filesOnly: boolean;
@@ -79,7 +89,7 @@ async function followLink(
   if (found?.type === 'file') options.take(toSelectedFile(link.path, target, found));
   else if (found?.type === 'folder' && options.filesOnly) return;
   else if (found?.type !== 'folder') options.remark(msg('files.specialFile', { path: readableName(link.path) }));
-  else if (leadsBack(link, target)) options.remark(msg('files.linkLoop', { path: readableName(link.path) }));
+  else if (formsCycle(link, target)) options.remark(msg('files.linkLoop', { path: readableName(link.path) }));
   else {
     options.take(toStagedFolder(link.path, found));
     await walkTree({ ...link, real: target }, options, rulesOf);
@@ -118,20 +128,24 @@ async function walkFolder(
   const listed = await listing;
   const rules = rulesOf(folder, listed.names);
   const { names } = listed;
-  const founds = listed.founds.map((found, at) =>
-    (rules?.excludedBy(names[at] ?? '', found?.type === 'folder') ?? null) === null ? found : null,
-  );
+  const includedStats = listed.founds.map((found, index) => {
+    const isExcluded = rules !== null && rules.excludedBy(names[index] ?? '', found?.type === 'folder') !== null;
+    return isExcluded ? null : found;
+  });
   const rulesBelow =
     (name: string): IgnoreRulesProvider =>
-    (real, inside) =>
-      rules?.enter(name, real, inside) ?? null;
+    (real, namesInside) =>
+      rules?.enter(name, real, namesInside) ?? null;
+
   // Hot path for many thousands of entries: prefixes are computed once instead of calling `join` for each.
-  const above = join(folder, sep);
-  const within = path === '' ? '' : `${path}/`;
-  const folders = names.filter((_, at) => founds[at]?.type === 'folder').map((name) => above + name);
+  const absolutePrefix = join(folder, sep);
+  const pathPrefix = path === '' ? '' : `${path}/`;
+  const foldersToPrefetch = names
+    .filter((_, index) => includedStats[index]?.type === 'folder')
+    .map((name) => absolutePrefix + name);
   const prefetched = new Map<string, typeof listing>();
   const prefetch = (): void => {
-    for (const next of folders.splice(0, prefetchFoldersMax - prefetched.size)) {
+    for (const next of foldersToPrefetch.splice(0, prefetchFoldersMax - prefetched.size)) {
       const prefetchedListing = options.statReader.list(next, options.listingMax());
       // The error surfaces when the walk awaits this listing.
       prefetchedListing.catch(() => undefined);
@@ -139,23 +153,29 @@ async function walkFolder(
     }
   };
   prefetch();
-  for (let at = 0; at < names.length && options.remaining() > 0; at++) {
-    const name = names[at] ?? '';
-    const found = founds[at] ?? null;
+
+  for (let index = 0; index < names.length && options.remaining() > 0; index++) {
+    const name = names[index] ?? '';
+    const found = includedStats[index] ?? null;
     if (found === null) continue;
-    const absolute = above + name;
-    const inner = within + name;
+    const absolute = absolutePrefix + name;
+    const entryPath = pathPrefix + name;
     if (found.type === 'file' && isSystemFile(name))
-      options.take({ ...toSelectedFile(inner, absolute, found), isIncidental: true });
-    else if (found.type === 'file') options.take(toSelectedFile(inner, absolute, found));
-    else if (found.type === 'link') await selectLink(tree, absolute, inner, options, rulesBelow(name));
+      options.take({ ...toSelectedFile(entryPath, absolute, found), isIncidental: true });
+    else if (found.type === 'file') options.take(toSelectedFile(entryPath, absolute, found));
+    else if (found.type === 'link') await selectLink(tree, absolute, entryPath, options, rulesBelow(name));
     else if (found.type === 'folder') {
-      options.take(toStagedFolder(inner, found));
+      options.take(toStagedFolder(entryPath, found));
       const prefetchedListing = prefetched.get(absolute);
       prefetched.delete(absolute);
       prefetch();
-      await walkFolder(tree, { folder: absolute, path: inner, rulesOf: rulesBelow(name) }, options, prefetchedListing);
-    } else options.remark(msg('files.specialFile', { path: readableName(inner) }));
+      await walkFolder(
+        tree,
+        { folder: absolute, path: entryPath, rulesOf: rulesBelow(name) },
+        options,
+        prefetchedListing,
+      );
+    } else options.remark(msg('files.specialFile', { path: readableName(entryPath) }));
   }
 }
 
@@ -163,7 +183,10 @@ async function walkFolder(
 export const readLinkTarget = async (path: string): Promise<string> =>
   nameFromBytes(await readlink(toFsPath(path), { encoding: 'buffer' })).replaceAll(sep, '/');
 
-/** `tree` is null for a symlink that a pattern matched directly. */
+/**
+ * Selects a symlink: as a link if its target is selected too, and otherwise as a copy of the target. `tree` is null for
+ * a symlink that a pattern matched directly.
+ */
 export async function selectLink(
   tree: SelectedTree | null,
   absolute: string,
@@ -171,56 +194,70 @@ export async function selectLink(
   options: WalkOptions,
   rulesOf: IgnoreRulesProvider,
 ): Promise<void> {
-  const text = await readLinkTarget(absolute);
+  const linkText = await readLinkTarget(absolute);
   const target = await realPath(absolute);
-  const written = isAbsolute(text) ? null : posix.join(posix.dirname(path), text);
-  const stays = written !== null && !options.filesOnly && isBelow(written, tree?.path ?? '', '/');
+  // The path in the task's folder that the link would point to if it were copied unchanged.
+  const pathIfUnchanged = isAbsolute(linkText) ? null : posix.join(posix.dirname(path), linkText);
+  const pointsIntoTree =
+    pathIfUnchanged !== null && !options.filesOnly && isBelow(pathIfUnchanged, tree?.path ?? '', '/');
+
   if (target === null) {
     const name = readableName(path);
-    const lost = readableName(text);
+    const missingTarget = readableName(linkText);
     options.remark(
-      msg('files.brokenLink', { name, target: lost, detail: stays ? '' : phrase`, ${msg('files.andLeftOut')}` }),
+      msg('files.brokenLink', {
+        name,
+        target: missingTarget,
+        detail: pointsIntoTree ? '' : phrase`, ${msg('files.andLeftOut')}`,
+      }),
     );
-    if (stays) options.take({ type: 'link', path, target: text });
+    if (pointsIntoTree) options.take({ type: 'link', path, target: linkText });
     return;
   }
   if (options.within !== null && !isBelow(target, options.within, sep)) {
     options.remark(msg('files.linkLeavesFolder', { path: readableName(path) }));
     return;
   }
-  const stagedPath = stagedPathOf(target, tree, options.besides);
+
+  const stagedPath = stagedPathOf(target, tree, options.selectedRoots);
   if (stagedPath === null)
     return followLink({ real: tree === null ? '' : dirname(absolute), path, from: tree }, target, options, rulesOf);
   // Keep the target as written if it still resolves to the same entry.
-  const asWritten = tree === null ? written === stagedPath : stays;
-  options.take({
-    type: 'link',
-    path,
-    target: asWritten ? text : posix.relative(posix.dirname(path), stagedPath) || '.',
-  });
+  const asWritten = tree === null ? pathIfUnchanged === stagedPath : pointsIntoTree;
+  const linkTarget = asWritten ? linkText : posix.relative(posix.dirname(path), stagedPath) || '.';
+  options.take({ type: 'link', path, target: linkTarget });
 }
 
 /** Returns the path that `real` gets in the task's folder; null if it is not selected. */
-function stagedPathOf(real: string, tree: SelectedTree | null, besides: ReadonlyMap<string, string>): string | null {
-  for (let each = tree; each !== null; each = each.from)
-    if (isBelow(real, each.real, sep)) return posix.join(each.path, relative(each.real, real).split(sep).join('/'));
-  for (let above = real; ; above = dirname(above)) {
-    const path = besides.get(above);
-    if (path !== undefined) return posix.join(path, relative(above, real).split(sep).join('/'));
-    if (above === dirname(above)) return null;
+function stagedPathOf(
+  real: string,
+  tree: SelectedTree | null,
+  selectedRoots: ReadonlyMap<string, string>,
+): string | null {
+  for (let current = tree; current !== null; current = current.from)
+    if (isBelow(real, current.real, sep))
+      return posix.join(current.path, relative(current.real, real).split(sep).join('/'));
+  for (let ancestor = real; ; ancestor = dirname(ancestor)) {
+    const path = selectedRoots.get(ancestor);
+    if (path !== undefined) return posix.join(path, relative(ancestor, real).split(sep).join('/'));
+    if (ancestor === dirname(ancestor)) return null;
   }
 }
 
-function leadsBack(link: SelectedTree, target: string): boolean {
-  for (let each: SelectedTree | null = link; each !== null; each = each.from)
-    if (isBelow(each.real, target, sep)) return true;
+/**
+ * Whether `target` contains the link, or a link that the walk has followed to get here. Following it would never end.
+ */
+function formsCycle(link: SelectedTree, target: string): boolean {
+  for (let current: SelectedTree | null = link; current !== null; current = current.from)
+    if (isBelow(current.real, target, sep)) return true;
   return false;
 }
 
-export const isBelow = (path: string, folder: string, slash: string): boolean =>
-  folder === ''
-    ? path !== '..' && !path.startsWith(`..${slash}`)
-    : path === folder || path.startsWith(folder.endsWith(slash) ? folder : `${folder}${slash}`);
+/** Whether `path` is `folder` or lies in it. An empty `folder` stands for the one that `path` is relative to. */
+export function isBelow(path: string, folder: string, separator: string): boolean {
+  if (folder === '') return path !== '..' && !path.startsWith(`..${separator}`);
+  return path === folder || path.startsWith(folder.endsWith(separator) ? folder : `${folder}${separator}`);
+}
 
 /** Turns scanned paths into entries that can be stored. Sockets and other special files are left out. */
 export async function toEntries(root: string, found: Iterable<readonly [string, FileStat]>): Promise<SelectedEntry[]> {

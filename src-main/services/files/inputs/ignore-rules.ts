@@ -1,3 +1,7 @@
+/**
+ * Decides which files are left out of a job's inputs or a project. It combines `--exclude`, `.skeinignore` files, git's
+ * ignore rules, and the rule that a node's own state is never sent.
+ */
 import { readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FailureError } from '../../../../shared/domain/failure.ts';
@@ -31,11 +35,11 @@ export function isTracked(root: TrackedTree | undefined, path: string): boolean 
   return tree !== undefined;
 }
 
-/** What applies besides the ignore files of a work tree. */
+/** The information that git keeps outside the `.gitignore` files of a work tree. `git-rules.ts` reads it. */
 export interface GitRules {
   /** The patterns of the user's global ignore file. */
   readonly global: readonly string[];
-  /** By work tree. Each may choose another global file. */
+  /** By the path of the work tree. Each repository may configure a different global ignore file. */
   readonly repositories: ReadonlyMap<string, { readonly global: readonly string[]; readonly tracked: TrackedTree }>;
   readonly warnings: readonly Text[];
   /** Changes whenever the rules or the tracked files do. */
@@ -69,35 +73,52 @@ export class IgnoreRules {
 
   /** The rules in `folder`, to which the `exclude` patterns are relative. Throws a FailureError for an unreadable ignore file. */
   static at(folder: string, exclude: readonly string[], git: GitRules | undefined): IgnoreRules {
-    const above = IgnoreRules.#above(folder, { mode: git ? 'in-repository' : 'off', rules: git }).named();
-    const rules = new IgnoreRules(above.#layers, { ...above.#git, mode: git ? 'on' : 'off' }).#withFilesOf(folder);
-    const own = [...layerOf('exclude', exclude), ...layerOf('.git', git ? ['.git'] : [])];
-    return new IgnoreRules([...own, ...rules.#layers], rules.#git, rules.#isNodeState);
+    const fromAncestors = IgnoreRules.#fromAncestorsOf(folder, {
+      mode: git ? 'in-repository' : 'off',
+      rules: git,
+    }).named();
+    const rules = new IgnoreRules(fromAncestors.#layers, {
+      ...fromAncestors.#git,
+      mode: git ? 'on' : 'off',
+    }).#withFilesOf(folder);
+    const addedLayers = [...layerOf('exclude', exclude), ...layerOf('.git', git ? ['.git'] : [])];
+    return new IgnoreRules([...addedLayers, ...rules.#layers], rules.#git, rules.#isNodeState);
   }
 
   /** The rules at the top of a project. Files above it do not count, because its copy on a worker is elsewhere. */
   static ofProject(folder: string, { exclude, git }: IgnorePatterns, rules?: GitRules): IgnoreRules {
-    const own = new IgnoreRules([], { mode: 'on', rules }).#withFilesOf(folder);
+    const fromFiles = new IgnoreRules([], { mode: 'on', rules }).#withFilesOf(folder);
     return new IgnoreRules(
-      [...layerOf('exclude', exclude), ...layerOf('.git', ['.git']), ...own.#layers, ...layerOf('.gitignore', git)],
-      own.#git,
+      [
+        ...layerOf('exclude', exclude),
+        ...layerOf('.git', ['.git']),
+        ...fromFiles.#layers,
+        ...layerOf('.gitignore', git),
+      ],
+      fromFiles.#git,
       nodeStateIn(folder),
     );
   }
 
-  static #above(folder: string, git: GitState): IgnoreRules {
+  /** The rules that the ancestors of `folder` impose on its entries. */
+  static #fromAncestorsOf(folder: string, git: GitState): IgnoreRules {
     const parent = dirname(folder);
     if (parent === folder) return new IgnoreRules([], git);
-    return IgnoreRules.#above(parent, git).#withFilesOf(parent).#below(basename(folder));
+    return IgnoreRules.#fromAncestorsOf(parent, git).#withFilesOf(parent).#inheritedBy(basename(folder));
   }
 
   /** Returns the rule source that excludes this entry of the folder; null if it is included. */
   excludedBy(name: string, isFolder: boolean): RuleSource | null {
     const source = this.#matchedBy(name, isFolder);
-    return source === '.gitignore' && this.#git.tracked?.has(composed(name)) === true ? null : source;
+    // Git's rules do not apply to tracked files.
+    if (source === '.gitignore' && this.#git.tracked?.has(composed(name)) === true) return null;
+    return source;
   }
 
-  /** The rules for a folder that the user has named, and so wants although git ignores it. */
+  /**
+   * Returns these rules for a folder that the user has named explicitly. Its entries are wanted even if git ignores the
+   * folder.
+   */
   named(): IgnoreRules {
     return new IgnoreRules(this.#layers, { ...this.#git, isIgnored: false }, this.#isNodeState);
   }
@@ -107,14 +128,14 @@ export class IgnoreRules {
    * files.
    */
   enter(name: string, folder: string, listing?: readonly string[]): IgnoreRules {
-    return this.#below(name).#withFilesOf(folder, listing);
+    return this.#inheritedBy(name).#withFilesOf(folder, listing);
   }
 
   /** Like `enter`, for a nested repository whose `.git` may be absent. `patterns` are those that git keeps outside the work tree. */
   enterRepository(name: string, folder: string, patterns: readonly string[]): IgnoreRules {
-    const below = this.#below(name).named();
-    const inherited = below.#layers.filter(({ source }) => source !== '.gitignore');
-    const rules = new IgnoreRules(inherited, below.#git).#withFilesOf(folder);
+    const subfolderRules = this.#inheritedBy(name).named();
+    const inherited = subfolderRules.#layers.filter(({ source }) => source !== '.gitignore');
+    const rules = new IgnoreRules(inherited, subfolderRules.#git).#withFilesOf(folder);
     return new IgnoreRules([...rules.#layers, ...layerOf('.gitignore', patterns)], rules.#git, rules.#isNodeState);
   }
 
@@ -128,9 +149,10 @@ export class IgnoreRules {
     return this.#git.isIgnored === true ? '.gitignore' : null;
   }
 
-  #below(name: string): IgnoreRules {
-    const layers = this.#layers.map(({ source, matcher, prefix: above }) => {
-      const prefix = `${above}${composed(name)}/`;
+  /** The rules that the subfolder `name` inherits, without its own ignore files. */
+  #inheritedBy(name: string): IgnoreRules {
+    const layers = this.#layers.map(({ source, matcher, prefix: parentPrefix }) => {
+      const prefix = `${parentPrefix}${composed(name)}/`;
       // The library ignores everything in an ignored folder, but this one was re-included by a stronger rule or by its name.
       const reinclude = `!/${'*/'.repeat(prefix.split('/').length - 1)}`;
       return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
@@ -143,6 +165,7 @@ export class IgnoreRules {
     });
   }
 
+  /** Adds the ignore files in `folder` to these rules. */
   #withFilesOf(folder: string, listing?: readonly string[]): IgnoreRules {
     const mayHave = (name: string): boolean => listing?.includes(name) ?? true;
     const read = (name: RuleSource): readonly Layer[] =>
@@ -166,18 +189,21 @@ export class IgnoreRules {
   }
 }
 
-/** The patterns that git keeps outside this work tree. */
-export const patternsOutside = (workTree: string, rules: GitRules | undefined): string[] =>
-  [
-    ...((rules?.repositories.get(workTree) ?? rules)?.global ?? []),
-    ...readIgnoreFile(join(gitFoldersOf(workTree).common, 'info', 'exclude')),
-  ].filter((line) => /^[^#]/.test(line));
+/** The patterns that git keeps outside this work tree: the global ignore file and `info/exclude`, without comments. */
+export function patternsOutside(workTree: string, rules: GitRules | undefined): string[] {
+  const global = rules?.repositories.get(workTree)?.global ?? rules?.global ?? [];
+  const infoExclude = readIgnoreFile(join(gitFoldersOf(workTree).common, 'info', 'exclude'));
+  return [...global, ...infoExclude].filter((line) => /^[^#]/.test(line));
+}
 
 /** Whether an entry of this name affects the rules in its folder. */
 export const isRuleFile = (name: string): boolean =>
   name === '.gitignore' || name === '.skeinignore' || name === '.git' || name === 'identity.key';
 
-/** All that these rule files of a folder say. Null in a node's home, where the rules depend on more. */
+/**
+ * Returns the contents of a folder's rule files as one text, for detecting changes. Returns null for a node's home,
+ * whose rules also depend on its other entries.
+ */
 export function ruleTextOf(folder: string, names: readonly string[], rules: GitRules | undefined): string | null {
   if (names.includes('identity.key')) return null;
   const linesOf = (name: string) =>
@@ -192,7 +218,10 @@ const newMatcher = (): Ignore =>
 const layerOf = (source: RuleSource, patterns: readonly string[]): readonly Layer[] =>
   patterns.length === 0 ? [] : [{ source, matcher: newMatcher().add(patterns.map(composed)), prefix: '' }];
 
-/** In a linked work tree or a submodule, `.git` is a file that points to the real folder. */
+/**
+ * Returns a work tree's `own` git folder, and the `common` one that it shares with other work trees. In a linked work
+ * tree or a submodule, `.git` is a file that points to the real folder.
+ */
 export function gitFoldersOf(workTree: string): { readonly own: string; readonly common: string } {
   const dotGit = join(workTree, '.git');
   const pointer = /^gitdir: (.+)/.exec(readIgnoreFile(dotGit)[0] ?? '')?.[1];

@@ -8,14 +8,14 @@ import type { IgnoreRules } from './ignore-rules.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /** A glob with this prefix is case-insensitive. */
-const ignoreCase = '(?i)';
+const ignoreCasePrefix = '(?i)';
 const wildcard = /[*?[{(]/;
 
 /**
- * Expands the patterns of `--input` or `--each-file` without what is excluded.
- *
- * A path that is named literally overrides ignore files, as in ripgrep. Among several patterns it does not override `--exclude`,
- * as in tar: the shell may have expanded a glob. Wildcards pass over the system's own files, unless the pattern ends in such a name.
+ * Expands the patterns of `--input` or `--each-file`, and leaves out excluded paths. A path that is named literally
+ * overrides ignore files, as in ripgrep. If there are several patterns, it does not override `--exclude`, as in tar,
+ * because the shell may have expanded a glob. Wildcards skip system files such as `.DS_Store`, unless the pattern ends
+ * in such a name.
  */
 export class InputPatterns {
   /** Absolute paths that patterns name literally. */
@@ -24,8 +24,8 @@ export class InputPatterns {
   readonly excluded = new Set<string>();
   readonly #excludedByPattern = new Map<string, string>();
   readonly #skippedByPattern = new Map<string, string>();
-  readonly #byBase = new Map<string, Exclusions>();
-  readonly #byMatch = new Map<string, Exclusions>();
+  readonly #exclusionsByBase = new Map<string, Exclusions>();
+  readonly #exclusionsByMatch = new Map<string, Exclusions>();
   readonly #cwd: string;
   readonly #options: ExclusionOptions;
 
@@ -39,10 +39,12 @@ export class InputPatterns {
     const literal = await resolveLossyPath(resolve(this.#cwd, pattern));
     const { glob, start } = parseGlob(pattern);
     const exclusions = this.#exclusionsFor(literal[0] ?? resolve(this.#cwd, start));
+
     const keep = (path: string): boolean => {
       const source = exclusions.excludedAs(path);
-      const isKept = source === null || (literal.length > 0 && (isOnlyPattern || source !== 'exclude'));
-      if (isKept) this.#byMatch.set(path, exclusions);
+      const overridesRule = literal.length > 0 && (isOnlyPattern || source !== 'exclude');
+      const isKept = source === null || overridesRule;
+      if (isKept) this.#exclusionsByMatch.set(path, exclusions);
       else {
         this.excluded.add(path);
         this.#excludedByPattern.set(pattern, path);
@@ -55,6 +57,7 @@ export class InputPatterns {
       return isSkipped;
     };
     const keepMatch = (path: string): boolean => (isSystemFile(glob) || !isSystemFile(basename(path))) && keep(path);
+
     if (literal.length === 0) return globMatches(glob, this.#cwd, matchesMax, { keep: keepMatch, skipsFolder });
     const kept = literal.filter(keep);
     for (const path of kept) this.literal.add(path);
@@ -73,7 +76,7 @@ export class InputPatterns {
 
   /** The rules for the entries of a folder that a pattern matched. */
   rulesIn(folder: string): IgnoreRules | null {
-    const rules = this.#byMatch.get(folder)?.rulesIn(folder);
+    const rules = this.#exclusionsByMatch.get(folder)?.rulesIn(folder);
     return (this.literal.has(folder) ? rules?.named() : rules) ?? null;
   }
 
@@ -83,28 +86,32 @@ export class InputPatterns {
    */
   #exclusionsFor(start: string): Exclusions {
     const base = start === this.#cwd || pathWithin(this.#cwd, start) !== null ? this.#cwd : dirname(start);
-    const exclusions = this.#byBase.get(base) ?? new Exclusions(base, this.#options);
-    this.#byBase.set(base, exclusions);
+    const exclusions = this.#exclusionsByBase.get(base) ?? new Exclusions(base, this.#options);
+    this.#exclusionsByBase.set(base, exclusions);
     return exclusions;
   }
 }
 
 /** The glob for `fs.glob`, which has no option to ignore case, and the folder in which its wildcards begin. */
 export function parseGlob(pattern: string): { readonly glob: string; readonly start: string } {
-  const isFolded = pattern.startsWith(ignoreCase);
-  const text = isFolded ? pattern.slice(ignoreCase.length) : pattern;
+  const ignoresCase = pattern.startsWith(ignoreCasePrefix);
+  const text = ignoresCase ? pattern.slice(ignoreCasePrefix.length) : pattern;
   const literalPart = text.split(wildcard, 1)[0] ?? '';
   const start = literalPart.slice(0, literalPart.replaceAll(sep, '/').lastIndexOf('/') + 1);
-  return { start, glob: isFolded ? start + inEitherCase(text.slice(start.length)) : text };
+  return { start, glob: ignoresCase ? start + inEitherCase(text.slice(start.length)) : text };
 }
 
 /** `*.jpg` becomes `*.[jJ][pP][gG]`. Sequences such as `{a..f}` and named classes stay as they are. */
 const inEitherCase = (glob: string): string =>
   glob.replace(
     /\{[^{},]*\.\.[^{},]*\}|\[\[:\w+:\]\]|\[([!^]?)([^\]]+)\]|\p{L}/gu,
-    (part, not: string, set?: string) => {
-      if (set !== undefined) return `[${not}${(set.match(/\p{L}-\p{L}|\p{L}/gu) ?? []).map(bothCases).join('')}${set}]`;
-      return [...part].length === 1 && bothCases(part) !== part ? `[${bothCases(part)}]` : part;
+    (part, negation: string, characters?: string) => {
+      if (characters !== undefined) {
+        const lettersAndRanges = characters.match(/\p{L}-\p{L}|\p{L}/gu) ?? [];
+        return `[${negation}${lettersAndRanges.map(bothCases).join('')}${characters}]`;
+      }
+      const isCasedLetter = [...part].length === 1 && bothCases(part) !== part;
+      return isCasedLetter ? `[${bothCases(part)}]` : part;
     },
   );
 
@@ -114,7 +121,10 @@ function bothCases(text: string): string {
   return lower === upper || lower.length !== upper.length ? text : lower + upper;
 }
 
-/** Gives the right form of a pattern that misses a folder such as `Photos [2024]`, whose brackets it takes for wildcards. */
+/**
+ * A pattern such as `Photos [2024]/*` matches nothing, because the brackets are taken for wildcards. If a folder of
+ * that name exists, returns a hint with the correctly escaped pattern.
+ */
 export async function literalFolderHint(pattern: string, cwd: string): Promise<readonly Text[]> {
   const [, prefix = '', folder, rest = ''] =
     /^(\(\?i\))?([^*?]*(?:\[.+?\]|\{.*?,.*?\})[^*?/\\]*)([/\\].*)$/s.exec(pattern) ?? [];

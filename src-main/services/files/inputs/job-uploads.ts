@@ -20,7 +20,7 @@ const nameChars = 8;
 export interface JobUploadsOptions {
   readonly home: string;
   readonly browserUploads: BrowserUploads;
-  /** The working folders of planned jobs. */
+  /** The working folders of the jobs that schedules and workflows will submit later. */
   readonly planned: () => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -47,7 +47,10 @@ export class JobUploads {
     this.#cancel?.();
   }
 
-  /** Turns a browser upload into a working folder for jobs, or adds it to that of `addTo`. Throws a FailureError. */
+  /**
+   * Turns a browser upload into a working folder for jobs, or adds its files to the folder of the earlier upload
+   * `addTo`. Throws a FailureError.
+   */
   async keep(upload: string, addTo?: string): Promise<{ readonly folder: string; readonly results: string }> {
     const { home, browserUploads, clock } = this.#options;
     const folder = this.#folderOf(addTo ?? upload);

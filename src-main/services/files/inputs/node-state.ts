@@ -1,4 +1,7 @@
-/** A home may lie among the inputs. Its key must not be sent, and its copies of inputs must not become inputs again. */
+/**
+ * Recognises a node's own state among a job's inputs, so that the ignore rules can exclude it. A node's home may lie in
+ * an input folder. Its private key must not be sent, and its copies of inputs must not become inputs again.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { machineEntries, swarmEntries } from '../../../formats/records.ts';
@@ -14,20 +17,35 @@ import {
 
 const homeFiles = new Set([...runtimeFiles.keys(), ...[...machineEntries, ...swarmEntries].map(({ file }) => file)]);
 
-/** Returns a test for whether an entry of the folder has nothing but a node's state. Passing its `listing` saves a probe. */
+/**
+ * Returns a test for whether an entry of `folder` contains nothing but a node's state, or null if no entry can. Passing
+ * the folder's `listing` saves a probe.
+ */
 export function nodeStateIn(folder: string, listing?: readonly string[]): ((name: string) => boolean) | null {
-  if (listing?.includes('identity.key') !== false && isHome(folder))
-    return (name) =>
-      homeFiles.has(name) || (!isAvoided(join(folder, name)) && isOnlyState(join(folder, name), layoutInHome(name)));
+  const mayHaveKey = listing === undefined || listing.includes('identity.key');
+  if (mayHaveKey && isHome(folder)) {
+    return (name) => {
+      if (homeFiles.has(name)) return true;
+      const path = join(folder, name);
+      return !isUsersFolder(path) && isOnlyState(path, layoutInHome(name));
+    };
+  }
+
+  // The folder may also lie inside one of a home's state folders.
   const steps = locate(folder) ?? [];
-  const top = steps[0];
-  const last = steps.at(-1);
-  if (top === undefined || typeof last?.layout.entries !== 'object' || isAvoided(top.path)) return null;
-  return (name) => isOnlyState(join(folder, name), layoutOfEntry(last.layout, name));
+  const outermost = steps[0];
+  const innermost = steps.at(-1);
+  if (outermost === undefined || typeof innermost?.layout.entries !== 'object') return null;
+  if (isUsersFolder(outermost.path)) return null;
+  return (name) => isOnlyState(join(folder, name), layoutOfEntry(innermost.layout, name));
 }
 
-const isAvoided = (folder: string): boolean => existsSync(join(dirname(folder), alternativeName(basename(folder))));
+/**
+ * If the user has a folder with one of Skein's usual names, Skein keeps its state beside it under an alternative name.
+ */
+const isUsersFolder = (folder: string): boolean => existsSync(join(dirname(folder), alternativeName(basename(folder))));
 
+/** Whether `path` and everything below it fit the layout of a node's state. */
 function isOnlyState(path: string, layout: Layout | undefined): boolean {
   if (layout === undefined) return false;
   try {

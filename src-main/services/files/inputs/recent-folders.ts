@@ -28,7 +28,7 @@ export class RecentFolders {
 
   async markUsed(folder: string): Promise<void> {
     if (this.#folders[0] === folder) return;
-    this.#folders = [folder, ...this.#folders.filter((known) => known !== folder)].slice(0, foldersMax);
+    this.#folders = [folder, ...this.#folders.filter((other) => other !== folder)].slice(0, foldersMax);
     await this.#file.write(this.#folders);
   }
 }

@@ -1,3 +1,4 @@
+/** Recognises input files that probably hold secrets, so that they are not sent to other machines unnoticed. */
 import { readFile } from 'node:fs/promises';
 import { sep } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -30,8 +31,10 @@ export function isSecretName(path: string): boolean {
 }
 
 /** Judges by name only, including the name of a symlink's target. */
-export const looksSecret = ({ path, absolute, bytes }: SelectedFile): boolean =>
-  (isSecretName(path) || isSecretName(absolute)) && !(bytes > keyBytesMax && /\.key$/i.test(path));
+export function looksSecret({ path, absolute, bytes }: SelectedFile): boolean {
+  const isPresentation = bytes > keyBytesMax && /\.key$/i.test(path);
+  return !isPresentation && (isSecretName(path) || isSecretName(absolute));
+}
 
 /** Finds private keys under any name, such as `deploy`. */
 export async function containsPrivateKey({ absolute, bytes }: SelectedFile): Promise<boolean> {

@@ -1,3 +1,8 @@
+/**
+ * Source files are inputs that the submitter reads from the user's folders when a task needs them, instead of copying
+ * them into the blob store at submission. This module records their state, and later finds them again and checks that
+ * they are unchanged.
+ */
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -17,7 +22,7 @@ import { stagedFile } from '../../../formats/staged-entries.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from './folder-walk.ts';
 import { describeFolders, isAway, statOrMissing } from './source-folders.ts';
 
-/** A source file cannot be read. If that is temporary, as with an unplugged disk, whatever needs the file waits. */
+/** A source file cannot be read. If that is temporary, as with an unplugged disk, the tasks that need the file wait. */
 export class UnreadableInputError extends FailureError {
   readonly isTemporary: boolean;
 
@@ -30,9 +35,12 @@ export class UnreadableInputError extends FailureError {
 const changedSourceError = ({ absolute }: Pick<SourceFile, 'absolute'>): UnreadableInputError =>
   new UnreadableInputError(msg('files.sourceChanged', { path: readableName(absolute) }), false);
 
-const checksAtOnce = 64;
+const concurrentChecks = 64;
 
-/** Checks that the files may be read, and returns a function that describes each. Throws a FailureError. */
+/**
+ * Checks that the files are readable, and returns a function that gives the `SourceFile` record of each. `isNamed` says
+ * whether the user named a folder. Throws a FailureError.
+ */
 export async function checkSources(
   files: readonly SelectedFile[],
   statReader: FileStatReader,
@@ -41,7 +49,7 @@ export async function checkSources(
   const paths = [...new Set(files.map(({ absolute }) => absolute))];
   const folders = [...new Set(paths.map((path) => dirname(path)))];
   try {
-    await forEachConcurrently(paths, checksAtOnce, (path) => access(toFsPath(path), constants.R_OK));
+    await forEachConcurrently(paths, concurrentChecks, (path) => access(toFsPath(path), constants.R_OK));
     const described = await describeFolders(folders, isNamed, statReader);
     return ({ path, absolute, mode, bytes, modifiedMs, changedMs, piece }) => ({
       path,
@@ -59,22 +67,26 @@ export async function checkSources(
   }
 }
 
-/** The file as it is now. Throws an UnreadableInputError if it is missing. */
+/** Returns a source file with its current stat. Throws an UnreadableInputError if it is missing. */
 export async function findSource(source: SourceFile, statReader: FileStatReader): Promise<SelectedFile> {
   const { path, absolute } = source;
+  // Null if the file is missing, and undefined if it cannot be checked.
   const find = async () => statOrMissing(absolute, statReader).catch(() => undefined);
   const file = await find();
   if (file?.type === 'file') return toSelectedFile(path, absolute, file);
+
   const name = { path: readableName(absolute) };
-  // The folder may have come back between the two checks.
-  throw file === undefined || (await isAway(source, statReader).catch(() => true)) || (await find())?.type === 'file'
-    ? new UnreadableInputError(msg('files.sourceAway', name), true)
-    : new UnreadableInputError(msg('files.sourceDeleted', name), false);
+  const mayBeAway = file === undefined || (await isAway(source, statReader).catch(() => true));
+  // The folder may have come back after the first check, so check again before calling the file deleted.
+  const isTemporary = mayBeAway || (await find())?.type === 'file';
+  if (isTemporary) throw new UnreadableInputError(msg('files.sourceAway', name), true);
+  throw new UnreadableInputError(msg('files.sourceDeleted', name), false);
 }
 
 /**
- * Like `findSource`, but also throws if the content has changed. Where a hash exists, it decides: the caller compares
- * `source.hash`. Otherwise the mtime does, and for pieces also the ctime, so that all are from one version.
+ * Like `findSource`, but also throws if the content has changed. If `source.hash` is set, the caller must compare it,
+ * and times are not checked. Otherwise the mtime must be unchanged. For a piece of a file, so must the ctime, to ensure
+ * that all pieces come from one version.
  */
 export async function findUnchangedSource(
   source: SourceFile,
@@ -84,15 +96,21 @@ export async function findUnchangedSource(
   const { piece, hash, bytes } = source;
   const file = await findSource(source, store.statReader);
   if (file.bytes !== bytes) throw changedSourceError(source);
+
   const isWhole = piece === undefined || (piece.type === 'range' && piece.end - piece.start === bytes);
   const hasSameTimes = file.modifiedMs === source.modifiedMs && (isWhole || file.changedMs === source.changedMs);
   if (hasSameTimes || hash !== undefined) return file;
+
+  // The times have changed, but the hash of the whole file may still show that its content has not.
   if (piece?.fileHash === undefined) throw changedSourceError(source);
   await referenceSource({ ...source, piece: undefined, hash: piece.fileHash }, store, options);
   return file;
 }
 
-/** Makes a file's bytes available from where they are. Throws a FailureError. */
+/**
+ * Registers a source file with the blob store, which then serves it from the user's folder without a copy. Throws a
+ * FailureError.
+ */
 export async function referenceSource(
   source: SourceFile,
   store: ContentStore,
@@ -134,7 +152,7 @@ export async function referenceEntries(
   return { entries, sources };
 }
 
-/** The first of the files whose disk or folder is missing. */
+/** Returns the first source file that is temporarily unavailable, for example because its disk is unplugged. */
 export async function firstAbsent(
   sources: readonly SourceFile[],
   statReader: FileStatReader,
@@ -146,6 +164,6 @@ export async function firstAbsent(
   return null;
 }
 
-/** The input for which a job is held. A `task` of null stands for all tasks. */
+/** The unavailable input that a job is waiting for. `task` is null if all tasks need it. */
 export const absentInputSchema = z.object({ task: z.nullable(z.int()), source: sourceFileSchema });
 export type AbsentInput = z.infer<typeof absentInputSchema>;

@@ -1,3 +1,7 @@
+/**
+ * Finds the paths that a glob has skipped silently, so that the user can be warned that some files are not among the
+ * inputs.
+ */
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
@@ -10,38 +14,41 @@ import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import { parseGlob } from './input-patterns.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
-/** What systems and tools leave among a user's files. */
+/**
+ * Patterns for the metadata that operating systems and tools leave among a user's files. Skipping it needs no warning.
+ */
 export const litter = [
   ...systemFolders,
   ...['._*', '.AppleDouble', '.localized', '.Spotlight-V100', '.fseventsd', '.TemporaryItems'],
   ...['.DocumentRevisions-V100', '.Trash*', '.thumbnails', '.@__thumb', '.snapshot*', '.zfs', '.stfolder'],
   ...['.git', '.gitignore', '.hg', '.svn', '.skein*', 'lost+found', 'System?Volume?Information'],
 ];
-/** A hidden or linked folder with more subfolders than this is named without searching it to the end. */
+/** A hidden or linked folder with more subfolders than this is reported without being searched to the end. */
 const listingsMax = 200;
 
 interface Entry {
-  /** From the folder in which the wildcards begin. */
+  /** The components of the entry's path, relative to the folder in which the wildcards begin. */
   readonly names: readonly string[];
   readonly isFolder: boolean;
   readonly isHiddenOrLinked: boolean;
 }
 
 /**
- * What a glob passes over although it may match: hidden files, and hidden, linked or unreadable folders, which end in `/`.
- * `taken` has the real paths of the selected files. Throws a FailureError for an unreadable ignore file.
+ * Returns the paths that a glob skips although they may match: hidden files, and hidden, linked or unreadable folders.
+ * Folders end in `/`. `selectedRealPaths` holds the files that are selected already. Throws a FailureError for an
+ * unreadable ignore file.
  */
 export async function findUnsearchedPaths(
   pattern: string,
-  taken: ReadonlySet<string>,
+  selectedRealPaths: ReadonlySet<string>,
   { cwd, exclude = [], gitignore }: ExclusionOptions & { readonly cwd: string },
 ): Promise<readonly string[]> {
   if (!pattern.includes('*')) return [];
   const { glob, start } = parseGlob(pattern);
   const root = resolve(cwd, start);
-  const rest = glob.slice(start.length);
-  const matches = compileGlobMatcher(rest);
-  const depthMax = rest.includes('**') ? Infinity : rest.split('/').length;
+  const wildcardPart = glob.slice(start.length);
+  const matches = compileGlobMatcher(wildcardPart);
+  const depthMax = wildcardPart.includes('**') ? Infinity : wildcardPart.split('/').length;
   const base = pathWithin(cwd, root) === null ? root : cwd;
   const exclusions = new Exclusions(base, { exclude: [...litter, ...exclude], gitignore });
 
@@ -49,44 +56,51 @@ export async function findUnsearchedPaths(
   async function list(folder: readonly string[]): Promise<readonly Entry[] | null> {
     const options = { withFileTypes: true, encoding: 'buffer' } as const;
     const listed = await readdir(toFsPath(join(root, ...folder)), options).catch(() => null);
+    if (listed === null) return null;
+
     const entries: Entry[] = [];
-    for (const entry of listed ?? []) {
+    for (const entry of listed) {
       const name = nameFromBytes(entry.name);
       const names = [...folder, name];
       const path = join(root, ...folder, name);
       const target = entry.isSymbolicLink() ? await stat(toFsPath(path)).catch(() => entry) : entry;
       const isFolder = target.isDirectory();
-      if (
-        (isFolder ? names.length < depthMax : target.isFile() && !isSystemFile(name)) &&
-        exclusions.excludedBy(path, isFolder) === null
-      )
-        entries.push({ names, isFolder, isHiddenOrLinked: name.startsWith('.') || (isFolder && target !== entry) });
+      const isCandidate = isFolder ? names.length < depthMax : target.isFile() && !isSystemFile(name);
+      if (!isCandidate || exclusions.excludedBy(path, isFolder) !== null) continue;
+      const isLinkedFolder = isFolder && target !== entry;
+      entries.push({ names, isFolder, isHiddenOrLinked: name.startsWith('.') || isLinkedFolder });
     }
-    return listed && entries;
+    return entries;
   }
 
   async function mayHaveMatch({ names, isFolder }: Entry, visited: Set<string>): Promise<boolean> {
-    if (!isFolder && !matches(names.map((name) => name.replace(/^\.+/, '')).join('/'))) return false;
+    if (!isFolder) {
+      const unhiddenPath = names.map((name) => name.replace(/^\.+/, '')).join('/');
+      return matches(unhiddenPath) && !selectedRealPaths.has(await realFolder(join(root, ...names)));
+    }
+
     const real = await realFolder(join(root, ...names));
-    if (!isFolder) return !taken.has(real);
     if (visited.has(real)) return false;
-    const entries = visited.add(real).size > listingsMax ? null : await list(names);
-    for (const entry of entries ?? []) if (await mayHaveMatch(entry, visited)) return true;
-    return entries === null;
+    visited.add(real);
+    const entries = visited.size > listingsMax ? null : await list(names);
+    // A folder that is too large or unreadable may contain anything.
+    if (entries === null) return true;
+    for (const entry of entries) if (await mayHaveMatch(entry, visited)) return true;
+    return false;
   }
 
-  const found: Entry[] = [];
+  const skipped: Entry[] = [];
   const realRoot = await realFolder(root);
   async function search(entries: readonly Entry[]): Promise<void> {
     for (const entry of entries)
       if (entry.isHiddenOrLinked) {
-        if (await mayHaveMatch(entry, new Set([realRoot]))) found.push(entry);
+        if (await mayHaveMatch(entry, new Set([realRoot]))) skipped.push(entry);
       } else if (entry.isFolder) {
         const below = await list(entry.names);
-        if (below === null) found.push(entry);
+        if (below === null) skipped.push(entry);
         else await search(below);
       }
   }
   await search((await list([])) ?? []);
-  return found.map(({ names, isFolder }) => start + names.join('/') + (isFolder ? '/' : '')).sort();
+  return skipped.map(({ names, isFolder }) => start + names.join('/') + (isFolder ? '/' : '')).sort();
 }

@@ -1,3 +1,7 @@
+/**
+ * Compares the contents of files on disk and of staged files in the blob store, for example to tell whether a task has
+ * changed an input.
+ */
 import { lstat, open } from 'node:fs/promises';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
@@ -17,9 +21,9 @@ interface FileOffset {
 export async function isSameFile(path: string, staged: StagedFile, store: ContentStore): Promise<boolean> {
   const found = await lstat(toFsPath(path)).catch(() => null);
   if (found === null || !found.isFile() || found.size !== staged.bytes) return false;
-  const stored = await store.pathOf(staged.hash);
-  if (stored === null) return staged.at === 0 && store.isOriginal(path, staged.hash);
-  return sameBytes({ path, at: 0 }, { path: stored, at: staged.at }, staged.bytes);
+  const blobPath = await store.pathOf(staged.hash);
+  if (blobPath === null) return staged.at === 0 && store.isOriginal(path, staged.hash);
+  return sameBytes({ path, at: 0 }, { path: blobPath, at: staged.at }, staged.bytes);
 }
 
 /**
@@ -35,19 +39,20 @@ export async function isSameContent(one: StagedFile, other: StagedFile, store: C
   return sameBytes({ path: left, at: one.at }, { path: right, at: other.at }, one.bytes);
 }
 
+/** Compares `bytes` bytes of two files, starting at the given offsets. */
 export async function sameBytes(left: FileOffset, right: FileOffset, bytes: number): Promise<boolean> {
   await using one = await open(toFsPath(left.path));
   await using other = await open(toFsPath(right.path));
-  const here = Buffer.allocUnsafe(chunkBytes);
-  const there = Buffer.allocUnsafe(chunkBytes);
+  const leftBuffer = Buffer.allocUnsafe(chunkBytes);
+  const rightBuffer = Buffer.allocUnsafe(chunkBytes);
   for (let done = 0; done < bytes;) {
     const length = Math.min(chunkBytes, bytes - done);
-    const [{ bytesRead }, found] = await Promise.all([
-      one.read(here, 0, length, left.at + done),
-      other.read(there, 0, length, right.at + done),
+    const [{ bytesRead }, { bytesRead: rightBytesRead }] = await Promise.all([
+      one.read(leftBuffer, 0, length, left.at + done),
+      other.read(rightBuffer, 0, length, right.at + done),
     ]);
-    if (bytesRead === 0 || bytesRead !== found.bytesRead) return false;
-    if (!here.subarray(0, bytesRead).equals(there.subarray(0, bytesRead))) return false;
+    if (bytesRead === 0 || bytesRead !== rightBytesRead) return false;
+    if (!leftBuffer.subarray(0, bytesRead).equals(rightBuffer.subarray(0, bytesRead))) return false;
     done += bytesRead;
   }
   return true;

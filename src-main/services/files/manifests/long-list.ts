@@ -1,3 +1,8 @@
+/**
+ * Looks up the items of a job's tasks in its manifest. A job with very many tasks does not list an item for each. Its
+ * manifest has a compact list in the field `long` instead: a range of numbers, lines packed into one string, or a
+ * subset (`some`) of such a list.
+ */
 import type {
   JobManifest,
   CompactElementList,
@@ -52,25 +57,25 @@ function lineAt(list: FullElementList & { readonly type: 'lines' }, index: numbe
   const { text, count } = list;
   const offsets = offsetIndexes.get(list) ?? buildOffsetIndex(text, count) ?? new Uint32Array();
   offsetIndexes.set(list, offsets);
-  let from = offsets[Math.floor(index / linesPerOffset)];
-  if (from === undefined) return undefined;
-  for (let left = index % linesPerOffset; left > 0; left--) from = endOf(text, from) + 1;
-  return text.slice(from, endOf(text, from));
+  let start = offsets[Math.floor(index / linesPerOffset)];
+  if (start === undefined) return undefined;
+  for (let linesToSkip = index % linesPerOffset; linesToSkip > 0; linesToSkip--) start = endOfLine(text, start) + 1;
+  return text.slice(start, endOfLine(text, start));
 }
 
 /** Returns null if the text does not have `count` lines. */
 function buildOffsetIndex(text: string, count: number): Uint32Array | null {
   const offsets = new Uint32Array(Math.ceil(count / linesPerOffset));
   let line = 0;
-  for (let from = 0; from <= text.length; from = endOf(text, from) + 1) {
-    if (line % linesPerOffset === 0) offsets[line / linesPerOffset] = from;
+  for (let start = 0; start <= text.length; start = endOfLine(text, start) + 1) {
+    if (line % linesPerOffset === 0) offsets[line / linesPerOffset] = start;
     line += 1;
   }
   return line === count ? offsets : null;
 }
 
-function endOf(text: string, from: number): number {
-  const end = text.indexOf(lineSeparator, from);
+function endOfLine(text: string, start: number): number {
+  const end = text.indexOf(lineSeparator, start);
   return end < 0 ? text.length : end;
 }
 
@@ -80,7 +85,7 @@ export const inputPathsOf = ({ inputs, unread = [] }: TaskItem): readonly string
 
 const sharedInputs = new WeakMap<JobManifest['shared'], ReadonlyMap<string, StagedEntry>>();
 
-/** Built once for all tasks of a job. */
+/** Returns a job's shared inputs by path. The map is built once for all its tasks. */
 export function sharedByPath({ shared }: Pick<JobManifest, 'shared'>): ReadonlyMap<string, StagedEntry> {
   const byPath = sharedInputs.get(shared) ?? new Map(shared.map((entry) => [entry.path, entry]));
   sharedInputs.set(shared, byPath);

@@ -1,3 +1,4 @@
+/** Encodes and decodes the two lists that travel as blobs: a job's manifest, and the list of an attempt's results. */
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { isObject, parseJson } from '../../../../shared/domain/json.ts';
@@ -31,7 +32,7 @@ export function encodeManifest(manifest: JobManifest, owner: NodeId | null): Uin
 export async function readManifest(
   store: ContentStore,
   hash: ContentHash,
-  listOf = (chunks: readonly ContentHash[]): Promise<readonly StagedEntry[]> =>
+  readSharedInputs = (chunks: readonly ContentHash[]): Promise<readonly StagedEntry[]> =>
     new SharedInputLists(store).read(chunks),
 ): Promise<JobManifest> {
   const bytes = await store.read(hash, listBytesMax);
@@ -44,7 +45,7 @@ export async function readManifest(
       msg('files.useSameVersion'),
     );
   const chunks = chunksOf(manifest);
-  return chunks.length === 0 ? manifest : { ...manifest, shared: await listOf(chunks) };
+  return chunks.length === 0 ? manifest : { ...manifest, shared: await readSharedInputs(chunks) };
 }
 
 /** The files, links and folders that an attempt returned. Throws like `readDifference`. */

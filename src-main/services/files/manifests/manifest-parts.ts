@@ -1,3 +1,7 @@
+/**
+ * A large job starts before the submitter has hashed all its inputs. Its manifest lists such files as `unread`, and
+ * their hashes follow in one signed part per task. See "Manifests in parts" in docs/protocols/files.md.
+ */
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
@@ -33,7 +37,7 @@ export function signPart(
   return { task, files, signature: Buffer.from(signer.sign(signedBytes(manifest, task, files))).toString('hex') };
 }
 
-const isPartOf = (
+const isValidPartOf = (
   { submitter, manifest }: PartedJob,
   task: number | null,
   part: SignedPart | null,
@@ -46,12 +50,15 @@ export interface ManifestPartsOptions {
   readonly stored: PartStore;
   readonly rpc: PeerRpc;
   readonly jobOf: (id: JobId) => Job | null;
-  /** Makes inputs of one of this machine's jobs ready to be fetched. Throws an UnreadableInputError. */
+  /**
+   * Hashes the inputs of a task of one of this machine's jobs, or its shared inputs if `task` is null, so that they can
+   * be fetched. Throws an UnreadableInputError.
+   */
   readonly read: (job: PartedJob, task: number | null) => Promise<SignedPart | null>;
 }
 
 interface PartFetchOptions extends Pick<BlobFetchOptions, 'sources' | 'signal'> {
-  /** Stores the part, so that this machine can serve it while the submitter is away. */
+  /** Whether to store the part, so that this machine can serve it while the submitter is away. */
   readonly keeps?: boolean;
 }
 
@@ -64,7 +71,7 @@ export class ManifestParts {
     options.rpc.serve(requests.manifestPart, (request, { peer }) => this.#respond(peer, request));
   }
 
-  /** All of a task's own inputs. The submitter may have to read them first. Throws a FailureError. */
+  /** Returns all of a task's own inputs. The submitter may have to read them first. Throws a FailureError. */
   async inputsOf(
     job: PartedJob,
     manifest: JobManifest,
@@ -74,23 +81,29 @@ export class ManifestParts {
     const { self, stored, rpc } = this.#options;
     const { inputs = [], unread } = taskItemAt(manifest, task) ?? {};
     if (unread === undefined) return inputs;
-    const known = await this.#stored(job, task);
+
+    const storedPart = await this.#readStoredPart(job, task);
+    // A stored part is not always enough. A submitter that has not copied its inputs can serve them only after it has
+    // been asked for them, and a piece of a split file may have been withdrawn.
+    const mustAskSubmitter =
+      storedPart === null || manifest.inPlace === true || manifest.splits !== undefined || job.submitter === self;
     const part = await rpc.retry(requests.manifestPart, options.signal, async () => {
-      // A submitter without a copy can serve the files only after it has been asked for them. A piece may have been withdrawn.
-      let found =
-        known !== null && manifest.inPlace !== true && manifest.splits === undefined && job.submitter !== self
-          ? known
-          : ((await this.#askSubmitter(job, task, options)) ?? known);
+      let found = storedPart;
+      if (mustAskSubmitter) found = (await this.#askSubmitter(job, task, options)) ?? storedPart;
       for (const source of options.sources())
         if (source !== job.submitter) found ??= await this.#ask(source, job, task, options.signal);
       return found;
     });
     if (part === null) throw failureError('peer-unreachable', msg('files.noProvider'));
+
     const files = filesOfPart(part);
+    // A file may yield fewer pieces than were planned. The part of a surplus task is empty.
     const isSurplus = part.files === '[]' && manifest.splits !== undefined;
-    if ((files.length !== unread.length && !isSurplus) || files.some(({ path }, at) => path !== unread[at]?.path))
-      throw malformed('a manifest part that lists the wrong files');
-    if (options.keeps === true && part.files !== known?.files) await stored.put(job.manifest, part);
+    const hasWrongCount = files.length !== unread.length && !isSurplus;
+    const hasWrongPath = files.some(({ path }, index) => path !== unread[index]?.path);
+    if (hasWrongCount || hasWrongPath) throw malformed('a manifest part that lists the wrong files');
+
+    if (options.keeps === true && part.files !== storedPart?.files) await stored.put(job.manifest, part);
     return [...inputs, ...files];
   }
 
@@ -119,7 +132,7 @@ export class ManifestParts {
     const response = await this.#options.rpc
       .ask(requests.manifestPart, source, { job: job.id, task }, signal)
       .catch(() => ({ part: null }));
-    if ('part' in response) return isPartOf(job, task, response.part) ? response.part : null;
+    if ('part' in response) return isValidPartOf(job, task, response.part) ? response.part : null;
     if (source !== job.submitter) return null;
     throw new UnreadableInputError(response.unreadable, response.isTemporary);
   }
@@ -131,7 +144,7 @@ export class ManifestParts {
     const { self, jobOf, read } = this.#options;
     const job = jobOf(id);
     if (job === null || !mayReadJob(job, peer)) return { part: null };
-    if (job.submitter !== self) return { part: task === null ? null : await this.#stored(job, task) };
+    if (job.submitter !== self) return { part: task === null ? null : await this.#readStoredPart(job, task) };
     try {
       return { part: job.endedAt === null ? await read(job, task) : null };
     } catch (error) {
@@ -142,8 +155,8 @@ export class ManifestParts {
   }
 
   /** Verified again, because anyone can submit a job with the hash of someone else's manifest. */
-  async #stored(job: PartedJob, task: number): Promise<SignedPart | null> {
+  async #readStoredPart(job: PartedJob, task: number): Promise<SignedPart | null> {
     const part = await this.#options.stored.get(job.manifest, task);
-    return isPartOf(job, task, part) ? part : null;
+    return isValidPartOf(job, task, part) ? part : null;
   }
 }

@@ -42,10 +42,12 @@ export class ManifestStore {
     const can = canAt(level);
     // The hash of a private job's list is only in its manifest, like the hashes of its files.
     const hasSeparateList = owner === null ? can.separateFileLists : can.privateFileLists;
-    const whole = can.compressedFileLists ? 'compressed' : 'plain';
+    const unchunkedForm = can.compressedFileLists ? 'compressed' : 'plain';
+    const listForm = can.chunkedFileLists ? 'chunks' : unchunkedForm;
     const written = hasSeparateList
-      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, can.chunkedFileLists ? 'chunks' : whole)) }
+      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, listForm)) }
       : manifest;
+
     const bytes = encodeManifest(written, owner);
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.
     const bytesMax = owner === null ? listBytesMax : pieceBytes;
@@ -101,19 +103,21 @@ export class ManifestStore {
       ...filesOf([...shared, ...items.flatMap((item) => item.inputs)]),
       ...blobsOfEnvironment(environment),
     ];
-    const contents = [...listsOf(manifest), ...files.map((file) => file.hash)];
-    return (await this.#store.missing(contents.filter((blob) => !inPlace.has(blob)))).size === 0;
+    const blobs = [...listsOf(manifest), ...files.map((file) => file.hash)];
+    const missing = await this.#store.missing(blobs.filter((blob) => !inPlace.has(blob)));
+    return missing.size === 0;
   }
 
   async #fetch(hash: ContentHash, exchange: BlobExchange, options: BlobFetchOptions): Promise<JobManifest> {
     using hold = this.#store.hold();
-    const get = async (lists: readonly ContentHash[]): Promise<void> => {
+    const fetchLists = async (lists: readonly ContentHash[]): Promise<void> => {
       hold.keep(lists);
-      unwrapResult(await exchange.fetch([...(await this.#store.missing(lists))], { ...options, isLittle: true }));
+      const missing = await this.#store.missing(lists);
+      unwrapResult(await exchange.fetch([...missing], { ...options, isLittle: true }));
     };
-    await get([hash]);
+    await fetchLists([hash]);
     return await readManifest(this.#store, hash, async (chunks) => {
-      await get(chunks);
+      await fetchLists(chunks);
       return this.#lists.read(chunks);
     });
   }

@@ -8,7 +8,7 @@ import { filesOf, parseStagedEntries } from '../../../formats/staged-entries.ts'
 import { LineLog } from '../../../store/line-log.ts';
 import { listKeys } from '../../../store/record.ts';
 
-/** Empty if the part is invalid. */
+/** Returns the files that a part lists; none if it is invalid. */
 export const filesOfPart = ({ files }: SignedPart): readonly StagedFile[] =>
   filesOf(parseStagedEntries(parseJson(files), tasksPerJobMax) ?? []);
 
@@ -19,7 +19,10 @@ interface PartFile {
   readonly offsets: Map<number, number>;
 }
 
-/** The parts of manifests that this machine has signed or replicated: one file per job. Throws on file system errors. */
+/**
+ * Stores the manifest parts (see `manifest-parts.ts`) that this machine has signed or replicated, in one file per job
+ * with one line per part. Methods throw on file system errors.
+ */
 export class PartStore {
   readonly #home: string;
   readonly #files = new Map<ContentHash, Promise<PartFile>>();
@@ -30,8 +33,8 @@ export class PartStore {
 
   async get(manifest: ContentHash, task: number): Promise<SignedPart | null> {
     const { file, offsets } = await this.#open(manifest);
-    const at = offsets.get(task);
-    return at === undefined ? null : parseLine(await file.lineAt(at));
+    const offset = offsets.get(task);
+    return offset === undefined ? null : parseLine(await file.lineAt(offset));
   }
 
   /** The part is on disk when this resolves. */
@@ -57,7 +60,8 @@ export class PartStore {
   }
 
   async forget(manifest: ContentHash): Promise<void> {
-    await (await this.#files.get(manifest))?.file.close();
+    const opened = await this.#files.get(manifest);
+    await opened?.file.close();
     this.#files.delete(manifest);
     await this.#logOf(manifest).remove();
   }

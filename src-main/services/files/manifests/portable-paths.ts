@@ -1,3 +1,7 @@
+/**
+ * Checks and adapts paths for the file systems of Windows and macOS, which ignore letter case and forbid some names
+ * that Linux allows.
+ */
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -12,15 +16,15 @@ export function findUnsupportedPath(
   platform: NodeJS.Platform = process.platform,
 ): string | null {
   if (platform !== 'win32' && platform !== 'darwin') return null;
-  const known = new Map<string, string>();
+  const pathsByFoldedPath = new Map<string, string>();
   for (const { path } of entries) {
     const name = readableName(path);
     if (sanitizePath(path, platform) !== path) return english(msg('files.nameNotAllowed', { name }));
     const folded = foldPath(path, platform);
-    const twin = known.get(folded);
-    if (twin !== undefined && twin !== path)
-      return english(msg('files.namesCollide', { path: readableName(twin), name }));
-    known.set(folded, path);
+    const collidingPath = pathsByFoldedPath.get(folded);
+    if (collidingPath !== undefined && collidingPath !== path)
+      return english(msg('files.namesCollide', { path: readableName(collidingPath), name }));
+    pathsByFoldedPath.set(folded, path);
   }
   return null;
 }

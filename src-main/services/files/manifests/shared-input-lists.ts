@@ -13,13 +13,14 @@ import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 
 /** Size limit of a manifest or file list: 100,000 tasks with one file each take about 25 MB. */
 export const listBytesMax = 128 * 1_024 * 1_024;
-/** Shorter lists stay inside the manifest: writing them is as quick as recognising them. */
+/** Lists with fewer entries stay inside the manifest: writing one again is as quick as looking it up in the cache. */
 const entriesMin = 500;
 /** A chunk has at least this many entries, and twice as many on average. */
 const chunkEntriesMin = 512;
 const cachedListsMax = 2;
 const concurrentWrites = 8;
 const gzipFirstByte = 0x1f;
+/** The size of zlib's output buffers. */
 const chunkSize = 64 * 1_024;
 
 interface Chunk {
@@ -31,12 +32,16 @@ interface Chunk {
 export type ListForm = 'plain' | 'compressed' | 'chunks';
 
 /**
- * Stores the list of inputs that all tasks of a job share in blobs of its own, because consecutive jobs often have nearly the same list.
- * Chunks end at paths that their checksum chooses, so a file that is edited, added or removed changes only its own chunk.
+ * Stores the list of inputs that all tasks of a job share in separate blobs, because consecutive jobs often have nearly
+ * the same list. The list is cut with content-defined chunking: a checksum of each path decides where a chunk ends, so
+ * editing, adding or removing a file changes only the chunk that lists it.
  */
 export class SharedInputLists {
   readonly #store: ContentStore;
-  /** The most recently used lists, by the hashes of their chunks. Other caches know a list by its identity. */
+  /**
+   * The most recently used lists, by the hashes of their chunks. A list is returned as the same array each time,
+   * because other caches use the array as their key.
+   */
   readonly #lists = new Map<string, { readonly entries: readonly StagedEntry[]; readonly chunks: readonly Chunk[] }>();
 
   constructor(store: ContentStore) {
@@ -47,12 +52,12 @@ export class SharedInputLists {
   async read(hashes: readonly ContentHash[]): Promise<readonly StagedEntry[]> {
     const cached = new Map(this.#cachedChunks().map(({ hash, entries }) => [hash, entries]));
     const chunks: Chunk[] = [];
-    let room = tasksPerJobMax;
+    let entriesLeft = tasksPerJobMax;
     for (const hash of hashes) {
-      const entries = cached.get(hash) ?? parseStagedEntries(await readJsonBlob(this.#store, hash), room);
-      if (entries === null || entries.length > room)
+      const entries = cached.get(hash) ?? parseStagedEntries(await readJsonBlob(this.#store, hash), entriesLeft);
+      if (entries === null || entries.length > entriesLeft)
         throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
-      room -= entries.length;
+      entriesLeft -= entries.length;
       chunks.push({ hash, entries });
     }
     return this.#remember(chunks);
@@ -67,17 +72,19 @@ export class SharedInputLists {
     if (entries.length < entriesMin) return { shared: entries };
     const parts = form === 'chunks' ? cutIntoChunks(entries) : [entries];
     const cached = this.#cachedChunks();
-    const known = parts.map((part) => cached.find((chunk) => isSameList(chunk.entries, part)));
-    const knownHashes = known.flatMap((chunk) => chunk?.hash ?? []);
-    hold.keep(knownHashes);
-    const missing = await this.#store.missing(knownHashes);
+    const cachedByPart = parts.map((part) => cached.find((chunk) => isSameList(chunk.entries, part)));
+    const cachedHashes = cachedByPart.filter((chunk) => chunk !== undefined).map(({ hash }) => hash);
+    hold.keep(cachedHashes);
+    const missing = await this.#store.missing(cachedHashes);
+
     const writes = new ConcurrencyLimiter(concurrentWrites);
     const chunks = await Promise.all(
-      parts.map(async (part, at) => {
-        const chunk = known[at];
+      parts.map(async (part, index) => {
+        const chunk = cachedByPart[index];
         return chunk !== undefined && !missing.has(chunk.hash) ? chunk : writes.run(() => this.#put(part, hold, form));
       }),
     );
+
     const shared = this.#remember(chunks);
     const hashes = chunks.map(({ hash }) => hash);
     return form === 'chunks' ? { shared, sharedChunks: hashes } : { shared, sharedIn: hashes[0] };
@@ -93,7 +100,7 @@ export class SharedInputLists {
     return [...this.#lists.values()].flatMap(({ chunks }) => chunks);
   }
 
-  /** Returns the whole list. */
+  /** Caches the list that these chunks make up, and returns it. */
   #remember(chunks: readonly Chunk[]): readonly StagedEntry[] {
     const key = chunks.map(({ hash }) => hash).join();
     const empty: readonly StagedEntry[] = [];
@@ -106,11 +113,11 @@ export class SharedInputLists {
 function cutIntoChunks(entries: readonly StagedEntry[]): (readonly StagedEntry[])[] {
   const chunks: (readonly StagedEntry[])[] = [];
   let start = 0;
-  for (let at = chunkEntriesMin; at < entries.length; at++) {
-    if (crc32(entries[at]?.path ?? '') % chunkEntriesMin !== 0) continue;
-    chunks.push(entries.slice(start, at));
-    start = at;
-    at += chunkEntriesMin;
+  for (let index = chunkEntriesMin; index < entries.length; index++) {
+    if (crc32(entries[index]?.path ?? '') % chunkEntriesMin !== 0) continue;
+    chunks.push(entries.slice(start, index));
+    start = index;
+    index += chunkEntriesMin;
   }
   return [...chunks, entries.slice(start)];
 }

@@ -1,3 +1,7 @@
+/**
+ * Puts selected files into the blob store, and turns the selection into the staged entries that a manifest or a result
+ * list contains.
+ */
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
@@ -19,26 +23,26 @@ export interface StoreEntriesOptions extends StagingOptions {
 
 /**
  * Gives processes that are still writing some of the user's files a moment to finish. Returns the refreshed entries,
- * and calls `unfinished` with the absolute path of each file that is still being written.
+ * and calls `onUnfinished` with the absolute path of each file that is still being written.
  */
 export async function waitForEntriesToSettle(
   entries: readonly SelectedEntry[],
   statReader: FileStatReader,
-  unfinished: (path: string) => void,
+  onUnfinished: (path: string) => void,
   isWatched: (file: SelectedFile) => boolean = () => true,
 ): Promise<readonly SelectedEntry[]> {
   const statAll: FileStatReader['stat'] = (paths) => statReader.stat(paths).catch(() => []);
-  const refreshed = async (some: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => {
-    const found = await statAll(some.map(({ absolute }) => absolute));
-    return some.map((file, at) =>
-      found[at]?.type === 'file' ? toSelectedFile(file.path, file.absolute, found[at]) : file,
+  const withCurrentStats = async (files: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => {
+    const found = await statAll(files.map(({ absolute }) => absolute));
+    return files.map((file, index) =>
+      found[index]?.type === 'file' ? toSelectedFile(file.path, file.absolute, found[index]) : file,
     );
   };
   const files = entries.filter((entry) => entry.type === 'file');
-  const recent = await refreshed(files.filter((file) => isRecentlyModified(file) && isWatched(file)));
+  const recent = await withCurrentStats(files.filter((file) => isRecentlyModified(file) && isWatched(file)));
   if (recent.length === 0) return entries;
-  for (const path of await waitForWriters(recent, statAll)) unfinished(path);
-  const current = new Map((await refreshed(recent)).map((file) => [file.path, file]));
+  for (const path of await waitForWriters(recent, statAll)) onUnfinished(path);
+  const current = new Map((await withCurrentStats(recent)).map((file) => [file.path, file]));
   return entries.map((entry) => current.get(entry.path) ?? entry);
 }
 
@@ -63,16 +67,20 @@ async function stageEntries(
   if (!canAt(level).trees) return storePlain(toPlainFiles(entries, filesMax), store, options);
   const files = entries.filter((entry) => entry.type === 'file');
   const stored = unwrapResult(await store.stage(files, options));
-  let next = 0;
+  let fileIndex = 0;
   const staged: StagedEntry[] = [];
   for (const entry of entries) {
-    const location = entry.type === 'file' ? stored[next++] : undefined;
-    if (entry.type !== 'file') staged.push(entry);
-    else if (location !== undefined) staged.push(stagedFile(entry, location));
+    if (entry.type !== 'file') {
+      staged.push(entry);
+      continue;
+    }
+    const location = stored[fileIndex++];
+    if (location !== undefined) staged.push(stagedFile(entry, location));
   }
   return staged;
 }
 
+/** Stores each file in a blob of its own, for swarms whose feature level has no folders, links or packed files. */
 async function storePlain(
   files: ReturnType<typeof toPlainFiles>,
   store: ContentStore,

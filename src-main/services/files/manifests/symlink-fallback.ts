@@ -1,4 +1,6 @@
-/** Copies in place of symbolic links, for machines and file systems that cannot have links. */
+/**
+ * Replaces symbolic links with copies of their targets, for older nodes and for file systems that do not support links.
+ */
 import { randomUUID } from 'node:crypto';
 import { lstat, mkdir, symlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
@@ -34,34 +36,39 @@ export function copyLinkTargets<Entry extends StagedEntry | SelectedEntry>(
   entries: readonly Entry[],
   entriesMax: number,
 ): readonly Entry[] {
-  const known = new Map(entries.map((entry) => [entry.path, entry]));
-  const taken = new Map<string, Entry>();
+  const entriesByPath = new Map(entries.map((entry) => [entry.path, entry]));
+  const copies = new Map<string, Entry>();
   let folderCopies = 0;
-  const take = (entry: Entry, path: string, through: readonly string[]): void => {
-    if (taken.size >= entriesMax) return;
-    if (entry.type === 'link') follow(entry, path, through);
-    else taken.set(path, { ...entry, path });
+  const add = (entry: Entry, path: string, followedLinks: readonly string[]): void => {
+    if (copies.size >= entriesMax) return;
+    if (entry.type === 'link') follow(entry, path, followedLinks);
+    else copies.set(path, { ...entry, path });
   };
-  const follow = (link: StagedLink, path: string, through: readonly string[]): void => {
+  const follow = (link: StagedLink, path: string, followedLinks: readonly string[]): void => {
     const target = posix.join(posix.dirname(link.path), link.target).replace(/\/$/, '');
-    const links = [...through, link.path];
+    const links = [...followedLinks, link.path];
     if (link.target.startsWith('/') || links.length > chainMax) return;
     if (links.some((from) => from === target || isIn(from, target))) return;
-    const found = known.get(target);
-    if (found !== undefined) take(found, path, links);
-    if ((found !== undefined && found.type !== 'folder') || ++folderCopies > folderCopiesMax) return;
+    const found = entriesByPath.get(target);
+    if (found !== undefined) add(found, path, links);
+    if (found !== undefined && found.type !== 'folder') return;
+
+    // The target is a folder, which need not have an entry of its own.
+    folderCopies++;
+    if (folderCopies > folderCopiesMax) return;
     for (const entry of entries)
-      if (isIn(entry.path, target)) take(entry, path + entry.path.slice(target.length), links);
+      if (isIn(entry.path, target)) add(entry, path + entry.path.slice(target.length), links);
   };
-  for (const entry of entries) take(entry, entry.path, []);
-  return [...taken.values()];
+  for (const entry of entries) add(entry, entry.path, []);
+  return [...copies.values()];
 }
 
 const isIn = (path: string, folder: string): boolean => folder === '.' || path.startsWith(`${folder}/`);
 
 /**
- * Returns the entries to write below `folder`: unchanged, unless they include symlinks and none can be created there. That is tried with
- * a link named after `key`, so that another try with the same key removes what a crash has left.
+ * Returns the entries to write below `folder`. They are unchanged, unless they include symlinks and none can be created
+ * there. To find out, this creates a test link that is named after `key`, so a retry with the same key removes a link
+ * that a crash has left. With `needsFolder`, a missing `folder` is not created.
  */
 export async function withLinkFallback(
   entries: readonly StagedEntry[],
@@ -73,13 +80,11 @@ export async function withLinkFallback(
   // Links go last, so that the entry limit only ever drops copies.
   const ordered = [...entries.filter((entry) => entry.type !== 'link'), ...links];
   const copied = copyLinkTargets(ordered, entries.length + tasksPerJobMax);
-  const remarks = links
-    .slice(0, remarksMax)
-    .map(({ path }) =>
-      copied.some((entry) => entry.path === path || isIn(entry.path, path))
-        ? msg('files.linkCopied', { path: readableName(path) })
-        : msg('files.linkSkipped', { path: readableName(path) }),
-    );
+  const remarks = links.slice(0, remarksMax).map(({ path }) => {
+    const isCopied = copied.some((entry) => entry.path === path || isIn(entry.path, path));
+    const values = { path: readableName(path) };
+    return isCopied ? msg('files.linkCopied', values) : msg('files.linkSkipped', values);
+  });
   return { entries: copied, remarks };
 }
 

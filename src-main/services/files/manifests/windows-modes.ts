@@ -1,6 +1,7 @@
 /**
- * Windows has no permission bits: Node reports 0666 for every file and folder, or 0444 for read-only ones. On a POSIX system such
- * a folder cannot be entered, and such a file is writable by everyone.
+ * Converts file modes between Windows and POSIX machines. Windows has no permission bits: Node reports 0666 for every
+ * file and folder, or 0444 for read-only ones. On a POSIX system such a folder cannot be entered, and such a file is
+ * writable by everyone.
  */
 import { open } from 'node:fs/promises';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -34,14 +35,15 @@ export async function withPosixModes(
   entries: readonly StagedEntry[],
   store: Pick<ContentStore, 'pathOf'>,
 ): Promise<readonly StagedEntry[]> {
-  const isRaw = (entry: StagedEntry): boolean => entry.type !== 'link' && [writable, readOnly].includes(entry.mode);
-  const raw = entries.filter(isRaw);
-  if (raw.length === 0) return entries;
-  const executables = await executablesAmong(filesOf(raw), store);
+  const hasWindowsMode = (entry: StagedEntry): boolean =>
+    entry.type !== 'link' && [writable, readOnly].includes(entry.mode);
+  const unconverted = entries.filter(hasWindowsMode);
+  if (unconverted.length === 0) return entries;
+  const executables = await executablesAmong(filesOf(unconverted), store);
   return entries.map((entry) => {
     if (entry.type === 'link') return entry;
-    const kind = entry.type === 'folder' ? 'folder' : executables.has(entry) ? 'executable' : 'data';
-    return { ...entry, mode: posixMode(entry.mode, kind) };
+    if (entry.type === 'folder') return { ...entry, mode: posixMode(entry.mode, 'folder') };
+    return { ...entry, mode: posixMode(entry.mode, executables.has(entry) ? 'executable' : 'data') };
   });
 }
 
@@ -52,12 +54,12 @@ async function executablesAmong(
   const found = new Set<StagedFile>();
   const head = Buffer.alloc(magicBytes);
   // Small files share a blob, which is opened once for all of them.
-  for (const [hash, sharing] of Map.groupBy(files, (file) => file.hash)) {
+  for (const [hash, filesInBlob] of Map.groupBy(files, (file) => file.hash)) {
     const path = await store.pathOf(hash);
     // A missing blob is reported later, when the file is written.
     await using blob = path === null ? null : await open(path).catch(() => null);
     if (blob === null) continue;
-    for (const file of sharing) {
+    for (const file of filesInBlob) {
       const { bytesRead } = await blob.read(head, 0, Math.min(magicBytes, file.bytes), file.at);
       const text = head.toString('latin1', 0, bytesRead);
       if (executableMagic.some((magic) => text.startsWith(magic))) found.add(file);

@@ -13,8 +13,8 @@ const idleMs = 1_000;
 interface PooledFolder {
   readonly folder: AttemptFolder;
   readonly submitter: NodeId;
-  readonly forget: () => void;
-  readonly left: (passed: FolderHandoverResult) => void;
+  readonly cancelTimer: () => void;
+  readonly resolveOffer: (handover: FolderHandoverResult) => void;
 }
 
 export interface AttemptFolderPoolOptions {
@@ -35,11 +35,14 @@ export class AttemptFolderPool {
     this.#options = options;
   }
 
-  /** Adds a folder to the pool. Resolves once the task's files are gone, with what another task took over. */
+  /**
+   * Adds a folder to the pool. Resolves once the task's files are gone, and says which part of the folder another task
+   * has taken over.
+   */
   offer(folder: AttemptFolder, submitter: NodeId): Promise<FolderHandoverResult> {
-    return new Promise((left) => {
-      const forget = this.#options.clock.setTimer(idleMs, () => void this.#recycleOrRemove(pooled, null));
-      const pooled: PooledFolder = { folder, submitter, forget, left };
+    return new Promise((resolveOffer) => {
+      const cancelTimer = this.#options.clock.setTimer(idleMs, () => void this.#recycleOrRemove(pooled, null));
+      const pooled: PooledFolder = { folder, submitter, cancelTimer, resolveOffer };
       this.#pool.add(pooled);
     });
   }
@@ -47,7 +50,9 @@ export class AttemptFolderPool {
   /** Recycles a pooled folder as `folder`. Returns whether `folder` now exists, empty. */
   async take(folder: AttemptFolder, submitter: NodeId): Promise<boolean> {
     const pooled = [...this.#pool].find((other) => other.submitter === submitter);
-    return pooled !== undefined && (await this.#recycleOrRemove(pooled, folder)) !== 'nothing';
+    if (pooled === undefined) return false;
+    const handover = await this.#recycleOrRemove(pooled, folder);
+    return handover !== 'nothing';
   }
 
   async removeAll(): Promise<void> {
@@ -57,10 +62,10 @@ export class AttemptFolderPool {
   async #recycleOrRemove(pooled: PooledFolder, to: AttemptFolder | null): Promise<FolderHandoverResult> {
     const { store, logger } = this.#options;
     this.#pool.delete(pooled);
-    pooled.forget();
-    const passed = to === null ? 'nothing' : await store.reuseTaskFolder({ from: pooled.folder, to });
-    if (passed === 'nothing') await removeWorkFolder(pooled.folder, logger);
-    pooled.left(passed);
-    return passed;
+    pooled.cancelTimer();
+    const handover = to === null ? 'nothing' : await store.reuseTaskFolder({ from: pooled.folder, to });
+    if (handover === 'nothing') await removeWorkFolder(pooled.folder, logger);
+    pooled.resolveOffer(handover);
+    return handover;
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Deletes old attempt folders on a worker. After an attempt has ended, its folder keeps its stdout and stderr for later
+ * readers, until there are too many folders, they are too large, or the disk is full.
+ */
 import { stat, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compareText, jobId, type NodeId } from '../../../../shared/domain/ids.ts';
@@ -11,6 +15,8 @@ import { isDeletionNote, withDeletionNote } from './deleted-output.ts';
 
 /** How many folders of ended attempts, with their output text, are retained. */
 const retainedFoldersMax = 5_000;
+/** The limit may be exceeded by this factor, so that folders are deleted in batches. */
+const evictionThresholdFactor = 1.1;
 /** Deleting a folder up to this size would not help a full disk. */
 const smallFolderBytes = 12 * 1_024;
 
@@ -39,17 +45,19 @@ export class AttemptFolderRetention {
   }
 
   async ended(name: string): Promise<void> {
-    this.#names ??= oldestFirst(this.#home).then((found) => new Set(found.filter((each) => !this.#isLive(each))));
+    this.#names ??= oldestFirst(this.#home).then(
+      (found) => new Set(found.filter((folderName) => !this.#isLive(folderName))),
+    );
     const names = await this.#names;
     names.delete(name);
     names.add(name);
-    if (names.size < 1.1 * this.#foldersMax) return;
-    const folders = [...names].map((each) => ({ name: each, size: 1 }));
-    const old = chooseEvictions(folders, this.#ownerOf, names.size - this.#foldersMax);
-    for (const each of old) names.delete(each);
-    const readable = old.filter((each) => this.#ownerOf(each) !== null);
-    await withDeletionNote(this.#home, readable, async () => {
-      for (const each of old) await removeEnded(join(this.#home, each));
+    if (names.size < evictionThresholdFactor * this.#foldersMax) return;
+    const folders = [...names].map((folderName) => ({ name: folderName, size: 1 }));
+    const toDelete = chooseEvictions(folders, this.#ownerOf, names.size - this.#foldersMax);
+    for (const folderName of toDelete) names.delete(folderName);
+    const stillRequestable = toDelete.filter((folderName) => this.#ownerOf(folderName) !== null);
+    await withDeletionNote(this.#home, stillRequestable, async () => {
+      for (const folderName of toDelete) await removeEnded(join(this.#home, folderName));
     });
   }
 }
@@ -102,16 +110,18 @@ export async function pruneAttemptFoldersToSize(
   for (const name of ended)
     if (!measured.has(name)) measured.set(name, await folderDiskUsage(join(attemptsHome, name)));
   if ([...measured.values()].reduce((sum, size) => sum + size, 0) <= bytesMax) return;
-  // A folder may still have had its working files when it was measured.
+
+  // Measure again before deleting anything: a folder may still have had its working files when its size was cached.
   const folders: Folder[] = [];
   for (const name of await oldestFirst(attemptsHome))
     if (!isLive(name)) folders.push({ name, size: await folderDiskUsage(join(attemptsHome, name)) });
   for (const { name, size } of folders) measured.set(name, size);
+
   const bytes = folders.reduce((sum, { size }) => sum + size, 0);
-  const old = chooseEvictions(folders, ownerOf, bytes - bytesMax);
-  const readable = old.filter((name) => ownerOf(name) !== null);
-  await withDeletionNote(attemptsHome, readable, async () => {
-    for (const name of old) if (!isLive(name)) await removeAtomically(join(attemptsHome, name));
+  const toDelete = chooseEvictions(folders, ownerOf, bytes - bytesMax);
+  const stillRequestable = toDelete.filter((name) => ownerOf(name) !== null);
+  await withDeletionNote(attemptsHome, stillRequestable, async () => {
+    for (const name of toDelete) if (!isLive(name)) await removeAtomically(join(attemptsHome, name));
   });
 }
 
@@ -130,7 +140,7 @@ function chooseEvictions(oldestFirst: readonly Folder[], ownerOf: OwnerOf, exces
     size: owner === null ? Infinity : folders.reduce((sum, { size }) => sum + size, 0),
   }));
   const evicted: string[] = [];
-  for (let left = excess; left > 0 && owners.length > 0;) {
+  for (let excessLeft = excess; excessLeft > 0 && owners.length > 0;) {
     const largest = owners.reduce((most, owner) => (owner.size > most.size ? owner : most));
     const oldest = largest.folders.next();
     if (oldest.done === true) {
@@ -139,7 +149,7 @@ function chooseEvictions(oldestFirst: readonly Folder[], ownerOf: OwnerOf, exces
     }
     evicted.push(oldest.value.name);
     largest.size -= oldest.value.size;
-    left -= oldest.value.size;
+    excessLeft -= oldest.value.size;
   }
   return evicted;
 }
@@ -150,9 +160,12 @@ const listFolders = async (attemptsHome: string): Promise<readonly string[]> =>
 async function oldestFirst(attemptsHome: string): Promise<readonly string[]> {
   const names = await listFolders(attemptsHome).catch(() => []);
   const dated = await Promise.all(
-    names.map(async (name) => ({ name, at: (await stat(join(attemptsHome, name)).catch(() => null))?.mtimeMs ?? 0 })),
+    names.map(async (name) => ({
+      name,
+      modifiedMs: (await stat(join(attemptsHome, name)).catch(() => null))?.mtimeMs ?? 0,
+    })),
   );
-  dated.sort((left, right) => left.at - right.at || compareText(left.name, right.name));
+  dated.sort((left, right) => left.modifiedMs - right.modifiedMs || compareText(left.name, right.name));
   return dated.map(({ name }) => name);
 }
 

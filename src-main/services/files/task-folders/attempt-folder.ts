@@ -1,3 +1,7 @@
+/**
+ * The folder of one attempt on a worker: its layout, and how the task's output files are collected from it into the
+ * blob store after the process has ended.
+ */
 import { constants, opendirSync, readdirSync, writeFileSync } from 'node:fs';
 import { access, chmod } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
@@ -46,8 +50,14 @@ export const attemptFolderName = ({ job, index, attempt }: Pick<AttemptKey, 'job
 
 export function attemptFolder(attemptsHome: string, key: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): AttemptFolder {
   const root = join(attemptsHome, attemptFolderName(key));
-  const of = (name: string): string => `${root}${sep}${name}`;
-  return { root, work: of('work'), stdout: of('stdout'), stderr: of('stderr'), progress: of('progress') };
+  const pathOf = (name: string): string => `${root}${sep}${name}`;
+  return {
+    root,
+    work: pathOf('work'),
+    stdout: pathOf('stdout'),
+    stderr: pathOf('stderr'),
+    progress: pathOf('progress'),
+  };
 }
 
 export interface StoreOutputsOptions {
@@ -84,8 +94,8 @@ export async function storeOutputs(
   { store, hold, level, inputs, complete, isConfined = false, startedAt, reports }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
   const limit = canAt(level).trees ? outputFilesMax : legacyOutputFilesMax;
-  const closed: string[] = [];
-  const statReader = withPermissionRepair(store.statReader, (path) => closed.push(path));
+  const unreadablePaths: string[] = [];
+  const statReader = withPermissionRepair(store.statReader, (path) => unreadablePaths.push(path));
   // Input files do not count towards the limit.
   const filesMax = limit + inputs.length;
   const options = {
@@ -102,6 +112,7 @@ export async function storeOutputs(
     const { code, message } = selected.failure;
     return code === 'not-found' ? fail('not-found', msg('files.outputMissing', { message })) : selected;
   }
+
   const found =
     process.platform === 'win32' ? restoreInputModes(inputs, selected.value.entries) : selected.value.entries;
   const changed = await filterChangedOutputs(found, {
@@ -117,16 +128,20 @@ export async function storeOutputs(
       msg('files.tooManyResults', { count: changed.length, limit }),
       msg('files.packResults'),
     );
+
   const { readable, remarks } = await filterReadable(changed);
-  const isWhole = patterns.includes('.') && readable.length === changed.length;
-  const { edits, absent } =
-    reports === undefined || inputs.length === 0 || (isWhole && hasAll(found, inputs))
-      ? { edits: [], absent: [] }
-      : await findUnselectedChanges(folder.work, readable, { ...reports, inputs, store, statReader, startedAt });
+  const returnsWholeFolder = patterns.includes('.') && readable.length === changed.length;
+  // If the whole folder is returned and no input is missing from it, there can be no other changes.
+  const hasNothingToReport =
+    reports === undefined || inputs.length === 0 || (returnsWholeFolder && containsAllInputs(found, inputs));
+  const { edits, absent } = hasNothingToReport
+    ? { edits: [], absent: [] }
+    : await findUnselectedChanges(folder.work, readable, { ...reports, inputs, store, statReader, startedAt });
+
   const stored = await storeEntries([...readable, ...edits], store, { hold, level, filesMax: limit, mayMove: true });
-  // What is in a folder that cannot be read only seems to be deleted.
-  const entries = [...stored, ...(closed.length === 0 ? absent : [])];
-  const unreadableFolders = closed.map((path) =>
+  // The files in an unreadable folder would seem to be deleted, so no deletion is reported if there is such a folder.
+  const entries = [...stored, ...(unreadablePaths.length === 0 ? absent : [])];
+  const unreadableFolders = unreadablePaths.map((path) =>
     msg('files.folderUnreadable', { path: readableName(relative(folder.work, path)) }),
   );
   return ok({ entries, remarks: [...selected.value.remarks, ...unreadableFolders, ...remarks] });
@@ -166,9 +181,9 @@ function hasEntries(path: string): boolean {
 
 /**
  * A process may make its own folders unreadable, so try `chmod` first. A folder that stays unreadable is reported to
- * `closed` and treated as empty.
+ * `onUnreadable` and treated as empty.
  */
-function withPermissionRepair(statReader: FileStatReader, closed: (folder: string) => void): FileStatReader {
+function withPermissionRepair(statReader: FileStatReader, onUnreadable: (folder: string) => void): FileStatReader {
   const onAccessDenied = (otherwise: () => ReturnType<FileStatReader['list']>) => (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EACCES' && error.code !== 'EPERM') throw error;
     return otherwise();
@@ -181,14 +196,16 @@ function withPermissionRepair(statReader: FileStatReader, closed: (folder: strin
         .catch(onAccessDenied(() => makeReadable(folder, 0o700).then(() => statReader.list(folder, limit))))
         .catch(
           onAccessDenied(() => {
-            closed(folder);
+            onUnreadable(folder);
             return Promise.resolve({ names: [], founds: [] });
           }),
         ),
   };
 }
 
-/** The user's own files, to which a task may have linked, keep their permissions. */
+/**
+ * Changes the mode only inside Skein's own folders. A task may have linked to a user's file, which is merely checked.
+ */
 const makeReadable = (path: string, mode: number): Promise<void> =>
   isOwnPath(path) ? chmod(toFsPath(path), mode) : access(toFsPath(path), constants.R_OK);
 
@@ -209,9 +226,12 @@ async function filterReadable(
   return { readable, remarks };
 }
 
-/** A task may have written beside its working folder, as in `../out`. Without the marker that would pass for a user's file. */
+/**
+ * Marks the attempt's folder as Skein's if the task has written beside its working folder, as in `../out`. Without the
+ * marker, clean-up would take those files for a user's and leave the folder in place.
+ */
 export function claimStrayFiles({ root }: AttemptFolder): void {
-  // Blocking: the folder has a few entries, and the task keeps its slot meanwhile.
+  // Synchronous, because the folder has few entries and the task keeps its slot while this runs.
   try {
     if (readdirSync(root).some((name) => !attemptEntry.test(name)))
       writeFileSync(join(root, attemptMarker), '', { flag: 'wx' });
@@ -245,7 +265,7 @@ export async function readDroppedOutput(folder: AttemptFolder): Promise<DroppedO
   return (await new StoredRecord(records.droppedOutput, folder.root).read()) ?? { stdout: 0, stderr: 0 };
 }
 
-function hasAll(found: readonly SelectedEntry[], inputs: readonly StagedEntry[]): boolean {
+function containsAllInputs(found: readonly SelectedEntry[], inputs: readonly StagedEntry[]): boolean {
   const paths = new Set(found.map(({ path }) => path));
   return inputs.every(({ path }) => paths.has(path) || path === stdinStagingPath);
 }

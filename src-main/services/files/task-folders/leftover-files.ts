@@ -1,3 +1,7 @@
+/**
+ * Records the files that a task has created but that no `--output` pattern asked for, so that the user can be told what
+ * was discarded.
+ */
 import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -40,33 +44,34 @@ export async function recordLeftoverFiles(
   folder: AttemptFolder,
   { inputs, store, logger }: RecordLeftoversOptions,
 ): Promise<boolean> {
-  const placed = new Map(inputs.map((input) => [input.path, input]));
-  const left: string[] = [];
+  const inputsByPath = new Map(inputs.map((input) => [input.path, input]));
+  const leftovers: string[] = [];
   try {
     let scanned = 0;
     for await (const { path, isFile } of walkFolder(folder.work)) {
-      const before = placed.get(path);
-      if (isFile && (before === undefined || (await isChanged(join(folder.work, path), before, store))))
-        left.push(readableName(path));
-      if (++scanned === scannedEntriesMax || left.length === leftoverPathsMax) break;
+      const input = inputsByPath.get(path);
+      if (isFile && (input === undefined || (await isChanged(join(folder.work, path), input, store))))
+        leftovers.push(readableName(path));
+      scanned++;
+      if (scanned === scannedEntriesMax || leftovers.length === leftoverPathsMax) break;
     }
-    if (left.length > 0) await new StoredRecord(records.leftoverFiles, folder.root).write(left.sort());
+    if (leftovers.length > 0) await new StoredRecord(records.leftoverFiles, folder.root).write(leftovers.sort());
   } catch (error) {
     logger.debug('could not record the files that a task created', { folder: folder.root, reason: String(error) });
   }
-  return left.length > 0;
+  return leftovers.length > 0;
 }
 
 /**
  * Trusts size and mtime to avoid reading every file. A process that resets the mtime goes unnoticed, which is
  * acceptable for a hint.
  */
-async function isChanged(path: string, before: StagedEntry, store: ContentStore): Promise<boolean> {
-  if (before.type !== 'file') return true;
+async function isChanged(path: string, input: StagedEntry, store: ContentStore): Promise<boolean> {
+  if (input.type !== 'file') return true;
   const { size, mtimeMs } = await lstat(toFsPath(path));
-  if (size !== before.bytes) return true;
-  const isAsPlaced = before.modifiedMs !== null && Math.abs(mtimeMs - before.modifiedMs) < mtimeToleranceMs;
-  return !isAsPlaced && !(await isSameFile(path, before, store));
+  if (size !== input.bytes) return true;
+  const isAsPlaced = input.modifiedMs !== null && Math.abs(mtimeMs - input.modifiedMs) < mtimeToleranceMs;
+  return !isAsPlaced && !(await isSameFile(path, input, store));
 }
 
 /** Returns an empty list if nothing was recorded. */

@@ -31,6 +31,7 @@ export interface TaskInputs {
   readonly submitter: NodeId;
   /** The inputs that all tasks of the job get. */
   readonly shared: readonly StagedEntry[];
+  /** The inputs of this task alone. */
   readonly own: readonly StagedEntry[];
   /** The blobs that may be moved out of the store. */
   readonly movable?: ReadonlySet<ContentHash>;
@@ -38,21 +39,22 @@ export interface TaskInputs {
 
 /** A work folder that contains a job's shared inputs. */
 interface ReusableFolder extends Pick<TaskInputs, 'submitter' | 'shared'> {
-  /** Change-detection marks of the shared files in the folder. */
-  readonly marks: FileFingerprints;
+  /** The fingerprints of the shared files in the folder, which show later whether a task has changed them. */
+  readonly fingerprints: FileFingerprints;
 }
 
 interface ActiveFolder extends ReusableFolder {
-  readonly since: number;
+  readonly preparedAt: number;
 }
 
 interface PendingSpare extends ReusableFolder {
   readonly done: Promise<void>;
 }
 
+/** The folder of an ended task, stripped down to its unchanged shared inputs and retained for the next task. */
 interface Spare extends ReusableFolder {
   readonly folder: AttemptFolder;
-  readonly forget: () => void;
+  readonly cancelTimer: () => void;
 }
 
 export interface WorkFoldersOptions {
@@ -83,31 +85,33 @@ export class WorkFolders {
   /** Throws a FailureError that names the file. */
   async prepare(folder: AttemptFolder, inputs: TaskInputs): Promise<void> {
     const { submitter, shared } = inputs;
-    const isTaken = !isWorthReusing(shared) && (await this.#emptyPool.take(folder, submitter));
-    const marks = isTaken ? new Map() : await this.#createOrReuse(folder, submitter, shared);
-    const placed = await this.#fill(folder, inputs, marks);
-    this.#active.set(folder.work, { submitter, shared, marks: placed, since: this.#options.clock.now() });
+    const isRecycled = !isWorthReusing(shared) && (await this.#emptyPool.take(folder, submitter));
+    const fingerprints = isRecycled ? new Map() : await this.#createOrReuse(folder, submitter, shared);
+    const placed = await this.#fill(folder, inputs, fingerprints);
+    this.#active.set(folder.work, { submitter, shared, fingerprints: placed, preparedAt: this.#options.clock.now() });
   }
 
-  /** Writes the inputs that are missing. Returns the marks of the shared files if they are worth reusing. */
+  /** Writes the inputs that are missing. Returns the fingerprints of the shared files if they are worth reusing. */
   async #fill(
     { work }: AttemptFolder,
     { shared, own, movable }: TaskInputs,
-    marks: FileFingerprints,
+    fingerprints: FileFingerprints,
   ): Promise<FileFingerprints> {
     const { store } = this.#options;
     const isReusable = isWorthReusing(shared);
-    const isShared = new Set(own.length === 0 ? [] : shared.map(({ path }) => path));
-    const ownOnly = own.filter(({ path }) => !isShared.has(path));
-    const missing = [...shared.filter(({ path }) => !marks.has(path)), ...ownOnly];
-    if (missing.length === 0) return marks;
+    const sharedPaths = new Set(own.length === 0 ? [] : shared.map(({ path }) => path));
+    const ownOnly = own.filter(({ path }) => !sharedPaths.has(path));
+    const missing = [...shared.filter(({ path }) => !fingerprints.has(path)), ...ownOnly];
+    if (missing.length === 0) return fingerprints;
+
     if (movable !== undefined && movable.size > 0) this.#withMovedInputs.add(work);
-    const first = await store.unpack(missing, work, { isMarked: isReusable, movable });
-    const isFull = !first.ok && first.failure.code === 'disk-full';
-    const placed =
-      !isFull || this.#spares.length === 0 ? first : await this.#fillAfterDroppingSpares(work, [...shared, ...ownOnly]);
+    let placed = await store.unpack(missing, work, { isMarked: isReusable, movable });
+    const isDiskFull = !placed.ok && placed.failure.code === 'disk-full';
+    if (isDiskFull && this.#spares.length > 0)
+      placed = await this.#fillAfterDroppingSpares(work, [...shared, ...ownOnly]);
     if (!placed.ok) throw new FailureError(placed.failure);
-    const all = new Map([...marks, ...placed.value]);
+
+    const all = new Map([...fingerprints, ...placed.value]);
     for (const { path } of ownOnly) all.delete(path);
     return all;
   }
@@ -129,28 +133,35 @@ export class WorkFolders {
   async release(folder: AttemptFolder, hasEnded: boolean, moreFollow = false): Promise<boolean> {
     const { store, clock, logger } = this.#options;
     if (this.#withMovedInputs.delete(folder.work)) await store.reclaim(folder.work);
-    const used = hasEnded ? this.#active.get(folder.work) : undefined;
+    const active = hasEnded ? this.#active.get(folder.work) : undefined;
     this.#active.delete(folder.work);
-    if (used?.marks.size === 0 && moreFollow && clock.now() - used.since < shortTaskMs)
-      return (await this.#emptyPool.offer(folder, used.submitter)) !== 'root';
-    await (used === undefined || used.marks.size === 0
-      ? removeWorkFolder(folder, logger)
-      : this.#retainAsSpare(folder, used));
+
+    if (active !== undefined && active.fingerprints.size > 0) {
+      await this.#retainAsSpare(folder, active);
+      return true;
+    }
+    if (active !== undefined && moreFollow && clock.now() - active.preparedAt < shortTaskMs) {
+      const handover = await this.#emptyPool.offer(folder, active.submitter);
+      return handover !== 'root';
+    }
+    await removeWorkFolder(folder, logger);
     return true;
   }
 
-  async #retainAsSpare(folder: AttemptFolder, used: ReusableFolder): Promise<void> {
-    const pending = { ...used, done: this.#stripToSpare(folder, used) };
+  async #retainAsSpare(folder: AttemptFolder, reusable: ReusableFolder): Promise<void> {
+    const pending = { ...reusable, done: this.#stripToSpare(folder, reusable) };
     this.#pendingSpares = [...this.#pendingSpares, pending];
-    await pending.done.finally(() => (this.#pendingSpares = this.#pendingSpares.filter((other) => other !== pending)));
+    await pending.done.finally(() => {
+      this.#pendingSpares = this.#pendingSpares.filter((other) => other !== pending);
+    });
   }
 
-  async #stripToSpare(folder: AttemptFolder, used: ReusableFolder): Promise<void> {
+  async #stripToSpare(folder: AttemptFolder, reusable: ReusableFolder): Promise<void> {
     const { store, clock, logger } = this.#options;
-    const stripped = await store.strip(folder.work, used.marks);
+    const stripped = await store.strip(folder.work, reusable.fingerprints);
     if (!stripped.ok || stripped.value.size === 0) return removeWorkFolder(folder, logger);
-    const forget = clock.setTimer(spareMs, () => void this.#remove([spare]));
-    const spare: Spare = { ...used, marks: stripped.value, folder, forget };
+    const cancelTimer = clock.setTimer(spareMs, () => void this.#remove([spare]));
+    const spare: Spare = { ...reusable, fingerprints: stripped.value, folder, cancelTimer };
     this.#spares = [...this.#spares, spare];
     await this.#remove(this.#spares.slice(0, -sparesMax));
   }
@@ -161,7 +172,7 @@ export class WorkFolders {
     await this.#remove(this.#spares);
   }
 
-  /** Creates the work folder, or reuses a spare that has some of the shared files. Returns their marks. */
+  /** Creates the work folder, or reuses a spare that has some of the shared files. Returns their fingerprints. */
   async #createOrReuse(
     { root, work }: AttemptFolder,
     submitter: NodeId,
@@ -170,18 +181,20 @@ export class WorkFolders {
     try {
       // The folder is almost always new, and checking for old files costs more than trying `mkdir`.
       await mkdir(root, { mode: 0o700 }).catch(() => removeTree(root));
+
       const isMatch = (other: ReusableFolder): boolean =>
         other.submitter === submitter && isSameList(other.shared, shared);
       const pending = this.#spares.some(isMatch) ? undefined : this.#pendingSpares.find(isMatch);
       // Claim the pending spare, so that no other task waits for the same one.
       this.#pendingSpares = this.#pendingSpares.filter((other) => other !== pending);
       await pending?.done.catch(() => undefined);
+
       const spare = this.#spares.findLast(isMatch);
       if (spare !== undefined) {
-        this.#drop([spare]);
+        this.#unlist([spare]);
         await mkdir(root, { recursive: true, mode: 0o700 });
         // The rename fails if the spare was deleted because the disk was full.
-        if (await succeeds(moveTree(spare.folder.work, work))) return spare.marks;
+        if (await succeeds(moveTree(spare.folder.work, work))) return spare.fingerprints;
       }
       await mkdir(work, { recursive: true, mode: 0o700 });
       return new Map();
@@ -190,13 +203,13 @@ export class WorkFolders {
     }
   }
 
-  #drop(spares: readonly Spare[]): void {
-    for (const { forget } of spares) forget();
+  #unlist(spares: readonly Spare[]): void {
+    for (const { cancelTimer } of spares) cancelTimer();
     this.#spares = this.#spares.filter((spare) => !spares.includes(spare));
   }
 
   async #remove(spares: readonly Spare[]): Promise<void> {
-    this.#drop(spares);
+    this.#unlist(spares);
     for (const { folder } of spares) await removeWorkFolder(folder, this.#options.logger);
   }
 }

@@ -20,12 +20,16 @@ interface Options {
   readonly statReader: FileStatReader;
 }
 
-/** Names what a task wrote to `..`, which does not come back. It may be all that is left of a deleted file, so none is deleted. */
+/**
+ * Adds a remark to a task's outputs that names the files which it wrote above its folder, in `..`. Those are not
+ * returned. One of them may be the only copy of an input that the task has moved, so the task's deletions are then
+ * reported but not applied.
+ */
 export async function withWrittenAbove(outputs: StoredOutputs, options: Options): Promise<StoredOutputs> {
   // Any other error must fail the task, or its deletions would be applied unchecked.
   const names = (await writtenAbove(options).catch(nullIfNotFound(dirname(options.folder)))) ?? [];
   if (names.length === 0) return outputs;
-  const deleted = outputs.entries.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
+  const deleted = outputs.entries.filter(({ type }) => type === 'deleted').map(({ path }) => path);
   return {
     entries: outputs.entries.filter(({ type }) => type !== 'deleted'),
     remarks: [
@@ -38,13 +42,13 @@ export async function withWrittenAbove(outputs: StoredOutputs, options: Options)
 
 async function writtenAbove({ folder, isProject, startedAt, statReader }: Options): Promise<string[]> {
   const parent = dirname(folder);
-  const isOwn = (name: string): boolean =>
+  const isCreatedBySkein = (name: string): boolean =>
     isProject ? name === basename(folder) : attemptEntry.test(name) || name === attemptMarker;
   const written: string[] = [];
-  // Blocking: the folder has a few entries, and the task keeps its slot meanwhile.
+  // Synchronous, because the folder has few entries and the task keeps its slot while this runs.
   for (const entry of readdirSync(parent, { withFileTypes: true })) {
-    if (isOwn(entry.name)) continue;
-    // A workspace keeps what earlier commands wrote there.
+    if (isCreatedBySkein(entry.name)) continue;
+    // Times are compared, because a workspace still has the files that earlier commands wrote above it.
     const stats = [...(await statReader.stat([join(parent, entry.name)]))];
     if (entry.isDirectory()) for await (const [, stat] of walkStats(parent, entry.name, statReader)) stats.push(stat);
     if (stats.some((stat) => stat !== null && stat.changedMs > startedAt - clockTickMs)) written.push(entry.name);

@@ -18,7 +18,8 @@ export class BlobClientPool {
   acquire(source: NodeId): BlobClient | null {
     const client = [...this.#idle.keys()].findLast(({ peer }) => peer === source);
     if (client === undefined) return null;
-    this.#idle.get(client)?.();
+    const cancelTimer = this.#idle.get(client);
+    cancelTimer?.();
     this.#idle.delete(client);
     return client;
   }

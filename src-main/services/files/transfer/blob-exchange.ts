@@ -65,7 +65,9 @@ export interface BlobFetchOptions {
   readonly signal: AbortSignal;
   /** Called after each round in which no source could deliver, with the time since the last progress. True ends the retries. */
   readonly givesUp?: (failure: Failure, stalledMs: number) => boolean;
-  /** Progress callback, called with each number of bytes received. */
+  /**
+   * Progress callback, called with each number of bytes received. A negative number retracts bytes after a failed try.
+   */
   readonly arrived?: (bytes: number) => void;
   /** Whether any member may learn who has the blobs. If so, the DHT is queried, and large blobs are announced in it. */
   readonly isPublic?: boolean;
@@ -94,7 +96,7 @@ export class BlobExchange {
   readonly #options: BlobExchangeOptions;
   readonly #legacy: LegacyBlobExchange;
   readonly #pools: Readonly<Record<keyof typeof poolIdleMs, BlobClientPool>>;
-  readonly #gate = new KeyedLimiter(connectionsMax);
+  readonly #connectionLimiter = new KeyedLimiter(connectionsMax);
   readonly #inFlight = new Map<ContentHash, InFlightFetch>();
 
   constructor(options: BlobExchangeOptions) {
@@ -115,86 +117,96 @@ export class BlobExchange {
    * lacks public blobs, providers found in the DHT are tried before the remaining sources. Fails with the first
    * source's failure, or `cancelled`.
    */
-  async fetch(hashes: readonly ContentHash[], asked: BlobFetchOptions): Promise<Result<null>> {
-    const { signal, givesUp } = asked;
+  async fetch(hashes: readonly ContentHash[], callerOptions: BlobFetchOptions): Promise<Result<null>> {
+    const { signal, givesUp } = callerOptions;
     const { store, clock } = this.#options;
     let bytes = 0;
     let mostBytes = 0;
     let progressAt = clock.now();
-    const arrived = (more: number): void => {
-      if ((bytes += more) > mostBytes) {
+    const arrived = (addedBytes: number): void => {
+      bytes += addedBytes;
+      // Only a new maximum counts as progress, since a failed try retracts its bytes.
+      if (bytes > mostBytes) {
         mostBytes = bytes;
         progressAt = clock.now();
       }
-      asked.arrived?.(more);
+      callerOptions.arrived?.(addedBytes);
     };
-    const options = { ...asked, arrived };
-    let last: Failure = makeFailure('not-found', msg('files.noProvider'));
+    const options = { ...callerOptions, arrived };
+    let lastFailure: Failure = makeFailure('not-found', msg('files.noProvider'));
+
+    // A round returns true when all blobs are stored, false to give up, and null to be retried.
     const done = await withBackoff(clock, retry, signal, async () => {
       const missing = [...(await store.missing(hashes))];
       if (missing.length === 0) return true;
-      let first: Failure | null = null;
+
+      let roundFailure: Failure | null = null;
       for await (const source of this.#sourcesOf(missing, options)) {
-        const still: readonly ContentHash[] = first === null ? missing : [...(await store.missing(missing))];
-        const failure = await this.#fetchFrom(source, still, options);
+        const stillMissing: readonly ContentHash[] =
+          roundFailure === null ? missing : [...(await store.missing(missing))];
+        const failure = await this.#fetchFrom(source, stillMissing, options);
         if (failure === null) return true;
         // Report the first source's failure: that source must have the blobs, whereas the others need not.
-        first = isDiskFailure(failure) ? failure : (first ?? failure);
+        if (roundFailure === null || isDiskFailure(failure)) roundFailure = failure;
         if (signal.aborted) return null;
         if (isDiskFailure(failure)) break;
       }
-      last = first ?? last;
-      return givesUp?.(last, clock.now() - progressAt) === true ? false : null;
+
+      lastFailure = roundFailure ?? lastFailure;
+      return givesUp?.(lastFailure, clock.now() - progressAt) === true ? false : null;
     });
     if (done === true) return ok(null);
-    return { ok: false, failure: signal.aborted ? fetchCancelled : last };
+    return { ok: false, failure: signal.aborted ? fetchCancelled : lastFailure };
   }
 
   async *#sourcesOf(missing: readonly ContentHash[], { sources, isPublic }: BlobFetchOptions): AsyncGenerator<NodeId> {
     const [first, ...others] = sources();
     if (first !== undefined) yield first;
     if (others.length === 0) return;
-    const asked = isPublic === true ? missing.slice(0, dhtLookupsMax) : [];
-    const found = await Promise.all(asked.map((hash) => this.holders.find(hash)));
-    const named = found.flat().map(({ node }) => node);
-    yield* new Set([...named.filter((node) => others.includes(node)), ...others]);
+    const lookedUp = isPublic === true ? missing.slice(0, dhtLookupsMax) : [];
+    const found = await Promise.all(lookedUp.map((hash) => this.holders.find(hash)));
+    const providers = found.flat().map(({ node }) => node);
+    yield* new Set([...providers.filter((node) => others.includes(node)), ...others]);
   }
 
   async #fetchFrom(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
     // Tasks that start together often need the same file: one fetches it and the others wait.
-    const others = hashes.flatMap((hash) => this.#inFlight.get(hash) ?? []);
-    for (const { waiting, bytes } of others) {
+    const joinedFetches = hashes.map((hash) => this.#inFlight.get(hash)).filter((fetch) => fetch !== undefined);
+    for (const { waiting, bytes } of joinedFetches) {
       waiting.push(options);
       if (bytes > 0) options.arrived?.(bytes);
     }
-    const mine = hashes.filter((hash) => !this.#inFlight.has(hash));
+
+    const notInFlight = hashes.filter((hash) => !this.#inFlight.has(hash));
     const fetching: Promise<Failure | null>[] = [];
-    for (const part of inBatches(mine, blobsPerBatch)) {
-      const shared = { ...options, priority: () => this.#priorityOf(part) };
-      const exchange = this.#gate.run(priorityOf(options), () => this.#exchange(source, part, shared));
-      for (const hash of part) this.#inFlight.set(hash, { done: exchange, waiting: [options], bytes: 0 });
+    for (const batch of inBatches(notInFlight, blobsPerBatch)) {
+      const shared = { ...options, priority: () => this.#priorityOf(batch) };
+      const exchange = this.#connectionLimiter.run(priorityOf(options), () => this.#exchange(source, batch, shared));
+      for (const hash of batch) this.#inFlight.set(hash, { done: exchange, waiting: [options], bytes: 0 });
       fetching.push(
         exchange.finally(() => {
-          for (const hash of part) this.#inFlight.delete(hash);
+          for (const hash of batch) this.#inFlight.delete(hash);
         }),
       );
     }
+
     // Do not wait for a free connection, or for another caller's download, after being cancelled.
     const cancelled = Promise.withResolvers<readonly Failure[]>();
     const listener = addAbortListener(options.signal, () => cancelled.resolve([fetchCancelled]));
-    const all = Promise.all([...fetching, ...others.map(({ done }) => done)]);
+    const all = Promise.all([...fetching, ...joinedFetches.map(({ done }) => done)]);
     const failures = await Promise.race([all, cancelled.promise]).finally(() => listener[Symbol.dispose]());
-    const failure = failures.find((each) => each !== null) ?? null;
+    const failure = failures.find((outcome) => outcome !== null) ?? null;
     if (failure !== fetchCancelled || options.signal.aborted) return failure;
+
     // The caller whose download this one had joined was cancelled, so this one takes over.
-    for (const { bytes } of others) options.arrived?.(-bytes);
+    for (const { bytes } of joinedFetches) options.arrived?.(-bytes);
     return this.#fetchFrom(source, [...(await this.#options.store.missing(hashes))], options);
   }
 
   /** The highest priority among the callers that wait for any of the blobs. */
   #priorityOf(hashes: readonly ContentHash[]): TransferPriority {
     const callers = new Set(hashes.flatMap((hash) => this.#inFlight.get(hash)?.waiting ?? []));
-    const wanted = [...callers].flatMap((caller) => (caller.signal.aborted ? [] : priorityOf(caller)));
+    const wanted = [...callers].filter(({ signal }) => !signal.aborted).map(priorityOf);
     return transferPriorities.find((priority) => wanted.includes(priority)) ?? 'awaited';
   }
 
@@ -221,16 +233,18 @@ export class BlobExchange {
     }
   }
 
-  /** `closeOn` closes the client, whereas `signal` only cancels the opening. */
+  /**
+   * Opens a connection. The options' `signal` only cancels the opening, whereas `closeOn` also closes the client later.
+   */
   async #connect(
     source: NodeId,
     { signal, isLittle = false }: BlobFetchOptions,
     closeOn?: AbortSignal,
   ): Promise<BlobClient> {
     const { bulk, link, clock, supportsPacing } = this.#options;
-    const within = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
+    const openSignal = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
     const isPaced = supportsPacing(source);
-    const connection = await bulk.open(source, blobServices[isPaced ? 'paced' : 'plain'], within, isLittle);
+    const connection = await bulk.open(source, blobServices[isPaced ? 'paced' : 'plain'], openSignal, isLittle);
     const download: Download = {
       priority: () => client.download?.priority() ?? 'awaited',
       bytesLeft: () => client.download?.bytesLeft() ?? 0,
@@ -267,9 +281,9 @@ export class BlobExchange {
     };
     signal.throwIfAborted();
     const pooled = pool.acquire(source);
-    const taken = pooled === null ? null : await fetchWith(pooled, hashes).catch(() => null);
+    const largeBlobs = pooled === null ? null : await fetchWith(pooled, hashes).catch(() => null);
     signal.throwIfAborted();
-    if (taken !== null) return taken;
+    if (largeBlobs !== null) return largeBlobs;
     const missing = pooled === null ? hashes : [...(await this.#options.store.missing(hashes))];
     return fetchWith(await this.#connect(source, options), missing);
   }
@@ -283,45 +297,50 @@ export class BlobExchange {
     const large = new Map<ContentHash, LargeBlobInfo>();
     const { store } = this.#options;
     /** Returns bytes that still have to be stored, so that reading the next response need not wait for the disk. */
-    const take = async (
+    const readResponse = async (
       hash: ContentHash,
-      { bytes, of }: BlobResponse,
+      { bytes, of: piecedBlobBytes }: BlobResponse,
       connection: BulkConnection,
     ): Promise<Uint8Array | null> => {
       if (bytes < 0) throw blobNotFoundError(hash);
       // Small files are packed into one blob, which is longer than any of them.
-      if ((of ?? bytes) > Math.max(pieceBytes, lengths?.get(hash) ?? Infinity))
+      if ((piecedBlobBytes ?? bytes) > Math.max(pieceBytes, lengths?.get(hash) ?? Infinity))
         throw malformed('a blob longer than its announced size');
-      if (of === undefined && bytes > pieceBytes) {
+
+      if (piecedBlobBytes !== undefined) {
+        const digests = new Uint8Array(bytes);
+        await connection.read(digests);
+        large.set(hash, { bytes: piecedBlobBytes, digests });
+        return null;
+      }
+      if (bytes > pieceBytes) {
         unwrapHomeWrite(await store.putStream({ hash, bytes }, readChunks(connection, bytes)));
         return null;
       }
-      const taken = new Uint8Array(bytes);
-      if (of === undefined) return this.#readWithProgress(hash, connection, taken);
-      await connection.read(taken);
-      large.set(hash, { bytes: of, digests: taken });
-      return null;
+      return this.#readWithProgress(hash, connection, new Uint8Array(bytes));
     };
-    let next = 0;
-    const lane = async (): Promise<void> => {
-      for (let hash = hashes[next++]; hash !== undefined; hash = hashes[next++]) {
-        const asked = hash;
-        const taken = await client.ask({ ask: 'content', hash }, (answer, connection) =>
-          take(asked, answer, connection),
+
+    // Several of these loops run at once and take their hashes from the same list, which pipelines the requests.
+    let nextIndex = 0;
+    const requestLoop = async (): Promise<void> => {
+      for (;;) {
+        const hash = hashes[nextIndex++];
+        if (hash === undefined) return;
+        const blob = await client.ask({ ask: 'content', hash }, (answer, connection) =>
+          readResponse(hash, answer, connection),
         );
-        if (taken === null) continue;
-        unwrapHomeWrite(await store.putBytes(taken, undefined, hash));
+        if (blob !== null) unwrapHomeWrite(await store.putBytes(blob, undefined, hash));
       }
     };
-    await Promise.all(Array.from({ length: Math.min(pipelineDepth, hashes.length) }, lane));
+    await Promise.all(Array.from({ length: Math.min(pipelineDepth, hashes.length) }, requestLoop));
     return large;
   }
 
   async #readWithProgress(hash: ContentHash, connection: BulkConnection, into: Uint8Array): Promise<Uint8Array> {
-    for (let at = 0; at < into.length; at += chunkBytes) {
-      const chunk = into.subarray(at, at + chunkBytes);
+    for (let offset = 0; offset < into.length; offset += chunkBytes) {
+      const chunk = into.subarray(offset, offset + chunkBytes);
       await connection.read(chunk).catch((error: unknown) => {
-        this.#reportProgress(hash, -at);
+        this.#reportProgress(hash, -offset);
         throw error;
       });
       this.#reportProgress(hash, chunk.length);
@@ -337,34 +356,42 @@ export class BlobExchange {
   ): Promise<void> {
     const { signal, isPublic } = options;
     const { store, clock, logger } = this.#options;
-    const content = unwrapHomeWrite(await store.receive({ hash, bytes }, digests));
-    const arrived = (more: number): void => this.#reportProgress(hash, more);
+    const blob = unwrapHomeWrite(await store.receive({ hash, bytes }, digests));
+    const arrived = (addedBytes: number): void => this.#reportProgress(hash, addedBytes);
     const startedAt = clock.now();
     let resumedBytes = 0;
-    let taken = 0;
-    const count = (more: number): void => {
-      taken += more;
-      arrived(more);
+    let receivedBytes = 0;
+    const count = (addedBytes: number): void => {
+      receivedBytes += addedBytes;
+      arrived(addedBytes);
     };
     try {
-      const join = async (peer: NodeId): Promise<BlobClient> => {
+      const connect = async (peer: NodeId): Promise<BlobClient> => {
         const client = await this.#connect(peer, { ...options, isLittle: false }, signal);
-        client.download = { priority: () => priorityOf(options), bytesLeft: () => bytes - resumedBytes - taken };
+        client.download = {
+          priority: () => priorityOf(options),
+          bytesLeft: () => bytes - resumedBytes - receivedBytes,
+        };
         return client;
       };
-      const download = new PieceDownload({ hash, content, clock, signal, arrived: count, join });
+      const download = new PieceDownload({ hash, blob, clock, signal, arrived: count, connect });
       resumedBytes = download.bytesPresent;
       arrived(resumedBytes);
       await download.run(source);
-      unwrapHomeWrite(await content.finish());
+      unwrapHomeWrite(await blob.finish());
       if (isPublic === true) this.holders.announce(hash);
-      logger.info('downloaded a large blob', { hash, bytes, taken, ms: Math.round(clock.now() - startedAt) });
+      logger.info('downloaded a large blob', {
+        hash,
+        bytes,
+        taken: receivedBytes,
+        ms: Math.round(clock.now() - startedAt),
+      });
     } catch (error) {
       // Undo the reported progress: a retry reports the bytes already present again.
-      arrived(-resumedBytes - taken);
+      arrived(-resumedBytes - receivedBytes);
       throw error;
     } finally {
-      await content.close();
+      await blob.close();
     }
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * The framing and the client side of the protocol with which machines fetch blobs over a bulk connection. A frame is a
+ * 4-byte length and a JSON message. A response announces a number of raw bytes that follow it, or -1 if the blob is not
+ * available. See docs/protocols/files.md.
+ */
 import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -23,7 +28,9 @@ export const writeBlobFrame = (connection: BulkConnection, document: BlobRequest
 export async function readBlobFrame<Value>(connection: BulkConnection, type: MessageType<Value>): Promise<Value> {
   const head = Buffer.alloc(4);
   await connection.read(head);
-  const document = Buffer.alloc(head.readUInt32BE() > type.bytesMax ? 0 : head.readUInt32BE());
+  const length = head.readUInt32BE();
+  // An oversized message is not read. The empty buffer then fails to decode.
+  const document = Buffer.alloc(length > type.bytesMax ? 0 : length);
   if (document.length > 0) await connection.read(document);
   const value = decodeMessage(type, document);
   if (value === undefined) throw malformed('an invalid message about a blob');
@@ -32,11 +39,14 @@ export async function readBlobFrame<Value>(connection: BulkConnection, type: Mes
 
 /** The client side of a blob connection. Requests may be pipelined. */
 export class BlobClient {
-  /** What the connection is used for at the moment, which its sender is told. */
+  /**
+   * The download that is using the connection at the moment. Its priority and remaining bytes are reported to the
+   * sender.
+   */
   download: Download | null = null;
   readonly #connection: BulkConnection;
   readonly #closed = new AbortController();
-  #last: Promise<unknown> = Promise.resolve();
+  #lastResponse: Promise<unknown> = Promise.resolve();
 
   /** The client closes when `signal` aborts, and removes its listener from `signal` once closed. */
   constructor(connection: BulkConnection, signal?: AbortSignal) {
@@ -54,26 +64,26 @@ export class BlobClient {
   }
 
   /**
-   * Sends a request and passes the response to `take`, which must read the announced number of bytes from the
+   * Sends a request and passes the response to `readBody`, which must read the announced number of bytes from the
    * connection.
    */
   async ask<Value>(
     request: BlobRequest,
-    take: (answer: BlobResponse, connection: BulkConnection) => Promise<Value>,
+    readBody: (answer: BlobResponse, connection: BulkConnection) => Promise<Value>,
   ): Promise<Value> {
-    const before = this.#last;
+    const previousResponse = this.#lastResponse;
     const answered = (async () => {
       await writeBlobFrame(this.#connection, request);
-      await before;
+      await previousResponse;
       const idleTimer = setTimeout(() => this.#connection.close(), idleTimeoutMs);
       try {
         const answer = await readBlobFrame(this.#connection, messages.blobResponse);
         idleTimer.refresh();
-        return await take(answer, {
+        return await readBody(answer, {
           ...bindMethods(this.#connection),
           read: async (into) => {
-            for (let at = 0; at < into.length; at += progressBytesMin) {
-              await this.#connection.read(into.subarray(at, at + progressBytesMin));
+            for (let offset = 0; offset < into.length; offset += progressBytesMin) {
+              await this.#connection.read(into.subarray(offset, offset + progressBytesMin));
               idleTimer.refresh();
             }
           },
@@ -82,7 +92,7 @@ export class BlobClient {
         clearTimeout(idleTimer);
       }
     })();
-    this.#last = answered.catch(() => undefined);
+    this.#lastResponse = answered.catch(() => undefined);
     return answered;
   }
 }

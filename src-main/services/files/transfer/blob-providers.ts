@@ -21,8 +21,8 @@ export interface BlobProvidersOptions {
   readonly store: ContentStore;
   /** The DHT. */
   readonly table: {
-    provide(content: ContentHash): Promise<Result<null>>;
-    providers(content: ContentHash): Promise<DhtProviders>;
+    provide(hash: ContentHash): Promise<Result<null>>;
+    providers(hash: ContentHash): Promise<DhtProviders>;
   };
   readonly ping: (node: NodeId) => Promise<Result<number>>;
   readonly clock: Clock;
@@ -39,7 +39,10 @@ export class BlobProviders {
   readonly #options: BlobProvidersOptions;
   readonly #announcedAt = new Map<ContentHash, number>();
   readonly #queue: ContentHash[] = [];
-  readonly #cache = new Map<ContentHash, { readonly at: number; readonly holders: Promise<readonly BlobProvider[]> }>();
+  readonly #cache = new Map<
+    ContentHash,
+    { readonly lookedUpAt: number; readonly providers: Promise<readonly BlobProvider[]> }
+  >();
   readonly #stopping = new AbortController();
   #isAnnouncing = false;
 
@@ -52,51 +55,53 @@ export class BlobProviders {
   }
 
   /** Announces to all members that this machine has the blob. Best effort: runs in the background and may be skipped. */
-  announce(content: ContentHash): void {
+  announce(hash: ContentHash): void {
     const now = this.#options.clock.now();
-    const last = this.#announcedAt.get(content);
+    const last = this.#announcedAt.get(hash);
     if (this.#queue.length >= queuedMax || (last !== undefined && now - last < reannounceMs)) return;
-    this.#announcedAt.delete(content);
-    this.#announcedAt.set(content, now);
+    this.#announcedAt.delete(hash);
+    this.#announcedAt.set(hash, now);
     evictOldest(this.#announcedAt, announcedMax);
-    this.#queue.push(content);
+    this.#queue.push(hash);
     if (!this.#isAnnouncing) void this.#drainQueue();
   }
 
   /** Returns the providers of a blob that are reachable now, lowest round-trip time first. */
-  find(content: ContentHash): Promise<readonly BlobProvider[]> {
+  find(hash: ContentHash): Promise<readonly BlobProvider[]> {
     const now = this.#options.clock.now();
-    const cached = this.#cache.get(content);
-    if (cached !== undefined && now - cached.at < cacheMs) return cached.holders;
-    const holders = this.lookUp(content).then((found) => found ?? []);
-    this.#cache.delete(content);
-    this.#cache.set(content, { at: now, holders });
+    const cached = this.#cache.get(hash);
+    if (cached !== undefined && now - cached.lookedUpAt < cacheMs) return cached.providers;
+    const providers = this.lookUp(hash).then((found) => found ?? []);
+    this.#cache.delete(hash);
+    this.#cache.set(hash, { lookedUpAt: now, providers });
     evictOldest(this.#cache, cacheEntriesMax);
-    return holders;
+    return providers;
   }
 
   /** Like `find`, without the cache. Returns null if no other machine has answered. */
-  async lookUp(content: ContentHash): Promise<readonly BlobProvider[] | null> {
+  async lookUp(hash: ContentHash): Promise<readonly BlobProvider[] | null> {
     const { table, ping } = this.#options;
-    const { nodes, isAnswered } = await table.providers(content);
-    const near = await Promise.all(
+    const { nodes, isAnswered } = await table.providers(hash);
+    const pinged = await Promise.all(
       nodes.map(async (node) => {
         const answer = await ping(node);
-        return answer.ok ? [{ node, roundTripMs: answer.value }] : [];
+        return answer.ok ? { node, roundTripMs: answer.value } : null;
       }),
     );
-    const reachable = near.flat().sort((left, right) => left.roundTripMs - right.roundTripMs);
+    const reachable = pinged
+      .filter((provider) => provider !== null)
+      .sort((left, right) => left.roundTripMs - right.roundTripMs);
     return isAnswered || reachable.length > 0 ? reachable : null;
   }
 
   async #drainQueue(): Promise<void> {
     const { table, store, clock, logger } = this.#options;
     this.#isAnnouncing = true;
-    for (let content = this.#queue.shift(); content !== undefined; content = this.#queue.shift()) {
+    for (let hash = this.#queue.shift(); hash !== undefined; hash = this.#queue.shift()) {
       if (this.#stopping.signal.aborted) return;
-      const announced = (await store.has(content)) ? await table.provide(content) : null;
+      const announced = (await store.has(hash)) ? await table.provide(hash) : null;
       if (announced?.ok === false)
-        logger.debug('could not announce a blob in the DHT', { content, reason: announced.failure.message });
+        logger.debug('could not announce a blob in the DHT', { content: hash, reason: announced.failure.message });
       await pause(clock, announceIntervalMs, this.#stopping.signal);
     }
     this.#isAnnouncing = false;

@@ -22,9 +22,9 @@ const trackedBlobsMax = 100;
 
 interface DownloadStats {
   /** When each machine last requested a piece. */
-  readonly takers: Map<NodeId, number>;
+  readonly downloaders: Map<NodeId, number>;
   /** How often each piece was served. */
-  readonly given: Map<number, number>;
+  readonly servedCounts: Map<number, number>;
 }
 
 interface RequestedBlob {
@@ -53,8 +53,9 @@ export class BlobServer {
     // Double buffering: one piece is read from disk while the other is being sent.
     using first = new SendBuffer(connection);
     using second = new SendBuffer(connection);
-    let piece = first;
-    let other = second;
+    let sendBuffer = first;
+    let otherBuffer = second;
+
     for (;;) {
       const request = await readBlobFrame(connection, messages.blobRequest);
       const { hash } = request;
@@ -65,6 +66,7 @@ export class BlobServer {
         if (requested.isWithheld) await writeBlobFrame(connection, { bytes: -1 });
         else if (content === null) await this.#sendWhole(connection, hash);
         else {
+          // A large blob is answered with the hashes of its pieces, which the client then requests one by one.
           const { bytes, digests } = content;
           await writeBlobFrame(connection, {
             bytes: digests.length,
@@ -75,15 +77,15 @@ export class BlobServer {
         }
         continue;
       }
+
+      // The request is for any one of the `wanted` pieces.
       const index = this.#pickLeastServed(hash, content === null ? [] : availablePieces(request.wanted, content));
-      const bytes = await piece.acquire(content === null || index === null ? 0 : blobPieceLength(content, index));
+      const bytes = await sendBuffer.acquire(content === null || index === null ? 0 : blobPieceLength(content, index));
       const isAvailable = index !== null && bytes.length > 0 && (await content?.read(index, bytes)) === true;
       const others = this.#registerDownloader(hash, connection.peer);
-      piece.send(
-        isAvailable ? { bytes: bytes.length, index, others } : { bytes: -1, others },
-        isAvailable ? bytes : null,
-      );
-      [piece, other] = [other, piece];
+      if (isAvailable) sendBuffer.send({ bytes: bytes.length, index, others }, bytes);
+      else sendBuffer.send({ bytes: -1, others }, null);
+      [sendBuffer, otherBuffer] = [otherBuffer, sendBuffer];
     }
   }
 
@@ -96,9 +98,9 @@ export class BlobServer {
   async #sendSmallBlob(connection: BulkConnection, hash: ContentHash, bytesMax = smallBlobBytesMax): Promise<boolean> {
     const document = await this.#options.store.read(hash, bytesMax);
     if (!document.ok) return false;
-    const isGiven = !isWithheldList(this.#options, hash, connection.peer, document.value);
-    await writeBlobFrame(connection, { bytes: isGiven ? document.value.length : -1 });
-    if (isGiven && document.value.length > 0) await connection.write(document.value);
+    const maySend = !isWithheldList(this.#options, hash, connection.peer, document.value);
+    await writeBlobFrame(connection, { bytes: maySend ? document.value.length : -1 });
+    if (maySend && document.value.length > 0) await connection.write(document.value);
     return true;
   }
 
@@ -106,13 +108,8 @@ export class BlobServer {
     const path = await this.#options.store.pathOf(hash);
     // A file that is read in place has no path in the store.
     if (path === null && (await this.#sendSmallBlob(connection, hash, pieceBytes))) return;
-    const size =
-      path === null
-        ? -1
-        : await stat(path).then(
-            (found) => found.size,
-            () => -1,
-          );
+    const stats = path === null ? null : await stat(path).catch(() => null);
+    const size = stats?.size ?? -1;
     await writeBlobFrame(connection, { bytes: size });
     if (path === null || size <= 0) return;
     for await (const chunk of createReadStream(path, { highWaterMark: chunkBytes, end: size - 1 }))
@@ -121,25 +118,26 @@ export class BlobServer {
 
   /** Picks the least-served of `indexes` and counts it as served. Returns null if `indexes` is empty. */
   #pickLeastServed(hash: ContentHash, indexes: readonly number[]): number | null {
-    const { given } = this.#statsFor(hash);
-    const times = (index: number): number => given.get(index) ?? 0;
+    const { servedCounts } = this.#statsFor(hash);
+    const servedCount = (index: number): number => servedCounts.get(index) ?? 0;
     const [first, ...others] = indexes;
     if (first === undefined) return null;
-    const least = others.reduce((best, index) => (times(index) < times(best) ? index : best), first);
-    given.set(least, times(least) + 1);
+    const least = others.reduce((best, index) => (servedCount(index) < servedCount(best) ? index : best), first);
+    servedCounts.set(least, servedCount(least) + 1);
     return least;
   }
 
   /** Records that `peer` is downloading the blob, and returns the other active downloaders. */
   #registerDownloader(hash: ContentHash, peer: NodeId): readonly NodeId[] {
     const now = this.#options.clock.now();
-    const { takers } = this.#statsFor(hash);
-    takers.set(peer, now);
-    return [...takers].flatMap(([taker, at]) => (taker !== peer && now - at < activeDownloaderMs ? [taker] : []));
+    const { downloaders } = this.#statsFor(hash);
+    downloaders.set(peer, now);
+    const active = [...downloaders].filter(([, requestedAt]) => now - requestedAt < activeDownloaderMs);
+    return active.map(([downloader]) => downloader).filter((downloader) => downloader !== peer);
   }
 
   #statsFor(hash: ContentHash): DownloadStats {
-    const stats = this.#downloads.get(hash) ?? { takers: new Map(), given: new Map() };
+    const stats = this.#downloads.get(hash) ?? { downloaders: new Map(), servedCounts: new Map() };
     setNewest(this.#downloads, hash, stats, trackedBlobsMax);
     return stats;
   }

@@ -33,13 +33,15 @@ export class DiskReservations {
   ): Promise<Value | null> {
     const reservation = { bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
     const fits = await this.#checking.run(async () => {
-      const has = reservation.bytes === 0 || (await this.#hasSpaceFor(files, reservation.bytes));
-      if (has) this.#reservations.add(reservation);
-      return has;
+      const hasSpace = reservation.bytes === 0 || (await this.#hasSpaceFor(files, reservation.bytes));
+      if (hasSpace) this.#reservations.add(reservation);
+      return hasSpace;
     });
     if (!fits) return null;
     try {
-      return await work((bytes) => (reservation.bytes = Math.max(0, reservation.bytes - bytes)));
+      return await work((bytes) => {
+        reservation.bytes = Math.max(0, reservation.bytes - bytes);
+      });
     } finally {
       this.#reservations.delete(reservation);
     }
@@ -48,9 +50,9 @@ export class DiskReservations {
   /** Checks how much of `files` is already stored only if their full size does not fit. */
   async #hasSpaceFor(files: readonly StoredBlob[], bytes: number): Promise<boolean> {
     const { takes, store } = this.#options;
-    const others = [...this.#reservations].reduce((sum, reservation) => sum + reservation.bytes, 0);
-    if (await takes(others + bytes)) return true;
-    const lacking = await store.missingBytes(files);
-    return lacking === 0 || takes(others + lacking);
+    const reservedBytes = [...this.#reservations].reduce((sum, reservation) => sum + reservation.bytes, 0);
+    if (await takes(reservedBytes + bytes)) return true;
+    const missingBytes = await store.missingBytes(files);
+    return missingBytes === 0 || takes(reservedBytes + missingBytes);
   }
 }

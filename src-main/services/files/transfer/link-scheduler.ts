@@ -8,30 +8,41 @@ import { transferPriorities, type TransferPriority } from '../../../formats/tran
 /** The smallest slice that is scheduled and acknowledged. Shorter writes, such as headers, go at once. */
 export const sliceBytesMin = 16 * 1_024;
 const sliceBytesMax = 1_024 * 1_024;
+const slicesPerWindow = 6;
 const windowBytesMin = 2 * sliceBytesMin;
-/** How long data may be under way, which is the longest that heartbeats and keystrokes wait behind it. */
+/** The target for how long data stays in flight. Heartbeats and keystrokes wait behind it for at most that long. */
 const queueMs = { usual: 200, interactive: 25 };
 /** A terminal counts as in use for this long after it last carried data. */
 const interactiveMs = 5_000;
-/** The window of the whole link is smaller than that of a receiver that fills it, so that the others have to wait. */
+/**
+ * The share of the link's measured rate that makes up its total window. It is below 1, so that a receiver that can fill
+ * the link uses up that window, and less important transfers wait.
+ */
 const linkWindowShare = 0.7;
-/** Only sending to all receivers at once shows whether the link carries more than the first of them takes. */
+/**
+ * The link's window is lifted periodically. Only sending to all receivers at once shows whether the link can carry more
+ * than the first of them takes.
+ */
 const probe = { everyMs: 6_000, forMs: 600 };
 /** A transfer that is held back gets a slice this often, so that its receiver does not time out. */
 const trickleMs = 2_000;
 /** Bytes that a receiver leaves unacknowledged for this long no longer hold back the other receivers. */
 const silentMs = 500;
-/** Copies wait until no other transfer has moved for this long in either direction, since Wi-Fi is half duplex. */
+/**
+ * Transfers with the priority `copy` wait until no other has moved data for this long in either direction, since Wi-Fi
+ * is half duplex.
+ */
 const quietMs = 100;
 /** The rate of shorter writes is limited by round trips, and says nothing about the link. */
 const measuredBytesMin = 256 * 1_024;
 
-/** What a receiver says about its download. */
+/** The state of a download, as its receiver reports it to the sender. */
 export interface Demand {
   readonly priority: TransferPriority;
   readonly bytesLeft: number;
   /** The receiver needs its own link for something more important. */
   readonly isPaused: boolean;
+  /** The receiver has a terminal in use, so less data should be in flight. */
   readonly isInteractive: boolean;
 }
 
@@ -47,6 +58,7 @@ export interface Flow {
 
 interface Slice {
   readonly bytes: number;
+  /** When the slice was sent, or in `acknowledged`, when its acknowledgement arrived. */
   readonly at: number;
 }
 
@@ -56,8 +68,9 @@ interface Receiver {
   readonly acknowledged: Slice[];
   acknowledgedBytes: number;
   inFlightBytes: number;
-  heardAt: number;
-  /** How long the latest slice was under way. */
+  /** When the receiver last acknowledged a slice, or when sending to it resumed. */
+  lastActiveAt: number;
+  /** The time from sending the latest acknowledged slice until its acknowledgement. */
   delayMs: number;
 }
 
@@ -66,7 +79,7 @@ interface FlowState {
   readonly inFlight: Slice[];
   readonly openedAt: number;
   demand: Demand;
-  write: { left: number; readonly send: (length: number) => void; readonly done: () => void } | null;
+  write: { unsentBytes: number; readonly send: (length: number) => void; readonly done: () => void } | null;
   isMeasured: boolean;
   sentAt: number;
 }
@@ -107,7 +120,7 @@ export class LinkScheduler {
     this.#interactiveAt = this.#clock.now();
   }
 
-  /** What this machine tells the sender of a download. */
+  /** The demand that this machine reports to the sender of one of its downloads. */
   demandFor(priority: TransferPriority, bytesLeft: number): Demand {
     const now = this.#clock.now();
     const isPaused = priority === 'copy' && now - this.#busyAt < quietMs;
@@ -121,7 +134,7 @@ export class LinkScheduler {
       acknowledged: [],
       acknowledgedBytes: 0,
       inFlightBytes: 0,
-      heardAt: 0,
+      lastActiveAt: 0,
       delayMs: 0,
     };
     this.#receivers.set(to, receiver);
@@ -136,10 +149,12 @@ export class LinkScheduler {
       sentAt: 0,
     };
     return {
-      setDemand: (next) => void (flow.demand = next),
+      setDemand: (next) => {
+        flow.demand = next;
+      },
       schedule: (bytes, send) =>
         new Promise((done) => {
-          flow.write = { left: bytes, send, done };
+          flow.write = { unsentBytes: bytes, send, done };
           flow.isMeasured = bytes >= measuredBytesMin;
           flow.sentAt = this.#clock.now();
           if (!this.#active.includes(flow)) this.#active.push(flow);
@@ -163,7 +178,7 @@ export class LinkScheduler {
     receiver.inFlightBytes -= slice.bytes;
     receiver.acknowledged.push({ bytes: slice.bytes, at: now });
     receiver.acknowledgedBytes += slice.bytes;
-    receiver.heardAt = now;
+    receiver.lastActiveAt = now;
     receiver.delayMs = now - slice.at;
     this.recordTraffic(flow.demand.priority);
     this.#measure(receiver, slice.bytes, now);
@@ -188,37 +203,41 @@ export class LinkScheduler {
     return demand.isPaused || this.demandFor(demand.priority, 0).isPaused;
   }
 
+  /** Sends as many slices as the windows allow, the most important flow first. */
   #send(): void {
     const now = this.#clock.now();
     const orderOf = ({ demand, openedAt }: FlowState): number => transferOrder(demand.bytesLeft, now - openedAt);
     this.#active = this.#active
       .filter(({ write, inFlight }) => write !== null || inFlight.length > 0)
       .sort((one, other) => rankOf(one) - rankOf(other) || orderOf(one) - orderOf(other));
+
     const receivers = [...new Set(this.#active.map(({ receiver }) => receiver))];
     if (receivers.every(({ inFlightBytes }) => inFlightBytes === 0)) this.#meteredAt = now;
     const isInteractive =
       now - this.#interactiveAt < interactiveMs || this.#active.some(({ demand }) => demand.isInteractive);
     const windowMs = queueMs[isInteractive ? 'interactive' : 'usual'];
-    let linkRoom = this.#linkRoom(receivers, windowMs, now);
+
+    let linkWindowLeft = this.#linkWindowLeft(receivers, windowMs, now);
     for (const flow of this.#active) {
       const window = windowOf(flow.receiver, windowMs, now);
-      const sliceBytes = Math.max(sliceBytesMin, Math.min(sliceBytesMax, Math.floor(window / 6)));
-      while (flow.write !== null && linkRoom > 0 && flow.receiver.inFlightBytes < window && !this.#isPaused(flow))
-        linkRoom -= sendSlice(flow, sliceBytes, now);
+      const sliceBytes = Math.max(sliceBytesMin, Math.min(sliceBytesMax, Math.floor(window / slicesPerWindow)));
+      while (flow.write !== null && linkWindowLeft > 0 && flow.receiver.inFlightBytes < window && !this.#isPaused(flow))
+        linkWindowLeft -= sendSlice(flow, sliceBytes, now);
       if (flow.inFlight.length === 0 && now - flow.sentAt >= trickleMs) sendSlice(flow, sliceBytesMin, now);
       if (flow.write !== null) this.#timer.onTick(quietMs);
     }
   }
 
   /** How many more bytes may be in flight to all receivers together. */
-  #linkRoom(receivers: readonly Receiver[], windowMs: number, now: number): number {
+  #linkWindowLeft(receivers: readonly Receiver[], windowMs: number, now: number): number {
     if (receivers.length < 2) return Infinity;
     if (now - this.#probedAt >= probe.everyMs) this.#probedAt = now;
     const rate = now - this.#probedAt < probe.forMs ? null : this.#meter.rate(now);
     if (rate === null) return Infinity;
-    let room = Math.max(windowBytesMin, linkWindowShare * windowMs * rate.bytesPerMs);
-    for (const { inFlightBytes, heardAt } of receivers) if (now - heardAt < silentMs) room -= inFlightBytes;
-    return room;
+    let bytesLeft = Math.max(windowBytesMin, linkWindowShare * windowMs * rate.bytesPerMs);
+    for (const { inFlightBytes, lastActiveAt } of receivers)
+      if (now - lastActiveAt < silentMs) bytesLeft -= inFlightBytes;
+    return bytesLeft;
   }
 }
 
@@ -232,18 +251,18 @@ function windowOf(receiver: Receiver, windowMs: number, now: number): number {
   return windowBytesMin + receiver.acknowledgedBytes * Math.min(1, windowMs / receiver.delayMs);
 }
 
-/** Returns the number of bytes sent. A rest too short to be a slice goes along. */
+/** Returns the number of bytes sent. A remainder that is too short to be a slice is sent with this one. */
 function sendSlice(flow: FlowState, sliceBytes: number, now: number): number {
   const { write, receiver } = flow;
   if (write === null) return 0;
-  const bytes = write.left < sliceBytes + sliceBytesMin ? write.left : sliceBytes;
-  if (receiver.inFlightBytes === 0) receiver.heardAt = now;
+  const bytes = write.unsentBytes < sliceBytes + sliceBytesMin ? write.unsentBytes : sliceBytes;
+  if (receiver.inFlightBytes === 0) receiver.lastActiveAt = now;
   receiver.inFlightBytes += bytes;
   flow.inFlight.push({ bytes, at: now });
   flow.sentAt = now;
-  write.left -= bytes;
+  write.unsentBytes -= bytes;
   write.send(bytes);
-  if (write.left === 0) {
+  if (write.unsentBytes === 0) {
     flow.write = null;
     write.done();
   }

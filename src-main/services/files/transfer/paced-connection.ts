@@ -13,6 +13,8 @@ const demandBytes = 12;
 const flags = { acknowledges: 1, isPaused: 2, isInteractive: 4 };
 /** The limit on requests that the sender has received and not yet handled. */
 const requestBytesMax = 256 * 1_024;
+/** A slice up to this size is joined with its length prefix, to save a write. */
+const joinedSliceBytesMax = 4 * sliceBytesMin;
 /** How often a receiver that is waiting checks whether its demand has changed. */
 const pollMs = 100;
 
@@ -44,33 +46,40 @@ export function pacedReceiver(
 ): BulkConnection {
   const head = Buffer.alloc(4);
   let sliceBytes = 0;
-  let left = 0;
+  let sliceBytesLeft = 0;
   let isReading = false;
   const demand = (): Demand => link.demandFor(download.priority(), download.bytesLeft());
-  let sent = link.demandFor('awaited', 0);
-  const send = (acknowledges: boolean, data: Uint8Array = new Uint8Array()): Promise<void> =>
-    connection.write(encodeDemand((sent = demand()), acknowledges, data));
-  // A broken connection also fails the next read, which reports it.
-  const notify = (acknowledges: boolean): void => void send(acknowledges).catch(() => undefined);
+  let lastSentDemand = link.demandFor('awaited', 0);
+
+  const send = (acknowledges: boolean, data: Uint8Array = new Uint8Array()): Promise<void> => {
+    lastSentDemand = demand();
+    return connection.write(encodeDemand(lastSentDemand, acknowledges, data));
+  };
+  const notify = (acknowledges: boolean): void => {
+    // A broken connection also fails the next read, which reports it.
+    send(acknowledges).catch(() => undefined);
+  };
   const poll = new EarliestTimer(clock, () => {
     if (!isReading) return;
     const { priority, isPaused } = demand();
-    if (priority !== sent.priority || isPaused !== sent.isPaused) notify(false);
+    if (priority !== lastSentDemand.priority || isPaused !== lastSentDemand.isPaused) notify(false);
     poll.onTick(pollMs);
   });
-  const fill = async (into: Uint8Array): Promise<void> => {
-    for (let at = 0; at < into.length;) {
-      if (left === 0) {
+
+  const readInto = async (into: Uint8Array): Promise<void> => {
+    for (let offset = 0; offset < into.length;) {
+      if (sliceBytesLeft === 0) {
         await connection.read(head);
-        left = sliceBytes = head.readUInt32BE();
+        sliceBytes = head.readUInt32BE();
+        sliceBytesLeft = sliceBytes;
       }
-      const part = into.subarray(at, at + left);
+      const part = into.subarray(offset, offset + sliceBytesLeft);
       await connection.read(part);
-      at += part.length;
-      left -= part.length;
-      if (left > 0 || sliceBytes < sliceBytesMin) continue;
+      offset += part.length;
+      sliceBytesLeft -= part.length;
+      if (sliceBytesLeft > 0 || sliceBytes < sliceBytesMin) continue;
       notify(true);
-      link.recordTraffic(sent.priority);
+      link.recordTraffic(lastSentDemand.priority);
     }
   };
   return {
@@ -79,7 +88,9 @@ export function pacedReceiver(
     read: (into) => {
       isReading = true;
       poll.onTick(pollMs);
-      return fill(into).finally(() => (isReading = false));
+      return readInto(into).finally(() => {
+        isReading = false;
+      });
     },
     close: () => {
       poll.stop();
@@ -93,46 +104,54 @@ export function pacedSender(connection: BulkConnection, link: LinkScheduler): Bu
   const flow = link.open(connection.peer);
   const ended = new AbortController();
   let requests = Buffer.alloc(0);
-  let wake = (): void => undefined;
+  let wakeReader = (): void => undefined;
   let lastWrite: Promise<unknown> = Promise.resolve();
+
   const end = (error: unknown): void => {
     ended.abort(error);
     flow.close();
     connection.close();
-    wake();
+    wakeReader();
   };
+
   const receive = async (): Promise<never> => {
-    for (const frame = Buffer.alloc(demandBytes); ;) {
+    const frame = Buffer.alloc(demandBytes);
+    for (;;) {
       await connection.read(frame);
-      const has = (flag: number): boolean => (frame.readUInt8(1) & flag) !== 0;
+      const hasFlag = (flag: number): boolean => (frame.readUInt8(1) & flag) !== 0;
       flow.setDemand({
         priority: transferPriorities[frame.readUInt8(0)] ?? 'copy',
         bytesLeft: frame.readUIntBE(2, 6),
-        isPaused: has(flags.isPaused),
-        isInteractive: has(flags.isInteractive),
+        isPaused: hasFlag(flags.isPaused),
+        isInteractive: hasFlag(flags.isInteractive),
       });
-      if (has(flags.acknowledges)) flow.acknowledge();
+      if (hasFlag(flags.acknowledges)) flow.acknowledge();
       const length = frame.readUInt32BE(8);
       if (length === 0) continue;
       if (requests.length + length > requestBytesMax) throw malformed('too many requests at once');
       const data = Buffer.alloc(length);
       await connection.read(data);
       requests = Buffer.concat([requests, data]);
-      wake();
+      wakeReader();
     }
   };
   receive().catch(end);
+
   const writeSlice = (slice: Uint8Array): Promise<unknown> => {
     const head = Buffer.alloc(4);
     head.writeUInt32BE(slice.length);
-    const parts = slice.length <= 4 * sliceBytesMin ? [Buffer.concat([head, slice])] : [head, slice];
+    const parts = slice.length <= joinedSliceBytesMax ? [Buffer.concat([head, slice])] : [head, slice];
     return Promise.all(parts.map((part) => connection.write(part))).catch(end);
   };
   const write = async (bytes: Uint8Array): Promise<void> => {
     ended.signal.throwIfAborted();
-    let at = 0;
+    let offset = 0;
     let written: Promise<unknown> = Promise.resolve();
-    const send = (length: number): void => void (written = writeSlice(bytes.subarray(at, (at += length))));
+    const send = (length: number): void => {
+      const slice = bytes.subarray(offset, offset + length);
+      offset += length;
+      written = writeSlice(slice);
+    };
     if (bytes.length < sliceBytesMin) send(bytes.length);
     else await flow.schedule(bytes.length, send);
     await written;
@@ -148,7 +167,9 @@ export function pacedSender(connection: BulkConnection, link: LinkScheduler): Bu
     read: async (into) => {
       while (requests.length < into.length) {
         ended.signal.throwIfAborted();
-        await new Promise<void>((resolve) => (wake = resolve));
+        await new Promise<void>((resolve) => {
+          wakeReader = resolve;
+        });
       }
       into.set(requests.subarray(0, into.length));
       requests = requests.subarray(into.length);

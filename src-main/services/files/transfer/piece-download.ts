@@ -20,9 +20,9 @@ const pollMs = 200;
 
 interface Options {
   readonly hash: Parameters<BlobClient['ask']>[0]['hash'];
-  readonly content: IncomingBlob;
+  readonly blob: IncomingBlob;
   /** Connects to a machine that has the blob or is also downloading it. */
-  readonly join: (peer: NodeId) => Promise<BlobClient>;
+  readonly connect: (peer: NodeId) => Promise<BlobClient>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Progress callback; a negative number retracts bytes that turned out to be duplicates. */
@@ -44,15 +44,15 @@ export class PieceDownload {
 
   constructor(options: Options) {
     this.#options = options;
-    const count = Math.ceil(options.content.bytes / pieceBytes);
-    const missing = Array.from({ length: count }, (_, index) => index).filter((index) => !options.content.has(index));
+    const count = Math.ceil(options.blob.bytes / pieceBytes);
+    const missing = Array.from({ length: count }, (_, index) => index).filter((index) => !options.blob.has(index));
     this.#missing = new Set(missing);
   }
 
   /** Bytes already on disk from an earlier download. */
   get bytesPresent(): number {
-    const { content } = this.#options;
-    return content.bytes - [...this.#missing].reduce((sum, index) => sum + blobPieceLength(content, index), 0);
+    const { blob } = this.#options;
+    return blob.bytes - [...this.#missing].reduce((sum, index) => sum + blobPieceLength(blob, index), 0);
   }
 
   /** Resolves when all pieces are stored. Rejects with a source's error when no source is left. */
@@ -62,21 +62,24 @@ export class PieceDownload {
     if (this.#missing.size > 0) throw this.#failure ?? new Error('no machine has the remaining blobs');
   }
 
-  #addSource(peer: NodeId, hasAll: boolean): void {
+  #addSource(peer: NodeId, hasWholeBlob: boolean): void {
     if (this.#sources.has(peer) || this.#sources.size >= sourcesMax) return;
     const work = (async () => {
       let client: BlobClient | null = null;
       try {
-        const joined = await this.#options.join(peer);
-        client = joined;
-        this.#clients.add(joined);
+        const connected = await this.#options.connect(peer);
+        client = connected;
+        this.#clients.add(connected);
         const requested = { count: 0 };
         await Promise.all(
-          Array.from({ length: hasAll ? pipelineDepth : 1 }, () => this.#fetchPieces(joined, hasAll, requested)),
+          Array.from({ length: hasWholeBlob ? pipelineDepth : 1 }, () =>
+            this.#fetchPieces(connected, hasWholeBlob, requested),
+          ),
         );
       } catch (error) {
         // Another source may still supply the rest. The error of the source with the whole blob takes precedence.
-        if (hasAll || this.#failure === null) this.#failure = error instanceof Error ? error : new Error(String(error));
+        if (hasWholeBlob || this.#failure === null)
+          this.#failure = error instanceof Error ? error : new Error(String(error));
       } finally {
         client?.close();
         if (client !== null) this.#clients.delete(client);
@@ -89,8 +92,8 @@ export class PieceDownload {
    * `requested` counts the open requests to this source. It never exceeds the number of missing pieces, because each
    * piece takes long on a slow link.
    */
-  async #fetchPieces(client: BlobClient, hasAll: boolean, requested: { count: number }): Promise<void> {
-    const { content, signal, hash, clock } = this.#options;
+  async #fetchPieces(client: BlobClient, hasWholeBlob: boolean, requested: { count: number }): Promise<void> {
+    const { blob, signal, hash, clock } = this.#options;
     using borrowed = borrowSharedBuffer(pieceBytes);
     const buffer = borrowed.bytes;
     while (this.#missing.size > requested.count) {
@@ -100,10 +103,10 @@ export class PieceDownload {
       const index = await client.ask({ ask: 'piece', hash, wanted }, (answer, connection) =>
         this.#readPiece(answer, connection, buffer),
       );
-      if (index !== null) await this.#store(index, buffer.subarray(0, blobPieceLength(content, index)));
+      if (index !== null) await this.#store(index, buffer.subarray(0, blobPieceLength(blob, index)));
       requested.count -= 1;
       if (index !== null) continue;
-      if (hasAll) throw new Error('the sender lost a blob during the transfer');
+      if (hasWholeBlob) throw new Error('the sender lost a blob during the transfer');
       // The source has none of the missing pieces now, but may receive some later.
       if (this.#sources.size === 1 || !(await pause(clock, pollMs, signal))) return;
     }
@@ -117,11 +120,11 @@ export class PieceDownload {
   ): Promise<number | null> {
     for (const other of others) this.#addSource(other, false);
     if (bytes < 0 || index === undefined) return null;
-    if (bytes !== blobPieceLength(this.#options.content, index)) throw malformed('a piece with the wrong length');
+    if (bytes !== blobPieceLength(this.#options.blob, index)) throw malformed('a piece with the wrong length');
     this.#inFlight.add(index);
     try {
-      for (let at = 0; at < bytes; at += progressStepBytes) {
-        const slice = buffer.subarray(at, Math.min(bytes, at + progressStepBytes));
+      for (let offset = 0; offset < bytes; offset += progressStepBytes) {
+        const slice = buffer.subarray(offset, Math.min(bytes, offset + progressStepBytes));
         await connection.read(slice);
         this.#options.arrived(slice.length);
       }
@@ -134,7 +137,7 @@ export class PieceDownload {
 
   async #store(index: number, piece: Uint8Array<SharedArrayBuffer>): Promise<void> {
     try {
-      if (!(await this.#options.content.put(index, piece))) throw malformed('a piece that does not match its hash');
+      if (!(await this.#options.blob.put(index, piece))) throw malformed('a piece that does not match its hash');
       if (!this.#missing.delete(index)) this.#options.arrived(-piece.length);
       // A source that is holding this download back may still owe a piece that another has delivered.
       if (this.#missing.size === 0) for (const client of this.#clients) client.close();

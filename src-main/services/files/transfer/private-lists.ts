@@ -1,3 +1,7 @@
+/**
+ * Protects the files of private jobs. Any member can fetch a blob whose hash it knows, so the lists that contain those
+ * hashes are served only to machines that may read the job.
+ */
 import { open } from 'node:fs/promises';
 import { nodeId, type ContentHash, type NodeId } from '../../../../shared/domain/ids.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
@@ -17,7 +21,7 @@ const headerBytesMax = 256;
 export interface BlobAccessContext {
   readonly store: ContentStore;
   readonly jobs: () => readonly Job[];
-  /** Whether a list belongs to kept results or a checkpoint that `reader` may read. */
+  /** Whether a list belongs to retained results or to a checkpoint that `reader` may read. */
   readonly sharesList?: (list: ContentHash, owner: NodeId, reader: NodeId) => boolean;
 }
 

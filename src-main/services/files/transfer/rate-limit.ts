@@ -23,6 +23,7 @@ export class RateLimit {
     return this.#perSecond() !== null;
   }
 
+  /** Resolves when `bytes` more may be transferred without exceeding the limit. */
   async pass(bytes: number): Promise<void> {
     const perSecond = this.#perSecond();
     if (perSecond === null) return;
@@ -50,12 +51,12 @@ export const rateLimitedConnections = (connections: BulkConnections, limits: Rat
 });
 
 /** Throttling reads also slows the sender, through backpressure. */
-function rateLimitedConnection(connection: BulkConnection, { out, in: into }: RateLimits): BulkConnection {
-  let last: Promise<unknown> = Promise.resolve();
+function rateLimitedConnection(connection: BulkConnection, { out: upload, in: download }: RateLimits): BulkConnection {
+  let lastWrite: Promise<unknown> = Promise.resolve();
   const writeSlices = async (bytes: Uint8Array): Promise<void> => {
-    for (let at = 0; at < bytes.length; at += sliceBytes) {
-      const slice = bytes.subarray(at, at + sliceBytes);
-      await out.pass(slice.length);
+    for (let offset = 0; offset < bytes.length; offset += sliceBytes) {
+      const slice = bytes.subarray(offset, offset + sliceBytes);
+      await upload.pass(slice.length);
       await connection.write(slice);
     }
   };
@@ -63,13 +64,13 @@ function rateLimitedConnection(connection: BulkConnection, { out, in: into }: Ra
     peer: connection.peer,
     write: (bytes) => {
       // A later write must not overtake one that is being throttled.
-      const written = last.then(() => (out.isLimited ? writeSlices(bytes) : connection.write(bytes)));
-      last = written.catch(() => undefined);
+      const written = lastWrite.then(() => (upload.isLimited ? writeSlices(bytes) : connection.write(bytes)));
+      lastWrite = written.catch(() => undefined);
       return written;
     },
     read: async (bytes) => {
       await connection.read(bytes);
-      await into.pass(bytes.length);
+      await download.pass(bytes.length);
     },
     close: () => connection.close(),
   };

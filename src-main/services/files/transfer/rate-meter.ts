@@ -22,7 +22,8 @@ export class RateMeter {
     this.#busyMs += busyMs;
     const isFirst = now - this.#sampledAt > pauseMs;
     if (this.#bytes === 0 || this.#busyMs < sampleMs[isFirst ? 'first' : 'later']) return false;
-    this.#samples = [...(isFirst ? [] : this.#samples), this.#bytes / this.#busyMs].slice(-samplesKept);
+    const earlierSamples = isFirst ? [] : this.#samples;
+    this.#samples = [...earlierSamples, this.#bytes / this.#busyMs].slice(-samplesKept);
     this.#bytes = 0;
     this.#busyMs = 0;
     this.#sampledAt = now;

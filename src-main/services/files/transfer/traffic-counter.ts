@@ -6,7 +6,10 @@ export class TrafficCounter {
   readonly received = new Map<NodeId, number>();
   readonly sent = new Map<NodeId, number>();
 
-  /** The side that opens a connection is the one that fetches. Small transfers are lists, not users' files. */
+  /**
+   * Wraps the connections so that their bytes are counted. The side that opens a connection is the one that fetches.
+   * Small transfers carry lists instead of users' files, and are not counted as received.
+   */
   watch(connections: BulkConnections): BulkConnections {
     return {
       open: async (to, service, signal, isSmallTransfer) => {

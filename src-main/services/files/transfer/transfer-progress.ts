@@ -18,6 +18,8 @@ const publishMs = 500;
 const completed = { countMax: 1_000, bytesMin: 128 * 1_024 };
 /** A report older than this is from a transfer that has finished, or a machine that has gone. */
 const staleMs = 5_000;
+/** The rate is not recomputed over a shorter time than this. */
+const rateSampleSecondsMin = 0.75;
 /** Weight of the latest second in the moving average of the rate. */
 const smoothingFactor = 0.3;
 
@@ -32,11 +34,11 @@ export interface TaskTransferProgress {
  * Formats progress as “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. A transfer that has just started has no rate yet.
  */
 export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): Text {
-  const far = msg('files.bytesOfTotal', { bytes: byteAmount(bytes), total: byteAmount(total) });
-  if (bytesPerSecond === 0) return far;
+  const progress = msg('files.bytesOfTotal', { bytes: byteAmount(bytes), total: byteAmount(total) });
+  if (bytesPerSecond === 0) return progress;
   const seconds = Math.ceil((total - bytes) / bytesPerSecond);
   const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
-  return msg('files.transferProgress', { progress: far, rate: byteAmount(Math.round(bytesPerSecond)), left });
+  return msg('files.transferProgress', { progress, rate: byteAmount(Math.round(bytesPerSecond)), left });
 }
 
 /** A byte counter whose rate is recomputed periodically by `updateTransferRate`. */
@@ -47,11 +49,11 @@ export interface RateSample {
   rated: { readonly at: number; readonly bytes: number };
 }
 
-interface Tracked extends RateSample {
+interface TrackedTransfer extends RateSample {
   readonly job: JobId;
   readonly index: number;
   readonly total: number;
-  heardAt: number;
+  reportedAt: number;
   /** When bytes last arrived. */
   movedAt: number;
 }
@@ -67,12 +69,12 @@ export interface TransferProgressOptions {
 /** Tracks the progress of file transfers in the whole swarm. Machines broadcast their own, best effort. */
 export class TransferProgressTracker {
   readonly #options: TransferProgressOptions;
-  readonly #own = new Set<Tracked>();
-  readonly #remote = new Map<string, Tracked>();
+  readonly #local = new Set<TrackedTransfer>();
+  readonly #remote = new Map<string, TrackedTransfer>();
   /** The sizes of the latest completed transfers, by receiver and task. */
   readonly #completed = new Map<string, number>();
   /** This machine's completed transfers that have yet to be reported. */
-  #unreported: Tracked[] = [];
+  #unreported: TrackedTransfer[] = [];
   #cancel: (() => void) | null = null;
 
   constructor(options: TransferProgressOptions) {
@@ -85,21 +87,21 @@ export class TransferProgressTracker {
     { job, index }: Pick<AttemptKey, 'job' | 'index'>,
     total: number,
   ): { readonly arrived: (bytes: number) => void; readonly end: () => void } {
-    const own = startTracking({ job, index }, 0, total, this.#options.clock.now());
-    const name = nameOf(this.#options.self, own);
-    this.#completed.delete(name);
-    this.#own.add(own);
+    const transfer = startTracking({ job, index }, 0, total, this.#options.clock.now());
+    const key = keyOf(this.#options.self, transfer);
+    this.#completed.delete(key);
+    this.#local.add(transfer);
     this.#cancel ??= this.#options.clock.setTimer(publishMs, () => this.#publish());
     return {
       arrived: (bytes) => {
-        own.bytes = Math.max(0, Math.min(total, own.bytes + bytes));
-        own.movedAt = this.#options.clock.now();
+        transfer.bytes = Math.max(0, Math.min(total, transfer.bytes + bytes));
+        transfer.movedAt = this.#options.clock.now();
       },
       end: () => {
-        this.#own.delete(own);
-        if (own.bytes < total || total < completed.bytesMin) return;
-        this.#complete(name, total);
-        this.#unreported = [...this.#unreported, own].slice(-progressRowsMax);
+        this.#local.delete(transfer);
+        if (transfer.bytes < total || total < completed.bytesMin) return;
+        this.#complete(key, total);
+        this.#unreported = [...this.#unreported, transfer].slice(-progressRowsMax);
       },
     };
   }
@@ -107,29 +109,29 @@ export class TransferProgressTracker {
   /** The state of a task's transfer to `receiver`: its inputs to a worker, or its results to the submitter. */
   transferTo(receiver: NodeId, task: TaskKey): TransferState | null {
     const { self, clock } = this.#options;
-    const total = this.#completed.get(nameOf(receiver, task));
+    const total = this.#completed.get(keyOf(receiver, task));
     if (total !== undefined) return { bytes: total, total, stalledMs: 0 };
     const tracked =
       receiver === self
-        ? [...this.#own].find(({ job, index }) => job === task.job && index === task.index)
-        : this.#remote.get(nameOf(receiver, task));
-    if (tracked === undefined || clock.now() - tracked.heardAt >= staleMs) return null;
-    return { bytes: tracked.bytes, total: tracked.total, stalledMs: Math.max(0, tracked.heardAt - tracked.movedAt) };
+        ? [...this.#local].find(({ job, index }) => job === task.job && index === task.index)
+        : this.#remote.get(keyOf(receiver, task));
+    if (tracked === undefined || clock.now() - tracked.reportedAt >= staleMs) return null;
+    return { bytes: tracked.bytes, total: tracked.total, stalledMs: Math.max(0, tracked.reportedAt - tracked.movedAt) };
   }
 
-  #complete(name: string, total: number): void {
-    this.#remote.delete(name);
-    this.#completed.set(name, total);
+  #complete(key: string, total: number): void {
+    this.#remote.delete(key);
+    this.#completed.set(key, total);
     evictOldest(this.#completed, completed.countMax);
   }
 
   /** Returns the progress of one task, or of all the job's tasks if `index` is null. Null if no transfer is known. */
   progressOf(job: JobId, index: number | null): TaskTransferProgress | null {
     const now = this.#options.clock.now();
-    const found = [...this.#own, ...this.#remote.values()].filter(
-      (other) => other.job === job && (index === null || other.index === index) && now - other.heardAt < staleMs,
+    const found = [...this.#local, ...this.#remote.values()].filter(
+      (other) => other.job === job && (index === null || other.index === index) && now - other.reportedAt < staleMs,
     );
-    const sum = (progressOf: (tracked: Tracked) => number): number =>
+    const sum = (progressOf: (tracked: TrackedTransfer) => number): number =>
       found.reduce((total, tracked) => total + progressOf(tracked), 0);
     if (found.length === 0) return null;
     return {
@@ -145,12 +147,12 @@ export class TransferProgressTracker {
 
   #publish(): void {
     const { clock, broadcast, changed } = this.#options;
-    this.#cancel = this.#own.size === 0 ? null : clock.onTick(publishMs, () => this.#publish());
-    for (const own of this.#own) {
-      own.heardAt = clock.now();
-      updateTransferRate(own, own.heardAt);
+    this.#cancel = this.#local.size === 0 ? null : clock.onTick(publishMs, () => this.#publish());
+    for (const transfer of this.#local) {
+      transfer.reportedAt = clock.now();
+      updateTransferRate(transfer, transfer.reportedAt);
     }
-    const published = [...this.#own, ...this.#unreported.splice(0)].slice(0, progressRowsMax);
+    const published = [...this.#local, ...this.#unreported.splice(0)].slice(0, progressRowsMax);
     if (published.length > 0)
       broadcast.publish(
         transferTopic,
@@ -164,34 +166,34 @@ export class TransferProgressTracker {
     const report = isMember(from) ? decodeMessage(messages.transferProgress, bytes) : undefined;
     if (report === undefined) return;
     const now = clock.now();
-    for (const [name, tracked] of this.#remote) if (now - tracked.heardAt >= staleMs) this.#remote.delete(name);
+    for (const [key, tracked] of this.#remote) if (now - tracked.reportedAt >= staleMs) this.#remote.delete(key);
     for (const [job, index, done, total] of report) {
-      const name = nameOf(from, { job, index });
-      this.#completed.delete(name);
-      const known = this.#remote.get(name);
-      const tracked = known?.total === total ? known : startTracking({ job, index }, done, total, now);
+      const key = keyOf(from, { job, index });
+      this.#completed.delete(key);
+      const previous = this.#remote.get(key);
+      const tracked = previous?.total === total ? previous : startTracking({ job, index }, done, total, now);
       if (done !== tracked.bytes) tracked.movedAt = now;
       tracked.bytes = Math.min(done, total);
-      tracked.heardAt = now;
+      tracked.reportedAt = now;
       updateTransferRate(tracked, now);
-      if (done < total) this.#remote.set(name, tracked);
-      else this.#complete(name, total);
+      if (done < total) this.#remote.set(key, tracked);
+      else this.#complete(key, total);
     }
     changed();
   }
 }
 
-const nameOf = (receiver: NodeId, { job, index }: TaskKey): string => `${receiver} ${job}.${index}`;
+const keyOf = (receiver: NodeId, { job, index }: TaskKey): string => `${receiver} ${job}.${index}`;
 
 export function updateTransferRate(tracked: RateSample, now: number): void {
   const seconds = (now - tracked.rated.at) / 1_000;
-  if (seconds < 0.75) return;
+  if (seconds < rateSampleSecondsMin) return;
   const latest = Math.max(0, tracked.bytes - tracked.rated.bytes) / seconds;
   tracked.bytesPerSecond =
     tracked.bytesPerSecond === 0 ? latest : smoothingFactor * latest + (1 - smoothingFactor) * tracked.bytesPerSecond;
   tracked.rated = { at: now, bytes: tracked.bytes };
 }
 
-function startTracking({ job, index }: TaskKey, bytes: number, total: number, now: Tracked['heardAt']): Tracked {
-  return { job, index, bytes, total, bytesPerSecond: 0, rated: { at: now, bytes }, heardAt: now, movedAt: now };
+function startTracking({ job, index }: TaskKey, bytes: number, total: number, now: number): TrackedTransfer {
+  return { job, index, bytes, total, bytesPerSecond: 0, rated: { at: now, bytes }, reportedAt: now, movedAt: now };
 }

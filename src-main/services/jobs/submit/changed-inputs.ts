@@ -12,7 +12,7 @@ import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { appendRuleFor } from '../../files/results/appended-results.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
-import { differences } from './plan/planned-files.ts';
+import { inputDifferences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
 import { ResultIndex } from './record/result-index.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
@@ -67,7 +67,7 @@ export async function changedInputs(
       selected.filter((entry) => entry.type === 'file'),
       (run) => isSameJob(run, identityOf(job.spec)),
     );
-    for await (const { path, now } of differences(selected, sent, peer.store))
+    for await (const { path, now } of inputDifferences(selected, sent, peer.store))
       if (now?.type !== 'file' || !(results.has(now) || appendRuleFor(plan.appended, path) === 'merged'))
         paths.add(path);
   }

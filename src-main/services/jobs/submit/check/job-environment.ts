@@ -27,7 +27,7 @@ import type { SolveOptions, PackageLock } from '../../../environments/package-ex
 import { inexactPackages } from '../../../environments/package-specs.ts';
 import { scriptsFolderOf } from '../../../programs/scripts-folder.ts';
 import { unsolvedEnvironment } from '../plan/package-plan.ts';
-import { membersOf } from '../plan/possible-workers.ts';
+import { workerMembersOf } from '../plan/possible-workers.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import {
   platformOfMember,
@@ -224,7 +224,7 @@ async function solveNeed(
     );
   }
   // Solving for all members keeps the versions the same when the next job is for other machines.
-  const known = [...new Set([...platformsOf(peer, membersOf(peer)), ...platforms])].filter(isListed);
+  const known = [...new Set([...platformsOf(peer, workerMembersOf(peer)), ...platforms])].filter(isListed);
   const { fallback, otherChannels = [] } = request ?? {};
   const solved = await toResult(() => peer.packages.solve(title, specs, known, { ...options, fallback }));
   if (solved.ok) return { ...solved.value, builds: solved.value.builds.filter(({ platform }) => isListed(platform)) };

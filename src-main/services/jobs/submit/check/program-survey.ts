@@ -12,7 +12,7 @@ import type { PackageRequest } from '../../../environments/package-request.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { unsolvedEnvironment } from '../plan/package-plan.ts';
-import { membersOf, wouldRun } from '../plan/possible-workers.ts';
+import { workerMembersOf, wouldRun } from '../plan/possible-workers.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 export type JobEnvironmentDependencies = OutlookDependencies & EnvironmentParts;
@@ -119,7 +119,7 @@ function requestedPackages(
   // Machines of unlisted platforms are left out later, with a notice.
   const anywhere = { ...spec, environment: unsolvedEnvironment(specs) };
   const online = new Map(peer.jobs.view.workers().map((worker) => [worker.node, worker]));
-  const allowed = membersOf(peer).filter(
+  const allowed = workerMembersOf(peer).filter(
     (node) =>
       isJobAllowedOn(spec, node) &&
       unmetJobRequirements(spec, peer.replica.state().inventory.attributesOf(node)).length === 0,

@@ -8,7 +8,7 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { holdsHome } from '../select/project-files.ts';
+import { containsHome } from '../select/project-files.ts';
 
 const namesMax = 3;
 
@@ -19,7 +19,7 @@ export async function findUnseenFiles(
 ): Promise<readonly string[] | undefined> {
   const { cwd, namedFiles, project, inputs, recipe, uses, split, isPiece, origin } = submission;
   const isChosen = (project ?? recipe ?? uses ?? split ?? isPiece) !== undefined || inputs.length > 0;
-  if (namedFiles !== true || isChosen || (await holdsHome(cwd))) return undefined;
+  if (namedFiles !== true || isChosen || (await containsHome(cwd))) return undefined;
   const definitions = [origin?.list?.path, origin?.jobFile?.path].flatMap(
     (path) => (path && pathWithin(cwd, path)) || [],
   );

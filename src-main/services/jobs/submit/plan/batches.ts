@@ -1,3 +1,4 @@
+/** The planning step for `--batch`, which lets one task process several files, lines or numbers. */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -13,11 +14,15 @@ export function inBatches(
   if (batch === 1) return plan;
   refuseTogether('--batch', { '--each': matrix !== undefined, '--new-only': newOnly === true });
   const isNumbered = each.type === 'range' || each.type === 'numbers';
-  if (plan.long !== undefined || !(isNumbered || each.type === 'files' || each.type === 'lines'))
+  const canBeBatched = isNumbered || each.type === 'files' || each.type === 'lines';
+  if (plan.long !== undefined || !canBeBatched)
     throw usageError(msg('submit.batchNeedsList', { max: tasksPerJobMax }), msg('submit.omitBatch'));
-  const items = [...Map.groupBy(plan.items, (_, at) => Math.floor(at / batch))].flatMap(([index, elements]) => {
+
+  const batches = Map.groupBy(plan.items, (_, position) => Math.floor(position / batch));
+  const items = [...batches].flatMap(([index, elements]) => {
     const [first, ...others] = isNumbered ? elements : elements.map((element) => ({ ...element, index }));
     if (first === undefined) return [];
+    // The first element's file stays the task's own file, and all other files are sent as named files.
     const files = new Map(elements.flatMap(filesOfItem).map((file) => [file.path, file]));
     files.delete(first.sentAs ?? first.file?.path ?? '');
     const folders = [...new Set(elements.flatMap((element) => element.folders ?? []))];

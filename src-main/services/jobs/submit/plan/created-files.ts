@@ -7,7 +7,10 @@ import { downloadsFolder } from '../../../files/paths/downloads-folder.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
-/** Makes a job without output patterns return the files that its tasks create, if the submission requests it. */
+/**
+ * The planning step for `createdFiles`: a job without `--output` patterns returns the files that its tasks create.
+ * Throws a FailureError.
+ */
 export async function withCreatedFiles(
   plan: SubmissionPlan,
   { createdFiles, noOutput, outputs, outputFolder }: CheckedSubmission,
@@ -19,9 +22,9 @@ export async function withCreatedFiles(
     const remark = msg('submit.createdFilesNeedUpdate');
     return { ...plan, remarks: [...plan.remarks, remark] };
   }
-  const unwritable = await checkResultsFolder(plan.folder);
-  if (unwritable !== null && outputFolder !== undefined) throw new FailureError(unwritable);
+  const folderFailure = await checkResultsFolder(plan.folder);
+  if (folderFailure !== null && outputFolder !== undefined) throw new FailureError(folderFailure);
   // Most commands create no file, so a read-only current folder is no reason to refuse one.
-  const folder = unwritable === null ? plan.folder : join(await downloadsFolder(), 'Skein');
+  const folder = folderFailure === null ? plan.folder : join(await downloadsFolder(), 'Skein');
   return { ...plan, folder, spec: { ...plan.spec, createdFiles: true } };
 }

@@ -1,3 +1,4 @@
+/** Plans jobs that run one task on every machine (`--each-machine`, or `--on all` for a single command). */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
@@ -32,9 +33,10 @@ export interface EachMachineDependencies {
  * a FailureError.
  */
 export function expandOnAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
-  const { on, ...rest } = submission;
-  const [name, second] = [on ?? []].flat();
-  if (name?.toLowerCase() !== 'all' || second !== undefined || resolveMember(membership, name).ok) return submission;
+  const { on = [], ...rest } = submission;
+  const names = typeof on === 'string' ? [on] : on;
+  const onlyName = names.length === 1 ? names[0] : undefined;
+  if (onlyName?.toLowerCase() !== 'all' || resolveMember(membership, onlyName).ok) return submission;
   if (rest.isFollowed === true) throw usageError(msg('submit.followOneMachine'), msg('submit.useWaitAndLogs'));
   return rest.each.type === 'once' ? { ...rest, each: { type: 'machines' } } : rest;
 }
@@ -53,41 +55,52 @@ export function forEachMachine(
   const requested = among ?? (on === null ? null : [on]);
   const online = new Map(workersOf(peer).map((worker) => [worker.node, worker]));
   const job = { spec: { ...spec, on: null }, submitter: peer.self, rejectedBy: new Map(), lacking: new Set<never>() };
-  const isNamed = namesInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes('machine');
+  const usesMachineName = namesInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes(
+    'machine',
+  );
   const { inventory } = peer.replica.state();
   const unmetNeedsOffline = (id: NodeId): Text | null => {
     const attributes = inventory.attributesOf(id);
-    const lacks = attributes === null ? [] : unmetJobRequirements(plan.spec, attributes);
-    return lacks.length === 0 ? null : joined(lacks, ', ');
+    const unmet = attributes === null ? [] : unmetJobRequirements(plan.spec, attributes);
+    return unmet.length === 0 ? null : joined(unmet, ', ');
   };
-  const remarks: Text[] = [];
-  const machines = peer.membership
+
+  const candidates = peer.membership
     .members()
     .filter(({ id, role }) => (requested === null ? role !== 'observer' : requested.includes(id)))
     .filter(({ id }) => spec.notOn?.includes(id) !== true)
-    .toSorted((one, other) => compareText(one.name, other.name))
-    .filter(({ id, name }) => {
-      const worker = online.get(id);
-      const rest = worker === undefined ? null : peer.hints.unavailabilityOf(id);
-      const reason =
-        worker === undefined
-          ? unmetNeedsOffline(id)
-          : whyIneligible(job, {
-              ...worker,
-              memory: undefined,
-              ...(rest !== null && { accepts: { from: 'everyone' } }),
-            });
-      const needsApproval = awaitsConsent(reason);
-      if (needsApproval) remarks.push(msg('submit.ownerAskedFirst', { name }));
-      else if (reason !== null)
-        remarks.push(
-          msg('submit.machineLeftOut', { name, reason: whyNotOn(peer, job, id, [...online.values()]) ?? reason }),
-        );
-      else if (rest !== null)
-        remarks.push(msg('submit.machineUnavailable', { name, reason: unavailableMessage(rest, peer.clock.wall()) }));
-      else if (worker === undefined) remarks.push(msg('submit.machineOffline', { name }));
-      return reason === null || needsApproval;
-    });
+    .toSorted((one, other) => compareText(one.name, other.name));
+
+  const machines: { readonly id: NodeId; readonly name: string }[] = [];
+  const remarks: Text[] = [];
+  for (const { id, name } of candidates) {
+    const worker = online.get(id);
+    const unavailability = worker === undefined ? null : peer.hints.unavailabilityOf(id);
+    // A machine that is short of memory or unavailable for now still gets its task, and runs it later.
+    const reason =
+      worker === undefined
+        ? unmetNeedsOffline(id)
+        : whyIneligible(job, {
+            ...worker,
+            memory: undefined,
+            ...(unavailability !== null && { accepts: { from: 'everyone' } }),
+          });
+    const needsApproval = awaitsConsent(reason);
+    if (reason === null || needsApproval) machines.push({ id, name });
+
+    if (needsApproval) {
+      remarks.push(msg('submit.ownerAskedFirst', { name }));
+    } else if (reason !== null) {
+      const explanation = whyNotOn(peer, job, id, [...online.values()]) ?? reason;
+      remarks.push(msg('submit.machineLeftOut', { name, reason: explanation }));
+    } else if (unavailability !== null) {
+      const explanation = unavailableMessage(unavailability, peer.clock.wall());
+      remarks.push(msg('submit.machineUnavailable', { name, reason: explanation }));
+    } else if (worker === undefined) {
+      remarks.push(msg('submit.machineOffline', { name }));
+    }
+  }
+
   if (machines.length === 0)
     throw failureError(
       'precondition-failed',
@@ -101,7 +114,7 @@ export function forEachMachine(
       file: null,
       line: name,
       index,
-      ...(isNamed ? { named: { machine: name } } : {}),
+      ...(usesMachineName ? { named: { machine: name } } : {}),
     })),
     taskCount: machines.length,
     remarks: [...plan.remarks, ...remarks],

@@ -9,7 +9,10 @@ interface FileItem {
   readonly named?: TaskItem['named'];
 }
 
-/** Fills in those of the programs' placeholders that the command uses. */
+/**
+ * Gives each per-file task its values for the placeholders that programs define and the command uses. Such a value
+ * depends on the content of the task's file, so the submitter works it out while planning.
+ */
 export async function withFilePlaceholders<Item extends FileItem>(
   selected: readonly Item[],
   argv: readonly string[],
@@ -19,7 +22,10 @@ export async function withFilePlaceholders<Item extends FileItem>(
   const remarks: Text[] = [];
   for (const placeholder of placeholders.filter(({ name }) => placeholdersIn(argv).includes(name))) {
     const filled = await placeholder.fill(items.map(({ file }) => file));
-    items = items.map((item, at) => ({ ...item, named: { ...item.named, [placeholder.name]: filled.values[at] } }));
+    items = items.map((item, index) => ({
+      ...item,
+      named: { ...item.named, [placeholder.name]: filled.values[index] },
+    }));
     remarks.push(...filled.remarks);
   }
   return { items, remarks };

@@ -1,3 +1,4 @@
+/** Plans a trial run (`firstOnly`), which lets the user check a command on one task before running all of them. */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -17,16 +18,14 @@ export function checkFirstOnly({ firstOnly, each }: Pick<CheckedSubmission, 'fir
 export function planFirstTaskOnly(peer: { readonly jobs: JobManager }, plan: SubmissionPlan): SubmissionPlan {
   const { among = [], eachMachine } = plan.spec;
   const online = new Set(eachMachine === true ? workersOf(peer).map(({ node }) => node) : []);
-  const at = Math.max(
-    0,
-    among.findIndex((machine) => online.has(machine)),
-  );
-  const first = plan.items[at] ?? firstOfLong(plan);
-  const spec = eachMachine === true ? { ...plan.spec, among: among.slice(at, at + 1) } : plan.spec;
+  const firstOnline = among.findIndex((machine) => online.has(machine));
+  const position = firstOnline < 0 ? 0 : firstOnline;
+  const first = plan.items[position] ?? firstItemOfLongJob(plan);
+  const spec = eachMachine === true ? { ...plan.spec, among: among.slice(position, position + 1) } : plan.spec;
   return withFiles({ ...plan, spec, long: undefined }, { items: [first] });
 }
 
-function firstOfLong({ long }: SubmissionPlan): SubmissionPlan['items'][number] {
+function firstItemOfLongJob({ long }: SubmissionPlan): SubmissionPlan['items'][number] {
   const { index = 0, line = null } = taskItemAt({ items: [], long }, 0) ?? {};
   return { file: null, line, index };
 }

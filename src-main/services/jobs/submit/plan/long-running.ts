@@ -1,3 +1,4 @@
+/** Applies the options for servers and other long-running commands to a submission, before it is planned. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { serviceNameSchema } from '../../../../../shared/contract/services.ts';
@@ -18,12 +19,8 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
     );
   if (port !== undefined && submission.isFollowed !== true && !serviceNameSchema.safeParse(name).success)
     throw usageError(msg('submit.portNeedsName'), msg('submit.serviceNameExample'));
-  // An existing folder is the starting state.
-  const start =
-    state === undefined
-      ? []
-      : [join(submission.cwd, projectOf(submission)?.workdir ?? '', state)].filter((path) => existsSync(path));
-  const checked = state === undefined ? submission : { ...submission, state, inputs: [...submission.inputs, ...start] };
+
+  const checked = state === undefined ? submission : withStateFolder(submission, state);
   if (keepRunning !== true) {
     if (replicas !== undefined) throw usageError(msg('submit.replicasNeedKeepRunning'), msg('submit.useArray'));
     return checked;
@@ -42,4 +39,12 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
     noOutput: true,
     each: replicas === undefined || replicas === 1 ? each : { type: 'range', from: 1, to: replicas, step: 1 },
   };
+}
+
+/** If the state folder exists on this machine, it is sent as an input and becomes the initial state. */
+function withStateFolder(submission: CheckedSubmission, state: string): CheckedSubmission {
+  const folder = join(submission.cwd, projectOf(submission)?.workdir ?? '', state);
+  const inputs = [...submission.inputs];
+  if (existsSync(folder)) inputs.push(folder);
+  return { ...submission, state, inputs };
 }

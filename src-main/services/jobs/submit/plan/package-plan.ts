@@ -1,4 +1,7 @@
-/** Applies `--with` to a plan: its packages, its variables, and a set-up for pip. Nothing is solved here. */
+/**
+ * The planning step for `--with`: adds the requested packages, their variables and a set-up command for pip. The
+ * packages are solved and downloaded later, in `check/job-environment.ts`.
+ */
 import { createHash } from 'node:crypto';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { packageSpecsMax, type JobEnvironment } from '../../../../../shared/domain/environment.ts';
@@ -19,15 +22,17 @@ export async function withPackages(
   request: PackageRequest,
 ): Promise<SubmissionPlan> {
   const pip = new PipFiles(store, submission);
-  const install = await pip.select(request.pip);
-  const added = new Map(pip.entries.map((entry) => [entry.path, entry]));
-  for (const { path } of plan.shared) added.delete(path);
-  const variables = Object.entries(request.variables).map(([name, value]) => [name, literal(value, plan)] as const);
+  const installCommand = await pip.select(request.pip);
+  const addedEntries = new Map(pip.entries.map((entry) => [entry.path, entry]));
+  for (const { path } of plan.shared) addedEntries.delete(path);
+  const variables = Object.entries(request.variables).map(
+    ([name, value]) => [name, escapePlaceholders(value, plan)] as const,
+  );
   const spec = {
     ...plan.spec,
     env: { ...Object.fromEntries(variables), ...plan.spec.env },
     environment: { ...unsolvedEnvironment(abridged(request.specs)), platforms: request.platforms },
-    ...(install !== undefined && { setup: inSequence(install, plan.spec.setup) }),
+    ...(installCommand !== undefined && { setup: inSequence(installCommand, plan.spec.setup) }),
   };
   checkSpecSize(spec);
   const usesGpu = spec.gpus !== undefined || spec.needs?.some((need) => /^(gpu|vram)\b/i.test(need)) === true;
@@ -35,8 +40,8 @@ export async function withPackages(
     ...plan,
     spec,
     packages: { ...request, pipFiles: pip.installed },
-    shared: [...plan.shared, ...added.values()],
-    inputBytes: [...added.values()].reduce(
+    shared: [...plan.shared, ...addedEntries.values()],
+    inputBytes: [...addedEntries.values()].reduce(
       (sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0),
       plan.inputBytes,
     ),
@@ -44,11 +49,20 @@ export async function withPackages(
   };
 }
 
-/** Works in sh and in cmd.exe. In sh, a comment or a here-document would swallow a parenthesis on its last line. */
-const inSequence = (first: string, second: string | undefined): string =>
-  second === undefined ? first : `${first} && ( ${second}${/\s#|\n/.test(second) ? '\n' : ' '})`;
+/**
+ * Joins two commands so that the second runs if the first succeeds, in both sh and cmd.exe. The closing parenthesis
+ * gets its own line where a comment or a here-document in sh could swallow it.
+ */
+function inSequence(first: string, second: string | undefined): string {
+  if (second === undefined) return first;
+  const padding = /\s#|\n/.test(second) ? '\n' : ' ';
+  return `${first} && ( ${second}${padding})`;
+}
 
-/** The log has no room for a whole export. A digest of the rest still tells different environments apart. */
+/**
+ * Shortens a list of packages, such as a whole exported environment, to fit into a log entry. A digest replaces the end
+ * of the list, so that different environments still differ.
+ */
 function abridged(specs: readonly string[]): readonly string[] {
   if (specs.length <= packageSpecsMax) return specs;
   const rest = specs.slice(packageSpecsMax - 1);
@@ -56,8 +70,8 @@ function abridged(specs: readonly string[]): readonly string[] {
   return [...specs.slice(0, packageSpecsMax - 1), `and-${rest.length}-more=${digest}`];
 }
 
-/** Escapes what a worker would take for a placeholder. */
-function literal(value: string, { items: [first], long }: SubmissionPlan): string {
+/** Escapes the text in braces that a worker would otherwise replace as a placeholder. */
+function escapePlaceholders(value: string, { items: [first], long }: SubmissionPlan): string {
   const task = first === undefined ? (taskItemAt({ items: [], long }, 0) ?? { index: 0 }) : valuesOfItem(first);
   return value.replace(/(?<!\$)\{[^{}]*\}/g, (text) => (expandPlaceholders(text, task) === text ? text : `{${text}}`));
 }

@@ -5,24 +5,23 @@ import type { SubmissionPlan } from './submission-plan.ts';
 import { taskPlaceholderValues, needsFolderPerTask } from './task-values.ts';
 
 export const warningsShown = 20;
+const exampleFoldersShown = 3;
 
+/**
+ * The warnings that the user sees after a submission or a dry run: the plan's first remarks, and a notice if each task
+ * gets a results folder of its own.
+ */
 export function planWarnings(plan: SubmissionPlan): Text[] {
-  const { remarks } = plan;
-  const more = remarks.length - warningsShown;
-  const warnings = [
-    ...remarks.slice(0, warningsShown),
-    ...(more > 0 ? [msg('submit.moreWarnings', { count: more })] : []),
-  ];
+  const warnings = plan.remarks.slice(0, warningsShown);
+  const omittedCount = plan.remarks.length - warningsShown;
+  if (omittedCount > 0) warnings.push(msg('submit.moreWarnings', { count: omittedCount }));
   if (!needsFolderPerTask(plan) || plan.spec.handOn === 'only') return warnings;
-  const names =
-    plan.long === undefined
-      ? taskFolderNames(taskPlaceholderValues(plan))
-      : taskPlaceholderValues(plan).map(longJobFolderName);
-  const folders = names.slice(0, 3).join(', ');
-  const forAll = perTaskOutputPatterns(plan.spec.outputs, taskPlaceholderValues(plan))?.join(' ');
-  return [
-    ...warnings,
-    msg('submit.folderPerTask', { folder: plan.folder, example: folders }),
-    ...(forAll === undefined ? [] : [msg('submit.useOneFolder', { pattern: forAll })]),
-  ];
+
+  const tasks = taskPlaceholderValues(plan);
+  const folderNames = plan.long === undefined ? taskFolderNames(tasks) : tasks.map(longJobFolderName);
+  const example = folderNames.slice(0, exampleFoldersShown).join(', ');
+  warnings.push(msg('submit.folderPerTask', { folder: plan.folder, example }));
+  const pattern = perTaskOutputPatterns(plan.spec.outputs, tasks)?.join(' ');
+  if (pattern !== undefined) warnings.push(msg('submit.useOneFolder', { pattern }));
+  return warnings;
 }

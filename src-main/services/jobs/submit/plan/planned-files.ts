@@ -1,3 +1,4 @@
+/** Helpers for the input files of a plan: listing them, replacing them, and comparing them with an earlier job's. */
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import { isSameText } from '../../../../../shared/language/message.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -21,29 +22,35 @@ export function withFiles(
 ): SubmissionPlan {
   const changed = { ...plan, ...change };
   const files = new Map(filesOfPlan(changed).map((file) => [file.path, file]));
-  const all = [...files.values(), ...changed.items.flatMap(({ input }) => input ?? [])];
-  const remarkOn = ({ shared, items }: SubmissionPlan) =>
+  const inputs = [...files.values(), ...changed.items.flatMap(({ input }) => input ?? [])];
+  const namedFilesRemarkOf = ({ shared, items }: SubmissionPlan) =>
     sentRemark([
       ...filesOfPlan({ shared, items: [] }).filter(({ path }) => plan.namedPaths.has(path)),
       ...items.flatMap(({ namedFiles = [] }) => namedFiles),
     ]);
-  const [outdated] = remarkOn(plan);
+  const [outdatedRemark] = namedFilesRemarkOf(plan);
   return {
     ...changed,
     taskCount: plan.long?.count ?? changed.items.length,
-    inputBytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
-    remarks: plan.remarks.flatMap((remark) => (isSameText(remark, outdated) ? remarkOn(changed) : remark)),
+    inputBytes: inputs.reduce((sum, { bytes }) => sum + bytes, 0),
+    remarks: plan.remarks.flatMap((remark) =>
+      isSameText(remark, outdatedRemark) ? namedFilesRemarkOf(changed) : remark,
+    ),
   };
 }
 
-/** A file or link that is new, has changed, or (without `now`) is no longer selected. */
+/** A file or link that is new, has changed, or is no longer selected. */
 export interface Difference {
   readonly path: string;
+  /** The entry as it is now. Absent if it is no longer selected. */
   readonly now?: SelectedEntry;
 }
 
-/** How the files that are selected now differ from those that an earlier job was sent. Folders are not compared, nor are the system's own files unless they were named or are tracked. */
-export async function* differences(
+/**
+ * Compares the files that are selected now with those that an earlier job was sent at the time `sentAt`. Folders are
+ * not compared. System files such as `.DS_Store` are compared only if the user named them or git tracks them.
+ */
+export async function* inputDifferences(
   selected: readonly SelectedEntry[],
   sent: readonly StagedEntry[],
   store: ContentStore,
@@ -74,9 +81,13 @@ async function isUnchanged(
   );
 }
 
-/** A piece has the path of the file that it was cut from, and is also the task's standard input if it has one. */
-export const bytesOfItem = (item: PlannedItem): number =>
-  Math.max(
-    item.input?.bytes ?? 0,
-    filesOfItem(item).reduce((sum, file) => sum + (file.stored ?? file.piece ?? file.awaited ?? file).bytes, 0),
-  );
+/**
+ * The number of input bytes that one task gets. A piece counts with its own size, not that of the file that it was cut
+ * from, and only once even if it is also the task's standard input.
+ */
+export function bytesOfItem(item: PlannedItem): number {
+  const fileBytes = filesOfItem(item).reduce((sum, file) => sum + sentBytesOf(file), 0);
+  return Math.max(item.input?.bytes ?? 0, fileBytes);
+}
+
+const sentBytesOf = (file: SelectedFile): number => (file.stored ?? file.piece ?? file.awaited ?? file).bytes;

@@ -1,3 +1,4 @@
+/** Tells the planning steps which machines could run a job, before the scheduler knows of it. */
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
@@ -6,11 +7,13 @@ import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 
 /** The members that may run tasks, this machine first. */
-export const membersOf = ({ membership, self }: OutlookDependencies): readonly NodeId[] => [
-  ...new Set([self, ...membership.members().flatMap(({ id, role }) => (role === 'observer' ? [] : id))]),
-];
+export function workerMembersOf({ membership, self }: OutlookDependencies): readonly NodeId[] {
+  const workers = membership.members().filter(({ role }) => role !== 'observer');
+  return [...new Set([self, ...workers.map(({ id }) => id)])];
+}
 
+/** Whether a worker is eligible for the job, or would be once its owner has consented. */
 export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
-  const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
-  return why === null || awaitsConsent(why);
+  const reason = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
+  return reason === null || awaitsConsent(reason);
 }

@@ -1,4 +1,4 @@
-/** Lets a program plan its own tasks and files. */
+/** The planning step in which a program that Skein knows, such as Blender, chooses the job's tasks and files. */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -10,7 +10,7 @@ import type { HelperJob, Machines, Planner } from '../../../programs/planning.ts
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { withFiles } from './planned-files.ts';
-import { membersOf, wouldRun } from './possible-workers.ts';
+import { workerMembersOf, wouldRun } from './possible-workers.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 export interface ProgramPlanningDependencies extends OutlookDependencies {
@@ -20,7 +20,7 @@ export interface ProgramPlanningDependencies extends OutlookDependencies {
   readonly jobUploads: JobUploads;
 }
 
-/** Only a real submission has these. */
+/** Lets a planner run a helper job. Previews and dry runs have no such object, since they must not run anything. */
 export interface HelperJobs {
   readonly signal: AbortSignal;
   run(job: HelperJob, planned: CheckedSubmission): Promise<string | null>;
@@ -53,7 +53,7 @@ export async function withProgramPlan(
 
 const machinesOf = (peer: OutlookDependencies): Machines => ({
   self: peer.self,
-  members: () => membersOf(peer),
+  members: () => workerMembersOf(peer),
   slotsFor(spec) {
     const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
     return new Map(workers.map(({ node, slots }) => [node, slots]));

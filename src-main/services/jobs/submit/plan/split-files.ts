@@ -1,3 +1,7 @@
+/**
+ * Applies `--split` to a plan: decides which files are worth cutting, starts the cuts, and replaces each file's task by
+ * one task per piece. `steps/split-job.ts` calls this, and `files/pieces` does the cutting.
+ */
 import { posix } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
@@ -21,18 +25,24 @@ import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import { bytesOfItem } from './planned-files.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
-/** More pieces than slots let fast machines take more of them, and lose less when a machine goes. */
+/** With several pieces per slot, fast machines take more of them, and less work is lost when a machine goes offline. */
 const piecesPerSlot = 3;
-/** A smaller file is cut in a moment, and then has exactly one task for each piece. */
-const earlyBytesMin = 8 * 1_024 ** 2;
-/** About half a minute from a phone. Files that are not going to be cut are not probed for their length. */
-const longBytesMin = 32 * 1_024 ** 2;
-const noHeader = /[ ,]*no-header$/;
+/**
+ * Tasks start during the cut only for files of this size. A smaller file is cut first, which is quick and leaves no
+ * surplus tasks.
+ */
+const earlyStartBytesMin = 8 * 1_024 ** 2;
+/**
+ * The user is told when a file of this size is not split. It is about half a minute of video from a phone. Size stands
+ * in for duration, because files that stay whole are not probed.
+ */
+const noticeBytesMin = 32 * 1_024 ** 2;
+const noHeaderSuffix = /[ ,]*no-header$/;
 
 /** Throws `bad-input` if a submission cannot be split as it asks. */
 export function checkSplit({ split, each, outputs, batch, matrix, stdin, workflow }: CheckedSubmission): void {
   if (split === undefined || split === 'auto') return;
-  parsePieceSize(split.replace(noHeader, ''));
+  parsePieceSize(split.replace(noHeaderSuffix, ''));
   if (each.type !== 'files' || outputs.length === 0)
     throw usageError(msg('split.needsFiles'), msg('split.useSplitCommand'));
   refuseTogether('--split', {
@@ -55,7 +65,7 @@ export interface SplitOptions {
   readonly isInPlace: boolean;
   /** Whether tasks may start during the cut, although their results may then be discarded. */
   readonly mayStartEarly: boolean;
-  /** Whether the scheduler would heed planned places. */
+  /** Whether the scheduler would follow a plan that assigns pieces to particular machines. */
   readonly mayPlan: boolean;
   readonly hold: BlobPin;
   readonly signal: AbortSignal;
@@ -71,7 +81,7 @@ export interface OpenCut {
 export interface SplitPlan {
   readonly plan: SubmissionPlan;
   readonly open: readonly OpenCut[];
-  /** What the cuts have to say. It grows until they have ended. */
+  /** The warnings of the cuts. The array grows until all cuts have ended. */
   readonly remarks: readonly Text[];
 }
 
@@ -88,67 +98,88 @@ export async function withPieces(
   const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
   const reason = isAuto ? whyNotWorthSplitting(pieces, plan, machines.length, slots) : null;
   if (reason !== null) return withoutPieces(pieces, plan, reason);
-  const readsStdin =
-    !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
+
+  const namesFile = placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
+  const readsStdin = !isAuto && !namesFile;
   const items = new Array<PlannedItem>();
   const splits = new Array<SplitFile>();
   const open = new Array<OpenCut>();
   const remarks = new Array<Text>();
-  let planned: readonly PlannedShare[] = [];
-  const shares = (unit: number): number[] => (planned = planPieces(machines, unit)).map(({ share }) => share);
+  let plannedShares: readonly PlannedShare[] = [];
+  const shares = (unit: number): number[] => {
+    plannedShares = planPieces(machines, unit);
+    return plannedShares.map(({ share }) => share);
+  };
+
   for (const item of plan.items) {
     const { file } = item;
     if (file === null || file.stored !== undefined || (isAuto && !pieces.isWorthSplitting(file.path))) {
       items.push(item);
       continue;
     }
-    // The last file decides how the job ends.
+    // Only the last file gets piece sizes that match the machines' speeds, because its pieces decide when the job ends.
     const size: CutRequest['size'] = isAuto
       ? {
           unit: 'parts',
           amount: (piecesPerSlot * slots) / plan.taskCount,
           shares: mayPlan && item === plan.items.at(-1) ? shares : undefined,
         }
-      : parsePieceSize(split.replace(noHeader, ''));
-    const isEarly = mayStartEarly && !isInPlace && file.bytes >= earlyBytesMin;
-    const request = { size, slots, isInPlace, hasHeader: !noHeader.test(split), ...commandFor(plan, item) };
+      : parsePieceSize(split.replace(noHeaderSuffix, ''));
+    const startsEarly = mayStartEarly && !isInPlace && file.bytes >= earlyStartBytesMin;
+    const request = { size, slots, isInPlace, hasHeader: !noHeaderSuffix.test(split), ...commandFor(plan, item) };
     const cut = new FileCut(file, request, {
       pieces,
       store,
       ...operation,
       isOptional: isAuto,
-      remark: (text) => void remarks.push(text),
-      turn: isEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
+      remark: (text) => {
+        remarks.push(text);
+      },
+      // Cuts that run beside the tasks run one after the other.
+      turn: startsEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
     });
+
     const { absolute, bytes, modifiedMs } = file;
-    const common = { first: items.length, source: { absolute, bytes, modifiedMs }, isInPlace };
+    const splitBase = { first: items.length, source: { absolute, bytes, modifiedMs }, isInPlace };
     const outline = await cut.outline;
     if (outline === null) {
-      const { pieces: made, ...details } = await cut.result;
-      if (made.length > 0) splits.push({ ...common, count: made.length, ...details });
-      for (const piece of made.length > 0 ? made : await asOnePiece(file, isInPlace ? null : store, operation))
-        items.push(withPiece({ ...item, file }, piece, readsStdin));
+      // Without a prediction of the pieces, wait for the cut. It returns no pieces if the file stays whole.
+      const { pieces: cutPieces, ...details } = await cut.result;
+      const wasCut = cutPieces.length > 0;
+      if (wasCut) splits.push({ ...splitBase, count: cutPieces.length, ...details });
+      const taskPieces = wasCut ? cutPieces : await asOnePiece(file, isInPlace ? null : store, operation);
+      for (const piece of taskPieces) items.push(withPiece({ ...item, file }, piece, readsStdin));
     } else {
+      // Plan one task for each predicted piece. `releasePieces` hands out the real pieces after the job has started.
       const { sizes, ...details } = outline;
-      const record = { ...common, count: sizes.length, ...details, isBeingCut: true };
+      const record = { ...splitBase, count: sizes.length, ...details, isBeingCut: true };
       const path = readsStdin ? stdinStagingPath : file.path;
       splits.push(record);
       open.push({ cut, file: readsStdin ? { ...file, path, mode: 0o600 } : file, split: record });
-      for (const expected of sizes) items.push({ ...item, file: { ...file, awaited: { path, bytes: expected } } });
+      for (const expectedBytes of sizes)
+        items.push({ ...item, file: { ...file, awaited: { path, bytes: expectedBytes } } });
     }
   }
-  const { first = items.length } = splitFileOf(splits, items.length - 1) ?? {};
-  const places = placesOf(planned, items.slice(first).map(bytesOfItem), first);
-  const stdin = readsStdin ? 'file' : plan.stdin;
-  const changes = { items, splits, stdin, shared: withOutputFolders(plan), taskCount: items.length } as const;
-  return { plan: { ...plan, ...changes, ...(places.length + open.length > 0 && { places }) }, open, remarks };
+
+  const firstOfLastFile = splitFileOf(splits, items.length - 1)?.first ?? items.length;
+  const places = placesOf(plannedShares, items.slice(firstOfLastFile).map(bytesOfItem), firstOfLastFile);
+  const splitPlan: SubmissionPlan = {
+    ...plan,
+    items,
+    splits,
+    stdin: readsStdin ? 'file' : plan.stdin,
+    shared: withOutputFolders(plan),
+    taskCount: items.length,
+    ...((places.length > 0 || open.length > 0) && { places }),
+  };
+  return { plan: splitPlan, open, remarks };
 }
 
-/** Leaves all files whole, and says why if one of them is long. */
+/** Leaves all files whole, and tells the user the reason if one of them is large. */
 export function withoutPieces(pieces: Pieces, plan: SubmissionPlan, reason: Text): SplitPlan {
   const files = plan.items.flatMap((item) => (item.more === undefined ? (item.file ?? []) : filesOfItem(item)));
-  const long = files.find(({ bytes, path }) => bytes >= longBytesMin && pieces.isWorthSplitting(path));
-  const remarks = long ? [msg('split.usedWhole', { name: readableName(long.path), reason })] : [];
+  const largeFile = files.find(({ bytes, path }) => bytes >= noticeBytesMin && pieces.isWorthSplitting(path));
+  const remarks = largeFile ? [msg('split.usedWhole', { name: readableName(largeFile.path), reason })] : [];
   return { plan, open: [], remarks };
 }
 
@@ -166,7 +197,7 @@ function commandFor({ spec }: SubmissionPlan, item: PlannedItem): Pick<CutReques
   return { results: spec.outputs.map(expand), command: tokenizeCommand(spec.argv).map(({ text }) => expand(text)) };
 }
 
-/** Without a store, the file is read in place. */
+/** Returns a whole file as a single piece: copied into the store, or read in place if `store` is null. */
 const asOnePiece = async (
   file: SelectedFile,
   store: ContentStore | null,
@@ -185,8 +216,11 @@ const withPiece = (
     ? { ...item, file: { ...item.file, stored: piece }, ...(isStdin && { input: asStdinFile(piece) }) }
     : { ...item, file: { ...item.file, piece: { ...piece, isStdin } } };
 
+/**
+ * Adds the folders of the outputs to the shared inputs, so that they exist on the worker. With
+ * `skein split --to new/a.pdf`, the command does not create `new` itself.
+ */
 function withOutputFolders(plan: SubmissionPlan): SubmissionPlan['shared'] {
-  // With `skein split --to new/a.pdf`, the command does not know that its result is in a folder.
   const folders = new Set(
     plan.spec.outputs
       .map((output) => posix.dirname(output))

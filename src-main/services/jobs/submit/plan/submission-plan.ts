@@ -1,3 +1,7 @@
+/**
+ * Declares the plan of a job, and builds its first version from a submission: the job's spec, one item per task, and
+ * the input files. `steps/plan-job.ts` passes that version through the other planning steps.
+ */
 import { isAbsolute, resolve } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
@@ -56,7 +60,7 @@ import {
   type ResultFinder,
 } from '../select/input-files.ts';
 import { findWrittenFiles } from '../guess/written-files.ts';
-import { fromWorkdir, placerOfOutsiders } from '../select/project-files.ts';
+import { fromWorkdir, outsideEntryMover } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 import type { FollowedPlan } from '../../../files/projects/followed-files.ts';
@@ -65,6 +69,7 @@ import type { FollowedPlan } from '../../../files/projects/followed-files.ts';
 export interface SubmissionPlan extends TaskPlan {
   readonly taskCount: number;
   readonly inputBytes: number;
+  /** The absolute path of the results folder. */
   readonly folder: string;
   readonly overwrite: boolean;
   readonly resultsTo: string | undefined;
@@ -79,30 +84,35 @@ export interface SubmissionPlan extends TaskPlan {
   readonly awaitsWriters: boolean;
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long?: CompactElementList | undefined;
-  /** What `--with` asks for, and the files whose change makes pip run again. */
+  /** The packages of `--with`, and the files whose change makes pip run again. */
   readonly packages?: PackageRequest & { readonly pipFiles: readonly SelectedFile[] };
   readonly environment?: EnvironmentDetails;
   readonly workspace?: WorkspaceDetails;
+  /** Present for a project: what its workspaces must be told about ignored files that came back earlier. */
   readonly followed?: FollowedPlan;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
-  /** Present for a list of tasks in a project: the paths that `--input` names, and the files that `newOnly` does not compare. */
+  /** Present if a project runs a list of tasks rather than a single command. */
   readonly projectList?: {
+    /** The paths that `--input` or the set-up names. Every task gets them. */
     readonly named: ReadonlySet<string>;
+    /** The files that `newOnly` does not compare, because they are the tasks' items or results. */
     readonly uncompared?: readonly string[];
+    /** Whether earlier results were too large to be sent with the project. */
     readonly resultsStayed?: boolean;
   };
-  /** The first of the folder's files that the tasks do not get. */
+  /** A few of the files in the current folder that the tasks do not get, for a hint to the user. */
   readonly unseen?: readonly string[] | undefined;
-  /** What earlier runs of the tasks have appended, by task. */
+  /** The text that earlier runs appended and that this run replaces, as pairs of a task's index and its text. */
   readonly superseded?: readonly (readonly [number, AppendedTexts])[];
   readonly apply: boolean;
   /** The folder that the inputs' paths are relative to, and the patterns of `--input`. */
   readonly sources: Pick<CheckedSubmission, 'cwd' | 'inputs'>;
   readonly workflowStartedAt: number | undefined;
   readonly appended?: AppendedFiles | undefined;
-  /** The folders that all tasks write into. Those that no input brings along are sent empty. */
+  /** The folders that all tasks write into. A folder that contains no input is sent empty. */
   readonly folders?: readonly StagedFolder[];
+  /** The machines for which the pieces of a split file were sized. */
   readonly places?: readonly PlannedPlace[] | undefined;
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
@@ -112,17 +122,17 @@ export interface SubmissionPlan extends TaskPlan {
 }
 
 /** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
-export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmission): void {
-  const what =
-    each.type === 'messages'
-      ? msg('submit.takeMessages')
-      : lock !== undefined
-        ? msg('submit.takeLock')
-        : after.length > 0
-          ? msg('submit.waitForJobs')
-          : null;
-  if (assign !== 'balanced' || what === null) return;
-  throw usageError(msg('submit.balancedCannot', { what }), msg('submit.omitBalanced'));
+export function checkAssigner(submission: CheckedSubmission): void {
+  if (submission.assign !== 'balanced') return;
+  const feature = featureThatNeedsConsensus(submission);
+  if (feature !== null) throw usageError(msg('submit.balancedCannot', { what: feature }), msg('submit.omitBalanced'));
+}
+
+function featureThatNeedsConsensus({ lock, each, after = [] }: CheckedSubmission): Text | null {
+  if (each.type === 'messages') return msg('submit.takeMessages');
+  if (lock !== undefined) return msg('submit.takeLock');
+  if (after.length > 0) return msg('submit.waitForJobs');
+  return null;
 }
 
 interface PlanSources {
@@ -136,8 +146,8 @@ interface PlanSources {
 /** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
 export async function planSubmission(
   submission: CheckedSubmission,
-  statCache: FileStatReader,
-  memberNamed: (text: string) => Result<NodeId>,
+  statReader: FileStatReader,
+  resolveMember: (text: string) => Result<NodeId>,
   { claimedMessages = null, gathered = [], gitignore, ...forFiles }: PlanSources = {},
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd))
@@ -151,29 +161,32 @@ export async function planSubmission(
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
+
+  // Select the shared inputs. A project sends all its files, so none is guessed from the command.
   const withoutSecrets = projectOf(submission)?.isFiltered === true;
-  // A project has all its files, so none is guessed from the command.
   const guessesFiles = submission.namedFiles === true && !withoutSecrets;
-  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore, withoutSecrets };
+  const selecting = { statReader, cwd, exclude: submission.exclude, gitignore, withoutSecrets };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
+
+  // List the tasks.
   const long = longListOf(submission.each);
-  const { items: listed, remarks } =
+  const { items: listed, remarks: listRemarks } =
     claimedMessages === null && long === undefined
       ? await planItems(submission, selecting, template, table, forFiles)
-      : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
+      : { items: itemsOfMessages(claimedMessages), remarks: lineWarnings(submission.each) };
   const elements = withCombinations(listed, submission);
-  const used = placeholdersIn([...template.argv, ...Object.values(submission.env)]);
-  const unused = parseDimensions(submission.matrix).flatMap(({ name }) =>
-    used.includes(name) ? [] : msg('submit.listUnused', { placeholder: `{${name}}` }),
-  );
-  const input =
-    submission.stdin?.type === 'file' ? [unwrapResult(await selectStdinFile(submission.stdin.path, statCache))] : [];
+  const unusedListRemarks = unusedListWarnings(submission, template);
+  const taskCount = long?.count ?? elements.length;
+
+  const stdinFiles =
+    submission.stdin?.type === 'file' ? [unwrapResult(await selectStdinFile(submission.stdin.path, statReader))] : [];
   const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
-  // Other members write the messages of a queue, and must not be able to choose files of this machine.
+
+  // Guess further files from the command. The messages of a queue are not searched for paths: other members write
+  // them, and must not be able to choose files of this machine.
   const tasks = claimedMessages === null ? elements.map(valuesOfItem) : [];
   const command = { argv: template.argv, outputs: template.outputs, tasks };
-  const taskCount = long?.count ?? elements.length;
-  // The results of pieces are joined, so the old lines would be repeated.
+  // A count of 0 sends no file that is appended to. When pieces are joined, its old lines would be repeated.
   const written = await findWrittenFiles(
     { ...submission, ...command, namedFiles: guessesFiles, taskCount: submission.split ? 0 : taskCount },
     selecting,
@@ -181,42 +194,45 @@ export async function planSubmission(
   const named = guessesFiles
     ? await findNamedFiles({ ...command, entries: requested, written }, selecting)
     : noNamedFiles;
-  const items = elements.map((item, at) => {
-    const namedFiles = named.perTask[at] ?? [];
-    const folders = written.perTask[at]?.folders ?? [];
+  const items = elements.map((item, position) => {
+    const namedFiles = named.perTask[position] ?? [];
+    const folders = written.perTask[position]?.folders ?? [];
     return { ...item, ...(namedFiles.length > 0 && { namedFiles }), ...(folders.length > 0 && { folders }) };
   });
+
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
-  const entries = [...requested, ...named.shared, ...input];
-  const results = gathered.filter((entry) => entry.type === 'file');
-  const others = [...input, ...namedFiles.values(), ...listed.flatMap(filesOfItem)];
-  const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
+  const gatheredFiles = gathered.filter((entry) => entry.type === 'file');
+  const otherFiles = [...stdinFiles, ...namedFiles.values(), ...listed.flatMap(filesOfItem)];
+  const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...otherFiles];
   // The shared files were already checked for conflicts when they were selected.
-  if (others.length > 0) checkPathConflicts(files);
+  if (otherFiles.length > 0) checkPathConflicts(files);
   // A gathered result may share its path with another input, which it then replaces.
-  checkPathConflicts(results);
+  checkPathConflicts(gatheredFiles);
+
   let sentPaths: ReadonlySet<string> | undefined;
-  const isSent = (path: string): boolean => (sentPaths ??= new Set(files.map((file) => file.path))).has(path);
+  const isSent = (path: string): boolean => {
+    sentPaths ??= new Set(files.map((file) => file.path));
+    return sentPaths.has(path);
+  };
   const appended = written.appended.record(isSent);
-  const spec = specOf(submission, template, memberNamed, claimedMessages);
-  if (long !== undefined) checkLong(submission, spec, long);
+  const spec = specOf(submission, template, resolveMember, claimedMessages);
+  if (long !== undefined) checkLongJob(submission, spec, long);
+
+  const allInputs = [...files, ...gatheredFiles, ...items.flatMap(({ input }) => input ?? [])];
   return {
     spec,
     long,
     taskCount,
     appended,
     folders: written.shared.folders,
-    inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
-      (sum, { bytes }) => sum + bytes,
-      0,
-    ),
+    inputBytes: allInputs.reduce((sum, { bytes }) => sum + bytes, 0),
     folder,
     overwrite: submission.overwrite === true,
     apply: submission.apply === true,
     sources: { cwd, inputs: submission.inputs },
     workflowStartedAt: submission.workflow?.startedAt,
     resultsTo: submission.resultsTo,
-    shared: entries,
+    shared: [...requested, ...named.shared, ...stdinFiles],
     namedPaths: new Set(namedFiles.keys()),
     stdin: claimedMessages === null ? submission.stdin?.type : 'file',
     isFollowed: submission.isFollowed === true,
@@ -229,9 +245,9 @@ export async function planSubmission(
       ...written.appended.remarks(isSent),
       ...(submission.project ? [] : unreturnedAppends(appended, template.outputs)),
       ...shared.remarks,
-      ...remarks,
-      ...unused,
-      ...habitWarnings(submission.argv),
+      ...listRemarks,
+      ...unusedListRemarks,
+      ...gnuParallelWarnings(submission.argv),
     ],
   };
 }
@@ -240,6 +256,7 @@ export async function planSubmission(
 export const filesOfItem = ({ file, sentAs, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
   file === null ? namedFiles : [sentAs === undefined ? file : { ...file, path: sentAs }, ...namedFiles];
 
+/** The values that a task's placeholders stand for. */
 export const valuesOfItem = ({ index, file, line, named, more }: PlannedItem): PlaceholderValues => ({
   ...(more && { more }),
   index,
@@ -259,9 +276,9 @@ function withoutPaths(entries: readonly SelectedEntry[], others: readonly Select
  * folder.
  */
 function checkPathConflicts(files: readonly SelectedFile[]): void {
-  const known = new Map<string, string>();
+  const sourceByPath = new Map<string, string>();
   for (const { path, absolute } of files) {
-    const other = known.get(path) ?? absolute;
+    const other = sourceByPath.get(path) ?? absolute;
     if (other !== absolute)
       throw usageError(
         msg('submit.pathsCollide', {
@@ -271,12 +288,20 @@ function checkPathConflicts(files: readonly SelectedFile[]): void {
         }),
         msg('submit.useCommonFolder'),
       );
-    known.set(path, absolute);
+    sourceByPath.set(path, absolute);
   }
 }
 
-const itemsFrom = ({ messages }: ClaimedMessages): SubmissionPlan['items'] =>
-  messages.map(({ line, input }, index) => ({ file: null, line, index, input }));
+const itemsOfMessages = (claimed: ClaimedMessages | null): SubmissionPlan['items'] =>
+  claimed === null ? [] : claimed.messages.map(({ line, input }, index) => ({ file: null, line, index, input }));
+
+/** Warns of `--each` lists whose placeholder occurs neither in the command nor in a variable. */
+function unusedListWarnings({ env, matrix }: CheckedSubmission, template: CommandTemplate): readonly Text[] {
+  const used = placeholdersIn([...template.argv, ...Object.values(env)]);
+  return parseDimensions(matrix)
+    .filter(({ name }) => !used.includes(name))
+    .map(({ name }) => msg('submit.listUnused', { placeholder: `{${name}}` }));
+}
 
 /** The compact list for lines or numbers that exceed `tasksPerJobMax`; undefined for smaller jobs. */
 function longListOf(each: CheckedSubmission['each']): CompactElementList | undefined {
@@ -294,17 +319,18 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
 }
 
 /** Rejects a job with too many tasks, or with features that long jobs lack, before anything is stored. */
-function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
-  const isPlain = resultsTo === undefined && mayBeLongJob(spec);
-  if (isPlain && count <= tasksPerLongJobMax) return;
-  const why = isPlain ? '' : phrase` ${msg('submit.largeJobConditions')}`;
-  const message = msg('submit.tooManyTasks', { count, max: isPlain ? tasksPerLongJobMax : tasksPerJobMax });
-  throw failureError('limit-reached', phrase`${message}${why}`, msg('submit.splitJob'));
+function checkLongJob({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
+  const mayBeLong = resultsTo === undefined && mayBeLongJob(spec);
+  if (mayBeLong && count <= tasksPerLongJobMax) return;
+  const conditions = mayBeLong ? '' : phrase` ${msg('submit.largeJobConditions')}`;
+  const message = msg('submit.tooManyTasks', { count, max: mayBeLong ? tasksPerLongJobMax : tasksPerJobMax });
+  throw failureError('limit-reached', phrase`${message}${conditions}`, msg('submit.splitJob'));
 }
 
 export const rangeLength = ({ from, to, step }: Extract<CheckedSubmission['each'], { type: 'range' }>): number =>
   Math.floor((to - from) / step) + 1;
 
+/** Makes one item for each file, line, row or number of a job that is neither long nor fed by a queue. */
 async function planItems(
   submission: CheckedSubmission,
   selecting: InputOptions,
@@ -324,10 +350,10 @@ async function planItems(
   const files = selected.entries.filter((entry) => entry.type === 'file');
   const { originals, remarks } = await selectOriginals(files, each.globs, findResults);
   const project = projectOf(submission);
-  const place =
-    project?.isFiltered === true && project.workdir !== '.' ? await placerOfOutsiders(selecting.cwd, project) : null;
+  const runsInSubfolder = project?.isFiltered === true && project.workdir !== '.';
+  const moveIntoWorkdir = runsInSubfolder ? await outsideEntryMover(selecting.cwd, project) : null;
   const items = originals.map((original, index) => {
-    const sentAs = place?.(original).path;
+    const sentAs = moveIntoWorkdir?.(original).path;
     const file =
       project === undefined || sentAs === undefined ? original : { ...original, path: fromWorkdir(project, sentAs) };
     return { file, sentAs, line: null, index, named: template.named({ file: file.path }) };
@@ -340,12 +366,12 @@ async function planItems(
 
 function lineWarnings(each: CheckedSubmission['each']): readonly Text[] {
   if (each.type !== 'lines') return [];
-  const empty = each.lines.findIndex((line) => line.trim() === '');
-  const spaced = each.lines.findIndex(hasSpacesAround);
-  return [
-    ...(empty < 0 ? [] : [msg('submit.emptyLine', { line: empty + 1 })]),
-    ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
-  ];
+  const emptyIndex = each.lines.findIndex((line) => line.trim() === '');
+  const paddedLineIndex = each.lines.findIndex(hasSpacesAround);
+  const warnings: Text[] = [];
+  if (emptyIndex >= 0) warnings.push(msg('submit.emptyLine', { line: emptyIndex + 1 }));
+  if (paddedLineIndex >= 0) warnings.push(spacesRemark(paddedLineIndex + 1));
+  return warnings;
 }
 
 function itemsOf(
@@ -366,11 +392,11 @@ function itemsOf(
         named: template.named({ row }),
       }));
     case 'numbers':
-      return each.numbers.map((index, at) => ({
+      return each.numbers.map((index, position) => ({
         file: null,
         line: null,
         index,
-        ...paddedIndex(index, each.digits?.[at]),
+        ...paddedIndex(index, each.digits?.[position]),
       }));
     case 'range': {
       const count = rangeLength(each);
@@ -389,20 +415,20 @@ function itemsOf(
 function specOf(
   submission: CheckedSubmission,
   { argv, outputs }: CommandTemplate,
-  memberNamed: (text: string) => Result<NodeId>,
+  resolveMember: (text: string) => Result<NodeId>,
   claimedMessages: ClaimedMessages | null,
 ): JobSpec {
   const spec: JobSpec = {
-    name: submission.name ?? [submission.argv[0], ...submission.argv.slice(1, 4)].join(' ').slice(0, 120),
+    name: submission.name ?? defaultJobName(submission.argv),
     argv,
     env: submission.env,
     outputs,
     lock: submission.lock === undefined ? null : parseLockName(submission.lock),
     retries: submission.retries,
     timeoutMs: submission.timeoutMs ?? null,
-    ...stopOf(submission),
-    ...machinesOf(submission.on, memberNamed),
-    ...parsePlacementConstraints(submission, memberNamed),
+    ...stopAfterOf(submission),
+    ...machinesOf(submission.on, resolveMember),
+    ...parsePlacementConstraints(submission, resolveMember),
     policy: submission.policy ?? 'least-loaded',
     slots: submission.slots,
     ...specFieldsOf(submission),
@@ -418,6 +444,12 @@ function specOf(
   return spec;
 }
 
+const defaultName = { wordsMax: 4, charsMax: 120 };
+
+const defaultJobName = (argv: readonly string[]): string =>
+  argv.slice(0, defaultName.wordsMax).join(' ').slice(0, defaultName.charsMax);
+
+/** Throws `limit-reached` if the spec does not fit into a log entry. */
 export function checkSpecSize(spec: JobSpec): void {
   const bytes = Buffer.byteLength(JSON.stringify(spec));
   if (bytes > jobSpecBytesMax)
@@ -428,7 +460,7 @@ export function checkSpecSize(spec: JobSpec): void {
     );
 }
 
-function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
+function stopAfterOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
   if (stopAfter === undefined) return {};
   unwrapResult(parseStopAfter(stopAfter));
   return { stopAfter: stopAfter.trim().toLowerCase() };
@@ -436,24 +468,24 @@ function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
 
 function machinesOf(
   on: CheckedSubmission['on'],
-  memberNamed: (text: string) => Result<NodeId>,
+  resolveMember: (text: string) => Result<NodeId>,
 ): Pick<JobSpec, 'on' | 'among'> {
-  const nodes = [...new Set([on ?? []].flat().map((name) => unwrapResult(memberNamed(name))))].sort();
-  const [only = null, second] = nodes;
-  return second === undefined ? { on: only } : { on: null, among: nodes };
+  const names = typeof on === 'string' ? [on] : (on ?? []);
+  const nodes = [...new Set(names.map((name) => unwrapResult(resolveMember(name))))].sort();
+  return nodes.length > 1 ? { on: null, among: nodes } : { on: nodes[0] ?? null };
 }
 
 function checkOutputs(outputs: readonly string[]): void {
   for (const output of outputs) {
-    const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
-    if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
+    const isOutside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
+    if (isOutside || pathWithin(resolve('/'), resolve('/', output)) === null) {
       throw usageError(msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs'));
     }
   }
 }
 
 /** Warns of GNU Parallel's syntax, which Skein passes to the command as it is. */
-function habitWarnings(argv: readonly string[]): readonly Text[] {
+function gnuParallelWarnings(argv: readonly string[]): readonly Text[] {
   if (argv.some((word) => /\bparallel(\s|$)/.test(word))) return [];
   const numbers = [...new Set(placeholdersIn(argv))].filter((name) => name === '#' || name === '%');
   const separator = argv.find((word) => /^:{3,4}\+?$/.test(word));

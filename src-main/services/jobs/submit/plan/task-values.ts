@@ -1,3 +1,4 @@
+/** Derives from a plan the placeholder values of its tasks, and whether their results would collide. */
 import { posix } from 'node:path';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
@@ -8,21 +9,19 @@ import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 const longJobSampleSize = 20;
 
 /** The placeholder values of a plan's tasks; for a long job, only of the first few. */
-export const taskPlaceholderValues = (plan: SubmissionPlan): readonly PlaceholderValues[] =>
-  plan.long === undefined
-    ? plan.items.map(valuesOfItem)
-    : Array.from({ length: longJobSampleSize }, (_, at) => taskItemAt({ items: [], long: plan.long }, at)).filter(
-        (item) => item !== undefined,
-      );
+export function taskPlaceholderValues({ items, long }: SubmissionPlan): readonly PlaceholderValues[] {
+  if (long === undefined) return items.map(valuesOfItem);
+  const sample = Array.from({ length: longJobSampleSize }, (_, index) => taskItemAt({ items: [], long }, index));
+  return sample.filter((item) => item !== undefined);
+}
 
+/** Whether each task needs a results folder of its own, because several tasks would return files of the same name. */
 export function needsFolderPerTask(plan: SubmissionPlan): boolean {
+  if (plan.isPerTask !== undefined) return plan.isPerTask;
+  // Tasks may share a file to which their new lines are added.
   const outputs = plan.spec.outputs.filter(
     (output) => appendRuleFor(plan.appended, posix.normalize(output)) !== 'merged',
   );
-  return (
-    plan.isPerTask ??
-    (plan.long === undefined
-      ? outputsCollide(outputs, taskPlaceholderValues(plan))
-      : longOutputsCollide(outputs, plan.long))
-  );
+  if (plan.long !== undefined) return longOutputsCollide(outputs, plan.long);
+  return outputsCollide(outputs, taskPlaceholderValues(plan));
 }

@@ -1,3 +1,4 @@
+/** Plans `--verify`, with which a worker checks each converted file against its input before it returns the result. */
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
@@ -27,36 +28,32 @@ export function withVerification(
   const supported = programs.all.flatMap(({ name, verify }) => (verify ? name : [])).sort();
   if (!supported.includes(argv[0] ?? '') || !placeholdersIn(argv).includes('file') || !isOneToOne)
     throw usageError(msg('verify.unsupported'), msg('verify.supported', { programs: supported.join(', ') }));
-  return {
-    ...plan,
-    items: plan.items.map((item, at) => ({
-      ...item,
-      named: withVerifyMark(
-        item.named,
-        splitFileOf(plan.splits, at) ? 'piece' : allowsDamage ? 'damaged-file' : 'file',
-      ),
-    })),
-  };
+
+  const wholeFileMark = allowsDamage ? 'damaged-file' : 'file';
+  const items = plan.items.map((item, index) => {
+    const isPiece = splitFileOf(plan.splits, index) !== undefined;
+    return { ...item, named: withVerifyMark(item.named, isPiece ? 'piece' : wholeFileMark) };
+  });
+  return { ...plan, items };
 }
 
 /** Older workers ignore the mark, so they are left out unless no other machine can run the job now. */
 export async function onVerifyingMachines(
   peer: OutlookDependencies,
   plan: SubmissionPlan,
-  missing: ReadonlyMap<NodeId, string[]>,
+  missingPrograms: ReadonlyMap<NodeId, string[]>,
 ): Promise<SubmissionPlan> {
   const { level } = peer.replica.state().levels;
-  const older = membersBelow(levelOf.verification, levelViewOf(peer)).filter(
+  const olderMachines = membersBelow(levelOf.verification, levelViewOf(peer)).filter(
     (node) => node !== peer.self && isJobAllowedOn(plan.spec, node),
   );
-  if (canAt(level).verification || older.length === 0) return plan;
-  const spec = { ...plan.spec, notOn: [...(plan.spec.notOn ?? []), ...older].sort() };
-  const outlook = await probePlacementOutlook(peer, spec, plan.items[0] && valuesOfItem(plan.items[0]), { missing });
-  if (
-    !canAt(level).avoidedMachines ||
-    !peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null)
-  )
-    return { ...plan, remarks: [...plan.remarks, msg('verify.olderMachines')] };
-  const names = formatNameList(older.map((node) => nodeRef(peer.membership, node).name));
+  if (canAt(level).verification || olderMachines.length === 0) return plan;
+  const spec = { ...plan.spec, notOn: [...(plan.spec.notOn ?? []), ...olderMachines].sort() };
+  const firstTask = plan.items[0] && valuesOfItem(plan.items[0]);
+  const outlook = await probePlacementOutlook(peer, spec, firstTask, { missing: missingPrograms });
+  const canRunWithoutThem =
+    canAt(level).avoidedMachines && peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null);
+  if (!canRunWithoutThem) return { ...plan, remarks: [...plan.remarks, msg('verify.olderMachines')] };
+  const names = formatNameList(olderMachines.map((node) => nodeRef(peer.membership, node).name));
   return { ...plan, spec, remarks: [...plan.remarks, msg('verify.olderLeftOut', { names })] };
 }

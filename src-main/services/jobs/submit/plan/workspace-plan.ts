@@ -1,8 +1,13 @@
+/**
+ * The planning step for jobs that run in a workspace, which is a folder that a worker keeps between jobs. Projects use
+ * one, and so do jobs with `--setup`. This adds the project's files, and the key that tells when the set-up must run
+ * again.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
+import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/submission.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -23,7 +28,7 @@ import type { OutlookDependencies, PlacementOutlook } from '../../views/executab
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
 import { selectInputs, secretsLeftOut } from '../select/input-files.ts';
-import { selectProjectFiles, fromWorkdir, placerOfOutsiders } from '../select/project-files.ts';
+import { selectProjectFiles, fromWorkdir, outsideEntryMover, type ProjectFiles } from '../select/project-files.ts';
 import { withLinkedFolders, withPortableLinks } from '../select/project-links.ts';
 import { withFiles } from './planned-files.ts';
 import { type SubmissionPlan, filesOfItem } from './submission-plan.ts';
@@ -37,6 +42,17 @@ const dependencyList =
   /(^|\/)([^/]*[.-]lock(b|\.json|\.ya?ml)?|(package|npm-shrinkwrap|composer)\.json|requirements[^/]*\.txt|(pyproject|Cargo|pixi)\.toml|environment\.ya?ml|go\.(mod|sum)|(Gem|Pip)file)$/;
 
 const unsentMax = 1_000;
+
+/** Stands in for a project's files in a job that only has a set-up. */
+const noProjectFiles = (): ProjectFiles => ({
+  entries: [],
+  ignore: { exclude: [], git: [] },
+  ignored: [],
+  isInProject: () => false,
+  secrets: [],
+  systemFiles: [],
+  warnings: [],
+});
 
 export interface WorkspacePlanDependencies extends OutlookDependencies {
   readonly store: ContentStore;
@@ -55,65 +71,53 @@ export async function withWorkspace(
   const project = projectOf(submission);
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
-  const { entries, ignore, ignored, isInProject, leftOut, systemFiles, warnings } =
-    project === undefined
-      ? {
-          entries: [],
-          ignore: { exclude: [], git: [] },
-          ignored: [],
-          isInProject: () => false,
-          leftOut: [],
-          systemFiles: [],
-          warnings: [],
-        }
-      : await selectProjectFiles(peer, submission);
-  const { workdir, setupDir = workdir ?? '.' } = project ?? {};
-  const needed =
-    (submission.setup ?? submission.setupFiles) === undefined || setup === undefined
-      ? []
-      : await setupFiles(peer, submission, setupDir, [...entries, ...plan.shared]);
-  // `--input .git` asks for the history, with that of submodules.
-  const asked = plan.shared.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
-  const dotGits = ignored.filter((path) => isInGitFolder(path) && (asked.includes('.git') || asked.includes(path)));
+
+  const projectFiles = project === undefined ? noProjectFiles() : await selectProjectFiles(peer, submission);
+  const { entries, ignore, ignored, isInProject } = projectFiles;
+  const workdir = project?.workdir;
+  const setupDir = project?.setupDir ?? workdir ?? '.';
+  // The set-up command that pip adds has its files in `plan.packages`.
+  const hasUserSetup = setup !== undefined && (submission.setup !== undefined || submission.setupFiles !== undefined);
+  const setupInputs = hasUserSetup ? await setupFiles(peer, submission, setupDir, [...entries, ...plan.shared]) : [];
+
   const isFiltered = project?.isFiltered === true;
   const isList = isFiltered && (submission.each.type !== 'once' || plan.taskCount > 1);
   if (isFiltered) refuseTogether('--project', { '--split': submission.split !== undefined });
-  const place = isFiltered && project.workdir !== '.' ? await placerOfOutsiders(cwd, project) : undefined;
+
+  // Add the files that are sent whatever the project's ignore rules say.
+  const dotGits = requestedGitFolders(plan.shared, ignored);
+  const moveIntoWorkdir = isFiltered && project.workdir !== '.' ? await outsideEntryMover(cwd, project) : undefined;
   const inputs = plan.shared
-    .filter(({ path }) => !dotGits.some((dotGit) => `${path}/`.startsWith(`${dotGit}/`)))
-    .map((entry) => (place === undefined || entry.path === stdinStagingPath ? entry : place(entry)));
-  const items = isList ? plan.items.flatMap(filesOfItem).filter((file) => !looksSecret(file)) : [];
-  const extra = [...items, ...needed, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
-  const added = parentsOf(extra.map(({ path }) => `${path}/`));
-  const all =
-    extra.length === 0 ? entries : [...new Map([...entries, ...extra].map((entry) => [entry.path, entry])).values()];
-  const { entries: shared, remarks } = project ? await withPortableLinks(cwd, all) : { entries: all, remarks: [] };
-  // Other jobs from the same folder send few of its files, and would make the worker delete the rest.
-  const id = createHash('sha256')
-    .update(`${cwd}\0${project === undefined ? setup : ''}`)
-    .digest('hex')
-    .slice(0, 16);
-  const words = new Set(setup?.split(/\W+/));
-  const variables = Object.entries(plan.spec.env).filter(([name]) => words.has(name));
-  // An earlier run has warned of the files that have not changed since.
-  const warnedAt = lastJobIn(peer, id)?.submittedAt ?? 0;
-  const secrets = entries
-    .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
-    .map(({ path }) => path);
-  const unsent = ignored.filter((path) => !added.has(path) && !isInGitFolder(path) && !isBytecode(path));
-  // The lines that are appended to an ignored file come back too.
-  const logs = (noOutput === true || isList ? [] : (plan.appended?.kept ?? [])).filter((path) =>
-    ignored.some((top) => `${path}/`.startsWith(`${top}/`)),
+    .filter(({ path }) => !isAtOrBelowAny(path, dotGits))
+    .map((entry) =>
+      moveIntoWorkdir === undefined || entry.path === stdinStagingPath ? entry : moveIntoWorkdir(entry),
+    );
+  const itemFiles = isList ? plan.items.flatMap(filesOfItem).filter((file) => !looksSecret(file)) : [];
+  const added = [...itemFiles, ...setupInputs, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
+  const addedPaths = parentsOf(added.map(({ path }) => `${path}/`));
+  const allEntries =
+    added.length === 0 ? entries : [...new Map([...entries, ...added].map((entry) => [entry.path, entry])).values()];
+  const { entries: shared, remarks: linkRemarks } = project
+    ? await withPortableLinks(cwd, allEntries)
+    : { entries: allEntries, remarks: [] };
+
+  const workspaceId = workspaceIdOf(cwd, project === undefined ? setup : '');
+  const secretRemarks = sentSecretsRemark(entries, lastJobIn(peer, workspaceId));
+  // Ignored files do not come back by default, so those that the command appends to become outputs.
+  const appendedPaths = noOutput === true || isList ? [] : (plan.appended?.kept ?? []);
+  const addedOutputs = appendedPaths.filter(
+    (path) => isAtOrBelowAny(path, ignored) && !plan.spec.outputs.includes(path),
   );
+
   return {
     ...plan,
     shared,
     ...(project && {
       isPerTask: false,
       followed: { root: await realFolder(cwd), isInProject, isFresh: project.isFresh === true },
-      unsent: [...leftOut, ...ignored].filter((path) => !added.has(path)).slice(0, unsentMax),
+      unsent: [...projectFiles.secrets, ...ignored].filter((path) => !addedPaths.has(path)).slice(0, unsentMax),
     }),
-    ...(isList && { projectList: { named: new Set([...needed, ...inputs].map(({ path }) => path)) } }),
+    ...(isList && { projectList: { named: new Set([...setupInputs, ...inputs].map(({ path }) => path)) } }),
     inputBytes: isList
       ? withFiles(plan, { shared }).inputBytes
       : plan.inputBytes + bytesOf(shared) - bytesOf(plan.shared),
@@ -121,37 +125,67 @@ export async function withWorkspace(
       root: cwd,
       ignore: project ? await withLinkedFolders(cwd, ignore, inputs) : ignore,
       setupDir,
-      setupKey: await hashOfSetup(
-        [`${setup}`, setupDir, ...Object.entries(plan.packages?.variables ?? {}), ...variables].join('\0'),
-        [...needed, ...(plan.packages?.pipFiles ?? [])],
-      ),
+      setupKey: await setupKeyOf(plan, setupDir, setupInputs),
     },
     spec: {
       ...plan.spec,
-      workspace: id,
-      outputs: [...plan.spec.outputs, ...logs.filter((path) => !plan.spec.outputs.includes(path))],
+      workspace: workspaceId,
+      outputs: [...plan.spec.outputs, ...addedOutputs],
       ...(project && { workdir, ...(noOutput !== true && { createdFiles: true }) }),
     },
     remarks: [
       ...plan.remarks,
-      ...warnings,
-      ...systemFilesRemark(
-        systemFiles.filter((path) => !added.has(path)),
-        plan.spec.argv,
-      ),
-      ...(isFiltered && unsent.length > 0 ? [msg('submit.ignoredNotSent', { names: formatNameList(unsent) })] : []),
-      ...secretsLeftOut(
-        leftOut.flatMap((path) => (project === undefined || added.has(path) ? [] : fromWorkdir(project, path))),
-      ),
-      ...remarks,
-      ...(secrets.length > 0
-        ? [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })]
-        : []),
+      ...projectFiles.warnings,
+      ...(project ? unsentFilesRemarks(project, projectFiles, addedPaths, plan.spec.argv) : []),
+      ...linkRemarks,
+      ...secretRemarks,
     ],
   };
 }
 
-/** A command that names such a file, as a clean-up does, would otherwise do nothing unnoticed. */
+const isAtOrBelowAny = (path: string, folders: readonly string[]): boolean =>
+  folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
+
+/** The `.git` paths that `--input` asks for. The topmost `.git` includes those of the submodules. */
+function requestedGitFolders(inputs: readonly SelectedEntry[], ignored: readonly string[]): readonly string[] {
+  const requested = inputs.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
+  return ignored.filter((path) => isInGitFolder(path) && (requested.includes('.git') || requested.includes(path)));
+}
+
+/**
+ * A project has one workspace, and passes an empty `setup`. Other jobs from the same folder get a workspace per set-up
+ * command: they send only a few files, so in the project's workspace they would make the worker delete the rest.
+ */
+const workspaceIdOf = (cwd: string, setup: string | undefined): string =>
+  createHash('sha256').update(`${cwd}\0${setup}`).digest('hex').slice(0, 16);
+
+/** Warns of sent files whose names suggest secrets. The last job has already warned of those that are unchanged since. */
+function sentSecretsRemark(entries: readonly SelectedEntry[], lastJob: Job | undefined): readonly Text[] {
+  const warnedAt = lastJob?.submittedAt ?? 0;
+  const secrets = entries
+    .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
+    .map(({ path }) => path);
+  if (secrets.length === 0) return [];
+  return [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })];
+}
+
+/** Names the project's system files, ignored files and secrets that are not sent. `addedPaths` are sent after all. */
+function unsentFilesRemarks(
+  project: Project,
+  { systemFiles, ignored, secrets }: ProjectFiles,
+  addedPaths: ReadonlySet<string>,
+  argv: readonly string[],
+): readonly Text[] {
+  const isUnsent = (path: string): boolean => !addedPaths.has(path);
+  const remarks = [...systemFilesRemark(systemFiles.filter(isUnsent), argv)];
+  const unsentIgnored = ignored.filter((path) => isUnsent(path) && !isInGitFolder(path) && !isBytecode(path));
+  if (project.isFiltered === true && unsentIgnored.length > 0)
+    remarks.push(msg('submit.ignoredNotSent', { names: formatNameList(unsentIgnored) }));
+  remarks.push(...secretsLeftOut(secrets.filter(isUnsent).map((path) => fromWorkdir(project, path))));
+  return remarks;
+}
+
+/** Warns if the command names a system file that is not sent. A command that deletes `.DS_Store` files would silently do nothing. */
 function systemFilesRemark(unsent: readonly string[], argv: readonly string[]): readonly Text[] {
   const names = [...new Set(unsent.map((path) => posix.basename(path)))];
   const named = names.filter((name) => argv.some((word) => word.includes(name)));
@@ -170,17 +204,17 @@ export function workspacePreference(
 ): Pick<JobSpec, 'prefer'> {
   const { workspace = '', workdir, prefer } = outlook.spec;
   if (workdir === undefined || prefer !== undefined || taskCount > 1) return {};
-  const warm = lastJobIn(peer, workspace)?.where;
-  const isWarm = ({ node }: Worker): number => Number(warm?.has(node) === true);
+  const lastMachines = lastJobIn(peer, workspace)?.where;
+  const ranLast = ({ node }: Worker): number => Number(lastMachines?.has(node) === true);
+  const memoryOf = ({ facts }: Worker): number => facts?.memoryBytes ?? 0;
   const [best] = peer.jobs.view
     .workers()
     .filter((worker) => worker.node !== peer.self && whyIneligible(outlook, worker) === null)
-    .sort(
-      (a, b) => isWarm(b) - isWarm(a) || b.slots - a.slots || (b.facts?.memoryBytes ?? 0) - (a.facts?.memoryBytes ?? 0),
-    );
+    .sort((a, b) => ranLast(b) - ranLast(a) || b.slots - a.slots || memoryOf(b) - memoryOf(a));
   return best === undefined ? {} : { prefer: [best.node] };
 }
 
+/** This machine's last single command that has run in the workspace. */
 const lastJobIn = ({ replica, self }: OutlookDependencies, workspace: string): Job | undefined =>
   replica
     .state()
@@ -193,7 +227,10 @@ const lastJobIn = ({ replica, self }: OutlookDependencies, workspace: string): J
 const bytesOf = (entries: readonly SelectedEntry[]): number =>
   entries.reduce((sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0), 0);
 
-/** The files that the user lists, or else dependency lists and the files that the set-up command names. */
+/**
+ * The files whose change makes the set-up run again: those that the user lists, or else dependency lists, the files
+ * that the set-up command names, and the code that it installs with pip.
+ */
 async function setupFiles(
   { store, runTool }: WorkspacePlanDependencies,
   submission: CheckedSubmission,
@@ -205,45 +242,50 @@ async function setupFiles(
   const select = async (patterns: readonly string[]): Promise<readonly SelectedEntry[]> =>
     (await selectInputs(patterns, 'shared', selecting)).entries;
   if (listed !== undefined) return (await select(listed)).filter((entry) => entry.type === 'file');
-  const named = new Set(setup.split(/[\s;&|<>='"]+/).map((word) => posix.join(setupDir, word)));
-  const copied = foldersCopiedByPip(setup).map((folder) => posix.join('/', setupDir, folder, '/'));
-  const isCopied = (path: string): boolean =>
-    /\.(py[ix]?|c|cpp|h|rs|cfg)$/.test(path) && copied.some((folder) => `/${path}`.startsWith(folder));
-  const unsent =
-    project !== undefined
-      ? []
-      : [
-          ...(await select(
-            (await readdir(cwd)).filter((name) => dependencyList.test(name)).map((name) => join(cwd, name)),
-          )),
-          ...(
-            await findNamedFiles(
-              { argv: ['sh', '-c', setup], outputs: [], tasks: [{ index: 0 }], entries: sent },
-              selecting,
-            )
-          ).shared,
-        ];
-  return [
-    ...unsent,
-    ...sent.filter(({ path }) => named.has(path) || isCopied(path) || dependencyList.test(path)),
-  ].filter((entry) => entry.type === 'file');
+
+  const namedPaths = new Set(setup.split(/[\s;&|<>='"]+/).map((word) => posix.join(setupDir, word)));
+  const copiedFolders = foldersCopiedByPip(setup).map((folder) => posix.join('/', setupDir, folder, '/'));
+  const isCopiedCode = (path: string): boolean =>
+    /\.(py[ix]?|c|cpp|h|rs|cfg)$/.test(path) && copiedFolders.some((folder) => `/${path}`.startsWith(folder));
+  const amongSent = sent.filter(({ path }) => namedPaths.has(path) || isCopiedCode(path) || dependencyList.test(path));
+  if (project !== undefined) return amongSent.filter((entry) => entry.type === 'file');
+
+  // A job that is not a project does not send its folder, so the set-up's files must be selected here.
+  const listNames = (await readdir(cwd)).filter((name) => dependencyList.test(name));
+  const dependencyLists = await select(listNames.map((name) => join(cwd, name)));
+  const named = await findNamedFiles(
+    { argv: ['sh', '-c', setup], outputs: [], tasks: [{ index: 0 }], entries: sent },
+    selecting,
+  );
+  return [...dependencyLists, ...named.shared, ...amongSent].filter((entry) => entry.type === 'file');
 }
 
 /** Without `-e`, pip installs a copy of a folder's code, which an edit makes stale. */
 function foldersCopiedByPip(setup: string): string[] {
   return [...setup.matchAll(/\bpip3? install ([^;&|\n]*)/g)].flatMap(([, args = '']) => {
     const words = args.replaceAll(/['"]|\[.*?\]/g, '').split(/\s+/);
-    return words.filter(
-      (word, at) =>
-        /^\.$|^[^-].*\/|^\.\//.test(word) && !/^(-[etf]|--editable|--target|--find-links)$/.test(words[at - 1] ?? ''),
-    );
+    return words.filter((word, index) => {
+      const isFolder = /^\.$|^[^-].*\/|^\.\//.test(word);
+      const isFlagValue = /^(-[etf]|--editable|--target|--find-links)$/.test(words[index - 1] ?? '');
+      return isFolder && !isFlagValue;
+    });
   });
 }
 
-/** By content, because switching branches rewrites files without changing them. */
-async function hashOfSetup(command: string, files: readonly SelectedFile[]): Promise<string> {
-  const hash = createHash('sha256').update(command);
-  for (const { path, absolute, stored } of files) {
+/**
+ * A hash of the set-up's command, folder, variables and files. A worker runs the set-up again when it changes. Files are
+ * hashed by content, because switching branches rewrites files without changing them.
+ */
+async function setupKeyOf(
+  { spec, packages }: SubmissionPlan,
+  setupDir: string,
+  setupInputs: readonly SelectedFile[],
+): Promise<string> {
+  const setupWords = new Set(spec.setup?.split(/\W+/));
+  const usedVariables = Object.entries(spec.env).filter(([name]) => setupWords.has(name));
+  const settings = [`${spec.setup}`, setupDir, ...Object.entries(packages?.variables ?? {}), ...usedVariables];
+  const hash = createHash('sha256').update(settings.join('\0'));
+  for (const { path, absolute, stored } of [...setupInputs, ...(packages?.pipFiles ?? [])]) {
     hash.update(`\0${path}\0${stored?.hash ?? ''}`);
     if (stored === undefined)
       for await (const chunk of createReadStream(toFsPath(absolute))) hash.update(chunk as Buffer);

@@ -29,7 +29,7 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { differences, withFiles } from '../plan/planned-files.ts';
+import { inputDifferences, withFiles } from '../plan/planned-files.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import type { JobRecorder } from '../record/job-recorder.ts';
 import { locateResult, type ResultsPeer } from '../record/recorded-results.ts';
@@ -253,7 +253,7 @@ class UpToDateCheck {
    */
   async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[], run: Run): Promise<boolean> {
     const peer = this.#peer;
-    for await (const { path, now } of differences(selected, sent, peer.store, run.submittedAt)) {
+    for await (const { path, now } of inputDifferences(selected, sent, peer.store, run.submittedAt)) {
       const { appended } = this.#plan;
       if (appendRuleFor(appended, path) === 'merged' && appended?.read.includes(path) === false) continue;
       const file = now ?? (await this.#fileAt(path));

@@ -26,11 +26,12 @@ export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): 
     argv: hashOfArgv(spec, valuesOfItem(item)),
     paths: literalOutputs(outputs, valuesOfItem(item)).map((name) => join(work.folder, name)),
   });
-  const choices = plan.items.map((item) =>
-    (item.file === null ? [] : uniqueNamesOf(item.file.path)).map((unique) =>
-      choiceOf({ ...item, named: { ...item.named, unique } }),
-    ),
-  );
+  const choices = plan.items.map((item) => {
+    if (item.file === null) return [];
+    const { short, long } = uniqueNamesOf(item.file.path);
+    return [short, long].map((unique) => choiceOf({ ...item, named: { ...item.named, unique } }));
+  });
+
   // In this order, a result that arrives meanwhile is not missed.
   const expected = await expectedOwners(peer, work);
   const delivered = await deliveredOwners(

@@ -1,3 +1,7 @@
+/**
+ * Finds the root and the files of a project, which is a folder that is sent as a whole, and converts paths between that
+ * root and the subfolder in which the command runs (`workdir`).
+ */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -25,39 +29,46 @@ import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts'
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
   await refuseHome(cwd);
-  for (let folder = cwd; !(await holdsHome(folder)); folder = dirname(folder))
+  for (let folder = cwd; !(await containsHome(folder)); folder = dirname(folder))
     if (existsSync(join(folder, '.git'))) return folder;
   return cwd;
 }
 
 async function refuseHome(folder: string): Promise<void> {
-  if (await holdsHome(folder)) throw usageError(msg('submit.notAProject', { folder }), msg('submit.changeToProject'));
+  if (await containsHome(folder))
+    throw usageError(msg('submit.notAProject', { folder }), msg('submit.changeToProject'));
 }
 
 /** Whether a folder is the user's home, lies above it, or is the top of a disk. */
-export async function holdsHome(path: string): Promise<boolean> {
+export async function containsHome(path: string): Promise<boolean> {
   const folder = await realFolder(path);
   const home = await realFolder(homedir());
   return folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
 }
 
-/** The files of a project as git sees them, and the ignore patterns that a worker will not find among them. */
+export interface ProjectFiles {
+  /** The files, links and folders to send. */
+  readonly entries: readonly SelectedEntry[];
+  /** The ignore patterns that a worker cannot read from the files that are sent. */
+  readonly ignore: IgnorePatterns;
+  /** The topmost paths that the ignore rules leave out. */
+  readonly ignored: readonly string[];
+  readonly isInProject: (path: string) => boolean;
+  /** The files that are left out because they look like secrets. */
+  readonly secrets: readonly string[];
+  /** The files such as `.DS_Store` that are left out because git does not track them. */
+  readonly systemFiles: readonly string[];
+  readonly warnings: readonly Text[];
+}
+
+/** Selects the files of a project by git's ignore rules. Throws a FailureError. */
 export async function selectProjectFiles(
   { projectIndexes, runTool }: { readonly projectIndexes: ProjectIndexes; readonly runTool: RunTool },
   submission: Pick<CheckedSubmission, 'cwd' | 'exclude' | 'project'>,
-): Promise<{
-  readonly entries: readonly SelectedEntry[];
-  readonly ignore: IgnorePatterns;
-  readonly ignored: readonly string[];
-  readonly isInProject: (path: string) => boolean;
-  /** The files that look like secrets. */
-  readonly leftOut: readonly string[];
-  readonly systemFiles: readonly string[];
-  readonly warnings: readonly Text[];
-}> {
+): Promise<ProjectFiles> {
   const isFiltered = projectOf(submission)?.isFiltered === true;
   const { cwd } = submission;
-  // Every task would return its own version of Python's bytecode.
+  // Python's bytecode is ignored, or every task would return its own version of it.
   const exclude = [...(isFiltered ? ['__pycache__/'] : []), ...(submission.exclude ?? [])];
   // Without a repository, the ignore files alone decide.
   const git = existsSync(join(cwd, '.git')) ? await readGitRules(runTool, [resolve(cwd)]) : undefined;
@@ -71,34 +82,38 @@ export async function selectProjectFiles(
     .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
     .map((path) => ({ path, git: patternsOutside(join(cwd, path), git) }));
   const ignore = nested.length === 0 ? outer : { ...outer, nested };
+
   const repository = git?.repositories.get(resolve(cwd));
-  const all: SelectedEntry[] = [];
+  const candidates: SelectedEntry[] = [];
   const systemFiles: string[] = [];
   for (const entry of await toEntries(cwd, found)) {
-    const isSystems = entry.type === 'file' && isSystemFile(entry.path) && !isTracked(repository?.tracked, entry.path);
-    if (isSystems) systemFiles.push(entry.path);
-    else all.push(entry);
+    const isUntrackedSystemFile =
+      entry.type === 'file' && isSystemFile(entry.path) && !isTracked(repository?.tracked, entry.path);
+    if (isUntrackedSystemFile) systemFiles.push(entry.path);
+    else candidates.push(entry);
   }
-  const secrets = new Set<SelectedEntry>();
-  for (const entry of isFiltered ? all : [])
-    // Keys often have no extension, and reading all other files would take long.
-    if (
-      entry.type === 'file' &&
-      (looksSecret(entry) || (extname(entry.path) === '' && (await containsPrivateKey(entry))))
-    )
-      secrets.add(entry);
-  const entries = all.filter((entry) => !secrets.has(entry));
-  const leftOut = [...secrets].map(({ path }) => path);
-  const isInProject = (path: string): boolean => found.has(path);
+
+  const secrets = isFiltered ? await findSecrets(candidates) : new Set<SelectedEntry>();
   return {
-    entries,
+    entries: candidates.filter((entry) => !secrets.has(entry)),
     ignore,
     ignored: [...ignored.keys()],
-    isInProject,
-    leftOut,
+    isInProject: (path) => found.has(path),
+    secrets: [...secrets].map(({ path }) => path),
     systemFiles,
     warnings: git?.warnings ?? [],
   };
+}
+
+async function findSecrets(entries: readonly SelectedEntry[]): Promise<ReadonlySet<SelectedEntry>> {
+  const secrets = new Set<SelectedEntry>();
+  for (const entry of entries) {
+    if (entry.type !== 'file') continue;
+    // Only files without an extension are read: keys often have none, and reading all files would take long.
+    const isSecret = looksSecret(entry) || (extname(entry.path) === '' && (await containsPrivateKey(entry)));
+    if (isSecret) secrets.add(entry);
+  }
+  return secrets;
 }
 
 /** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */
@@ -111,7 +126,9 @@ export async function withProjectRoot(submission: CheckedSubmission): Promise<Ch
   return { ...submission, ...(paths as Partial<CheckedSubmission>), cwd: root, project: { workdir, isFiltered: true } };
 }
 
-/** Where a file from elsewhere, such as a result of an earlier step, lies in a project: in the command's folder. */
+/**
+ * The path in a project of a file from elsewhere, such as an earlier step's result. It is put in the command's folder.
+ */
 export const inWorkdir = ({ workdir }: Project, path: string): string =>
   path.startsWith(`${workdir}/`) ? path : posix.join(workdir, path);
 
@@ -119,13 +136,13 @@ export const inWorkdir = ({ workdir }: Project, path: string): string =>
 export const fromWorkdir = ({ workdir }: Project, path: string): string => posix.relative(`/${workdir}`, `/${path}`);
 
 /** Returns a function that moves the entries which were selected outside a project into the command's folder. */
-export async function placerOfOutsiders(
+export async function outsideEntryMover(
   root: string,
   project: Project,
 ): Promise<<Entry extends SelectedEntry>(entry: Entry) => Entry> {
-  const names = new Set(await readdir(toFsPath(root)));
-  return (entry) =>
-    names.has(lossyName(entry.path.split('/', 1)[0] ?? ''))
-      ? entry
-      : { ...entry, path: inWorkdir(project, entry.path) };
+  const topLevelNames = new Set(await readdir(toFsPath(root)));
+  return (entry) => {
+    const topLevelName = lossyName(entry.path.split('/', 1)[0] ?? '');
+    return topLevelNames.has(topLevelName) ? entry : { ...entry, path: inWorkdir(project, entry.path) };
+  };
 }

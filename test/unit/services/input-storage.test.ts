@@ -21,7 +21,7 @@ async function choose(count: number, flags: Partial<CheckedSubmission>, level = 
   return chooseInputStorage({ store, inputReader }, plan, flags as CheckedSubmission, {
     hold: store.hold(),
     levels,
-  }).then(({ own }) => own, toFailure);
+  }).then(({ taskFiles }) => taskFiles, toFailure);
 }
 
 describe('the inputs of a submission', () => {

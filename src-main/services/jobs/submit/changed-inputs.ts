@@ -1,3 +1,7 @@
+/**
+ * A retry runs with the files that were sent originally. This finds out whether the user has changed them since, so
+ * that the retry can warn of it.
+ */
 import { lstat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -36,40 +40,49 @@ export async function changedInputs(
   const { data: submission } = submissionSchema.safeParse(await peer.submissions.readRequest(job.manifest));
   // Standard input and messages are part of the job, and cannot be read again.
   if (manifest === null || submission === undefined || submission.each.type === 'messages') return undefined;
-  const retried = [...manifest.items.entries()].filter(([at]) =>
-    index === null ? ['failed', 'timed-out', 'cancelled'].includes(tasks.task(id, at)?.state ?? '') : at === index,
-  );
+  const isRetried = (position: number): boolean => {
+    if (index !== null) return position === index;
+    return ['failed', 'timed-out', 'cancelled'].includes(tasks.task(id, position)?.state ?? '');
+  };
+  const retried = [...manifest.items.entries()].filter(([position]) => isRetried(position));
   if (usesHandedFiles(submission)) return undefined;
-  // A piece always differs from the file that it was cut from.
+
+  // The tasks' own inputs are not compared in two cases. A piece always differs from the file that it was cut from.
+  // An input that is read in place has no old version: if it has changed, its task fails and says so.
   const isSplit = ((await peer.submissions.read(job.manifest))?.splits?.length ?? 0) > 0;
-  const own: StagedEntry[] = [];
-  // Without a copy there is no old version to warn of: the task fails and says so.
-  for (const [at, item] of isSplit || manifest.inPlace === true ? [] : retried)
-    own.push(...(await peer.submissions.parts.inputsOf(job.manifest, at, item)));
-  const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...own];
+  const taskInputs: StagedEntry[] = [];
+  if (!isSplit && manifest.inPlace !== true)
+    for (const [position, item] of retried)
+      taskInputs.push(...(await peer.submissions.parts.inputsOf(job.manifest, position, item)));
+  const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...taskInputs];
+
   const plan = await planFor(peer, forComparison(submission), null).catch(() => null);
   const paths = new Set<string>();
   const { list } = submission.origin ?? {};
   const current = await withListFileRead({ ...submission, list }).catch(() => null);
   if (list !== undefined && !isDeepStrictEqual(current?.each, submission.each))
     paths.add(pathWithin(submission.cwd, list.path) ?? list.path);
-  if (plan === null) for (const path of await missingFiles(submission, sent)) paths.add(path);
-  else {
-    const ownPaths = new Set(own.map(({ path }) => path));
+
+  if (plan === null) {
+    for (const path of await missingFiles(submission, sent)) paths.add(path);
+  } else {
+    const taskInputPaths = new Set(taskInputs.map(({ path }) => path));
     const files = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
     // An item of a project is among the shared files too.
     const selected = [
-      ...plan.shared.filter(({ path }) => !ownPaths.has(path)),
-      ...[...ownPaths].flatMap((path) => files.get(path) ?? []),
+      ...plan.shared.filter(({ path }) => !taskInputPaths.has(path)),
+      ...[...taskInputPaths].flatMap((path) => files.get(path) ?? []),
     ];
     const results = await ResultIndex.of(
       peer,
       selected.filter((entry) => entry.type === 'file'),
       (run) => isSameJob(run, identityOf(job.spec)),
     );
-    for await (const { path, now } of inputDifferences(selected, sent, peer.store))
-      if (now?.type !== 'file' || !(results.has(now) || appendRuleFor(plan.appended, path) === 'merged'))
-        paths.add(path);
+    for await (const { path, now } of inputDifferences(selected, sent, peer.store)) {
+      const wasWrittenByJob =
+        now?.type === 'file' && (results.has(now) || appendRuleFor(plan.appended, path) === 'merged');
+      if (!wasWrittenByJob) paths.add(path);
+    }
   }
   return paths.size === 0 ? undefined : { paths: [...paths].slice(0, pathsShown).map(readableName), count: paths.size };
 }

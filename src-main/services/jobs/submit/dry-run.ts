@@ -6,9 +6,9 @@ import type { SubmissionPlan } from './plan/submission-plan.ts';
 import { planWarnings } from './plan/plan-warnings.ts';
 import { taskPlaceholderValues } from './plan/task-values.ts';
 
-/** The tasks, commands and files of a job that is not submitted. */
+/** Builds the API's answer to a dry run: the tasks, commands and files that the planned job would have. */
 export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices['tasks']['dryRun']>> {
-  const listed = (entries: SubmissionPlan['shared']) =>
+  const describeFiles = (entries: SubmissionPlan['shared']) =>
     entries.flatMap((entry) =>
       entry.type === 'folder' ? [] : { path: entry.path, bytes: entry.type === 'file' ? entry.bytes : 0 },
     );
@@ -16,12 +16,15 @@ export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     warnings: planWarnings(plan),
-    files: listed(plan.shared),
-    tasks: taskPlaceholderValues(plan).map((values, at) => ({
-      label: labelOf(values),
-      argv: [...taskCommand(plan.spec.argv, values)],
-      files: listed([plan.items[at]?.file ?? []].flat()),
-    })),
+    files: describeFiles(plan.shared),
+    tasks: taskPlaceholderValues(plan).map((values, index) => {
+      const file = plan.items[index]?.file;
+      return {
+        label: labelOf(values),
+        argv: [...taskCommand(plan.spec.argv, values)],
+        files: file ? describeFiles([file]) : [],
+      };
+    }),
     resultsFolder: returnsFiles(plan.spec) ? plan.folder : null,
   };
 }

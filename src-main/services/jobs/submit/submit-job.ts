@@ -1,3 +1,7 @@
+/**
+ * The entry point for submitting a job. The files in `steps` plan, prepare, split, store and propose the job, and then
+ * secure its inputs, in that order.
+ */
 import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
@@ -38,20 +42,21 @@ export async function submitJob(
   given: CheckedSubmission,
   options: SubmitOptions,
 ): Promise<Submitted> {
-  const asked = await withListFileRead(await withCurrentList(peer, given));
-  checkAssigner(asked);
-  checkFirstOnly(asked);
+  const original = await withListFileRead(await withCurrentList(peer, given));
+  checkAssigner(original);
+  checkFirstOnly(original);
   const hold = peer.store.hold();
-  return withClaimedMessages(peer, asked, options.signal, async (messages) => {
-    const request = await openRequest(peer, asked, options, hold);
+  return withClaimedMessages(peer, original, options.signal, async (messages) => {
+    const request = await openRequest(peer, original, options, hold);
     for (let tries = 1; ; tries++) {
       const plan = await planFor(peer, request.submission, messages, helperJobsOf(peer, request));
       try {
         return await submit(peer, request, plan);
       } catch (error) {
         // An editor or another job may remove a file of a project between its listing and its copy.
-        if (plan.spec.workdir === undefined || tries === projectTriesMax || toFailure(error).code !== 'not-found')
-          throw error;
+        const isProject = plan.spec.workdir !== undefined;
+        const shouldPlanAgain = isProject && tries < projectTriesMax && toFailure(error).code === 'not-found';
+        if (!shouldPlanAgain) throw error;
       }
     }
   }).finally(() => hold.release());
@@ -69,7 +74,7 @@ async function submit(peer: SubmitDependencies, request: SubmitRequest, plan: Su
 async function answerFor(
   peer: SubmitDependencies,
   { submission }: SubmitRequest,
-  { id, plan, outlook, unfinished }: StoredJob & StartedJob,
+  { id, plan, outlook, unstableFiles }: StoredJob & StartedJob,
   warnings: readonly Text[],
 ): Promise<Submitted> {
   return {
@@ -83,7 +88,7 @@ async function answerFor(
     warnings: [
       ...warnings,
       ...outlookWarnings(peer, await outlook),
-      ...[...unfinished].slice(0, warningsShown).map(stillBeingWrittenWarning),
+      ...[...unstableFiles].slice(0, warningsShown).map(stillBeingWrittenWarning),
     ],
   };
 }

@@ -1,4 +1,7 @@
-/** Names the ignored files that have come back, and that the user has changed since. */
+/**
+ * Warns of ignored files that a project's earlier job returned and that the user has changed since. Ignored files are
+ * not sent, so the next task would not see the change.
+ */
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import { flagsForAll, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -27,15 +30,17 @@ export async function withFollowedWarnings(
   const asTyped = (paths: readonly string[]): string[] => paths.map((path) => fromWorkdir(project, path) || '.');
   const warnings: Text[] = [];
   if (unsent.length > 0) {
-    // A pattern could match ignored files that are private.
+    // The hint lists each file, because a pattern could also match ignored files that are private.
     const flags = flagsForAll('--input', asTyped(unsent.slice(0, advisedInputsMax)));
     warnings.push(msg('submit.changedNotSent', { names: formatNameList(asTyped(unsent)), flags }));
   }
   const stale = asTyped([...unsent, ...deleted]);
-  const older = membersBelow(levelOf.followedFiles, levels).map(
+  const olderMachines = membersBelow(levelOf.followedFiles, levels).map(
     (node) => levels.state.levels.versionOf(node)?.name ?? node,
   );
-  if (stale.length > 0 && older.length > 0)
-    warnings.push(msg('submit.olderWorkersKeep', { machines: formatNameList(older), names: formatNameList(stale) }));
+  if (stale.length > 0 && olderMachines.length > 0)
+    warnings.push(
+      msg('submit.olderWorkersKeep', { machines: formatNameList(olderMachines), names: formatNameList(stale) }),
+    );
   return { ...plan, remarks: [...plan.remarks, ...warnings] };
 }

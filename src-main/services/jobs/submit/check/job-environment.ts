@@ -1,4 +1,7 @@
-/** Gets the packages that a survey has found to be needed, or says what that would take. */
+/**
+ * Provides the packages that `program-survey.ts` has found a job to need: solves and downloads them, and adds them to
+ * the plan. For a preview, it only reports what would be downloaded.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
@@ -33,21 +36,22 @@ import {
   platformOfMember,
   platformsOf,
   type JobEnvironmentDependencies,
-  type Need,
+  type PackageNeed,
   type ProgramSurvey,
 } from './program-survey.ts';
 
 /** The builds, if their packages are on this machine already. */
-async function storedBuilds(peer: JobEnvironmentDependencies, need: Need, hold?: BlobPin): Promise<Build[] | null> {
+async function storedBuilds(
+  peer: JobEnvironmentDependencies,
+  need: PackageNeed,
+  hold?: BlobPin,
+): Promise<Build[] | null> {
   const builds = peer.packages
     .lockedBuilds(need.specs, need.platforms)
     ?.filter(({ platform }) => need.platforms.includes(platform));
-  const stored =
-    builds &&
-    (await peer.packages.stored(
-      builds.flatMap(({ packages }) => packages),
-      hold,
-    ));
+  if (builds === undefined) return null;
+  const packages = builds.flatMap((build) => build.packages);
+  const stored = await peer.packages.stored(packages, hold);
   return stored && builds.length > 0 ? builds : null;
 }
 
@@ -60,15 +64,19 @@ export async function previewEnvironment(
 ): Promise<{ readonly spec: JobSpec; readonly offer?: DownloadOffer }> {
   if (spec.environment !== undefined) return { spec };
   const suitable = suitableNodes(missing);
-  const builds = forTasks && (download === true ? [] : await storedBuilds(peer, forTasks));
-  if (forTasks !== null && builds !== null) {
-    const platforms = download === true ? allPlatforms : builds.map(({ platform }) => platform);
-    return {
-      spec: { ...spec, environment: { ...unsolvedEnvironment(forTasks.specs), platforms, ownProgramsOn: suitable } },
-    };
+  if (forTasks !== null) {
+    const platforms =
+      download === true ? allPlatforms : (await storedBuilds(peer, forTasks))?.map(({ platform }) => platform);
+    if (platforms !== undefined) {
+      const environment = { ...unsolvedEnvironment(forTasks.specs), platforms, ownProgramsOn: suitable };
+      return { spec: { ...spec, environment } };
+    }
   }
-  const tool = download === true || split === 'auto' ? undefined : forSplit[0];
-  const need = forTasks ?? (tool && (await storedBuilds(peer, tool)) === null ? tool : null);
+
+  // Offer the tasks' packages, or else the program with which this machine would cut the files.
+  let need: PackageNeed | null = forTasks;
+  const splitTool = download === true || split === 'auto' ? undefined : forSplit[0];
+  if (need === null && splitTool !== undefined && (await storedBuilds(peer, splitTool)) === null) need = splitTool;
   if (need === null) return { spec };
   const offer = {
     name: need.title,
@@ -79,8 +87,9 @@ export async function previewEnvironment(
   return { spec, offer };
 }
 
+/** The machines that already have all of the job's programs. */
 const suitableNodes = (missing: ProgramSurvey['missing']): NodeId[] =>
-  [...missing].flatMap(([node, { length }]) => (length === 0 ? node : []));
+  [...missing].filter(([, programs]) => programs.length === 0).map(([node]) => node);
 
 interface Operation extends SolveOptions {
   readonly hold: BlobPin;
@@ -94,7 +103,7 @@ export async function withEnvironment(
   { download, ...operation }: Operation & { readonly download: boolean },
 ): Promise<SubmissionPlan> {
   const isRequested = plan.spec.environment !== undefined;
-  const provide = (need: Need, nodes: readonly NodeId[]) =>
+  const provide = (need: PackageNeed, nodes: readonly NodeId[]) =>
     provideBuilds(peer, need, nodes, download || isRequested, operation);
   const provided =
     forTasks &&
@@ -115,6 +124,7 @@ export async function withEnvironment(
     const size = forTasks.megabytes * forTasks.platforms.length;
     return { ...plan, remarks: [...plan.remarks, msg('packages.couldDownload', { name: forTasks.title, size })] };
   }
+
   const { builds, readyOn, solvedAt } = provided;
   const { packages: request, workspace } = plan;
   const inexact = [...new Set(builds.flatMap((build) => inexactPackages(request?.specs ?? [], build)))];
@@ -128,8 +138,10 @@ export async function withEnvironment(
         : msg('packages.noBuild', { names: forTasks.title, system });
     return msg('packages.leftOut', { name: nodeRef(peer.membership, node).name, reason });
   });
-  const script =
-    forTasks.script && (await readFile(join(scriptsFolderOf(plan.spec.argv[0] ?? ''), forTasks.script), 'utf8'));
+
+  const program = plan.spec.argv[0] ?? '';
+  const script = forTasks.script && (await readFile(join(scriptsFolderOf(program), forTasks.script), 'utf8'));
+  const usesPip = request !== undefined && request.pip.length > 0;
   const environment = {
     packages: plan.spec.environment?.packages ?? forTasks.specs,
     platforms: builds.map(({ platform }) => platform),
@@ -141,29 +153,29 @@ export async function withEnvironment(
     ...plan,
     spec: { ...plan.spec, environment },
     environment: { builds, checks: uses.map(formatProgramUse), script },
-    // Whenever conda's packages are solved again, so are pip's.
-    ...(workspace &&
-      request &&
-      request.pip.length > 0 && { workspace: { ...workspace, setupKey: `${workspace.setupKey}${solvedAt}` } }),
+    // The time in the key makes pip install its packages again whenever conda's have been solved again.
+    ...(workspace && usesPip && { workspace: { ...workspace, setupKey: `${workspace.setupKey}${solvedAt}` } }),
     remarks: [
       ...plan.remarks,
       ...(inexact.length === 0 ? [] : [msg('packages.otherBuilds', { names: formatNameList(inexact) })]),
       ...leftOut,
-      ...(script ? [msg('packages.substituted', { program: plan.spec.argv[0] ?? '', name: forTasks.title })] : []),
+      ...(script ? [msg('packages.substituted', { program, name: forTasks.title })] : []),
     ],
   };
 }
 
-/** The pieces of a file must come from one encoder, so no machine uses its own beside the environment. */
-export const withOneEncoder = (plan: SubmissionPlan): SubmissionPlan =>
-  plan.spec.environment?.ownProgramsOn === undefined || !plan.splits?.length
-    ? plan
-    : { ...plan, spec: { ...plan.spec, environment: { ...plan.spec.environment, ownProgramsOn: [] } } };
+/** The pieces of a file must all come from one encoder. So if some machines use the downloaded one, all of them do. */
+export function withOneEncoder(plan: SubmissionPlan): SubmissionPlan {
+  const { environment } = plan.spec;
+  const isSplit = (plan.splits?.length ?? 0) > 0;
+  if (environment?.ownProgramsOn === undefined || !isSplit) return plan;
+  return { ...plan, spec: { ...plan.spec, environment: { ...environment, ownProgramsOn: [] } } };
+}
 
-/** Returns null if that would need a download which is not allowed. */
+/** Puts the packages for these machines into the store. Returns null if that needs a download which is not allowed. */
 async function provideBuilds(
   peer: JobEnvironmentDependencies,
-  need: Need,
+  need: PackageNeed,
   nodes: readonly NodeId[],
   mayDownload: boolean,
   { hold, signal, again }: Operation,
@@ -196,7 +208,7 @@ async function provideBuilds(
       ? installerFiles[platform]
       : [];
   await packages.gather(need.title, new Map(builds.map((build) => [build.platform, build.packages])), { hold, signal });
-  // Without it, only the machines that have no micromamba are left out.
+  // A failed download of micromamba is not fatal: it only leaves out the machines that do not have it yet.
   for (const { platform } of builds)
     await packages
       .gather('micromamba', new Map([[platform, installerFor(platform)]]), { hold, signal })
@@ -212,7 +224,7 @@ async function provideBuilds(
 /** Solves packages for the platforms that their environment file allows. Throws a FailureError. */
 async function solveNeed(
   peer: JobEnvironmentDependencies,
-  { title, specs, platforms, request }: Need,
+  { title, specs, platforms, request }: PackageNeed,
   options: SolveOptions,
 ): Promise<PackageLock> {
   const isListed = (platform: Platform): boolean => request?.platforms.includes(platform) ?? true;
@@ -224,9 +236,9 @@ async function solveNeed(
     );
   }
   // Solving for all members keeps the versions the same when the next job is for other machines.
-  const known = [...new Set([...platformsOf(peer, workerMembersOf(peer)), ...platforms])].filter(isListed);
+  const platformsToSolve = [...new Set([...platformsOf(peer, workerMembersOf(peer)), ...platforms])].filter(isListed);
   const { fallback, otherChannels = [] } = request ?? {};
-  const solved = await toResult(() => peer.packages.solve(title, specs, known, { ...options, fallback }));
+  const solved = await toResult(() => peer.packages.solve(title, specs, platformsToSolve, { ...options, fallback }));
   if (solved.ok) return { ...solved.value, builds: solved.value.builds.filter(({ platform }) => isListed(platform)) };
   if (solved.failure.code !== 'bad-input' || otherChannels.length === 0) throw new FailureError(solved.failure);
   throw usageError(solved.failure.message, msg('packages.mayNeedChannel', { names: otherChannels.join(', ') }));

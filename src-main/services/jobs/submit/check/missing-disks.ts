@@ -9,7 +9,7 @@ import { succeeds } from '../../../common/succeeds.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
 import { resultsFolderOf } from '../../../files/results/destination.ts';
 
-/** A shell may have expanded one pattern into thousands of paths. */
+/** Only so many input folders are checked, because a shell may have expanded one pattern into thousands of paths. */
 const inputFoldersMax = 16;
 
 function inputFoldersOf({ cwd, inputs, each }: CheckedSubmission): readonly string[] {
@@ -18,8 +18,10 @@ function inputFoldersOf({ cwd, inputs, each }: CheckedSubmission): readonly stri
   return folders.slice(0, inputFoldersMax).map((folder) => resolve(cwd, folder));
 }
 
-const wantsResults = ({ outputs, stdoutTo, createdFiles, noOutput, split }: CheckedSubmission): boolean =>
-  outputs.length > 0 || (stdoutTo ?? split) !== undefined || (createdFiles === true && noOutput !== true);
+function wantsResults({ outputs, stdoutTo, createdFiles, noOutput, split }: CheckedSubmission): boolean {
+  const namesResults = outputs.length > 0 || stdoutTo !== undefined || split !== undefined;
+  return namesResults || (createdFiles === true && noOutput !== true);
+}
 
 /** The mount point of the unplugged disk that a folder belongs on, if any. Throws `disk-failed` if the ledger cannot tell. */
 export const missingDiskOf = ({ disks }: Ledger, folder: string): Promise<string | undefined> =>
@@ -28,6 +30,7 @@ export const missingDiskOf = ({ disks }: Ledger, folder: string): Promise<string
     throw failureError('disk-failed', message, undefined, cause);
   });
 
+/** Remembers which disks hold the submission's folders, so that a later submission notices when one is unplugged. */
 export async function recordDisks({ disks }: Ledger, submission: CheckedSubmission): Promise<void> {
   const results = wantsResults(submission) ? [resultsFolderOf(submission)] : [];
   for (const folder of new Set([...results, ...inputFoldersOf(submission)])) await succeeds(disks.record(folder));

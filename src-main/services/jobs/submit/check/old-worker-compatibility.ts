@@ -18,12 +18,12 @@ type Plan = Pick<SubmissionPlan, 'items' | 'long'> & {
  */
 export function checkOlderWorkers(plan: Plan, view: LevelView): void {
   if (view.state.levels.can.quotedPlaceholders) return;
-  const what = misreadPart(plan);
-  const failure = what === null ? null : checkFeatureLevel(what, levelOf.quotedPlaceholders, view);
+  const feature = featureMisreadByOlderWorkers(plan);
+  const failure = feature === null ? null : checkFeatureLevel(feature, levelOf.quotedPlaceholders, view);
   if (failure !== null) throw new FailureError(failure);
 }
 
-function misreadPart(plan: Plan): Text | null {
+function featureMisreadByOlderWorkers(plan: Plan): Text | null {
   const { argv, outputs, env } = plan.spec;
   const list = plan.long?.type === 'some' ? plan.long.of : plan.long;
   if (list?.type === 'range' && list.digits !== undefined) return msg('feature.longPaddedRange');
@@ -32,7 +32,7 @@ function misreadPart(plan: Plan): Text | null {
     const literal = literals.find((text) => expandUnquoted(text, values) !== text);
     if (literal !== undefined) return msg('feature.literalPlaceholder', { literal });
     const pasted = argv.map((word) => expandUnquoted(word, values));
-    if (quotedCommand(argv, values, 'if-needed').some((word, at) => word !== pasted[at]))
+    if (quotedCommand(argv, values, 'if-needed').some((word, position) => word !== pasted[position]))
       return msg('feature.quoting', { label: labelOf(values).slice(0, 100) });
   }
   return null;
@@ -40,9 +40,12 @@ function misreadPart(plan: Plan): Text | null {
 
 function* tasksOf({ items, long }: Plan): Generator<PlaceholderValues> {
   for (const { index, file, line, named } of items) yield { index, named, file: file?.path, line: line ?? undefined };
-  // Checking a million tasks would take seconds, and those of letters and digits all behave like the first.
-  for (let at = 0; at < (long?.count ?? 0); at++) {
-    const item = taskItemAt({ items: [], long }, at);
-    if (item !== undefined && (at === 0 || !/^\w[\w./:-]*$/.test(item.line ?? '0'))) yield item;
+  // Checking a million tasks would take seconds. Values without special characters need no quoting, so only the first
+  // of those is checked.
+  for (let position = 0; position < (long?.count ?? 0); position++) {
+    const item = taskItemAt({ items: [], long }, position);
+    if (item === undefined) continue;
+    const isPlainValue = /^\w[\w./:-]*$/.test(item.line ?? '0');
+    if (position === 0 || !isPlainValue) yield item;
   }
 }

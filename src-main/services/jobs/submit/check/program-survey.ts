@@ -1,4 +1,7 @@
-/** Finds out which packages a job needs, and for which machines. */
+/**
+ * Finds out which machines lack the programs that a job uses, and which packages would supply them.
+ * `job-environment.ts` then gets those packages.
+ */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { formatPackageNames, platformOf, type Platform } from '../../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
@@ -18,7 +21,7 @@ import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 export type JobEnvironmentDependencies = OutlookDependencies & EnvironmentParts;
 
 /** Packages that a job needs, or that would let more machines run it. */
-export interface Need {
+export interface PackageNeed {
   readonly title: string;
   readonly specs: readonly string[];
   readonly platforms: readonly Platform[];
@@ -29,13 +32,13 @@ export interface Need {
 }
 
 export interface ProgramSurvey {
-  /** What the machines lack of the programs that the job uses. Those that did not answer are left out. */
+  /** The job's programs that each machine lacks. Machines that did not answer have no entry. */
   readonly missing: ReadonlyMap<NodeId, string[]>;
   readonly uses: readonly ProgramUse[];
   /** The packages for the tasks. */
-  readonly forTasks: (Need & { readonly nodes: readonly NodeId[]; readonly script?: string | undefined }) | null;
+  readonly forTasks: (PackageNeed & { readonly nodes: readonly NodeId[]; readonly script?: string | undefined }) | null;
   /** The packages with which this machine cuts and joins files. */
-  readonly forSplit: readonly Need[];
+  readonly forSplit: readonly PackageNeed[];
 }
 
 export const platformOfMember = ({ replica, self }: OutlookDependencies, node: NodeId): Platform | null => {
@@ -56,9 +59,11 @@ export async function surveyPrograms(
   const { spec } = plan;
   const [program = ''] = spec.argv;
   const { programs } = peer;
-  const own = programs.installationOf(program);
-  const implied = download === true && own !== undefined && own.download?.substitute === undefined;
-  const named = spec.environment === undefined ? (declared ?? (implied ? [program] : [])) : [];
+  const installation = programs.installationOf(program);
+  // `--download` implies that the job uses the command's program, unless only a substitute can be downloaded.
+  const isImplied = download === true && installation !== undefined && installation.download?.substitute === undefined;
+  const impliedUses = isImplied ? [program] : [];
+  const named = spec.environment === undefined ? (declared ?? impliedUses) : [];
   const files = named.length > 0 || split !== undefined ? plan.items.flatMap(filesOfItem) : [];
   const paths = files.map(({ path }) => path);
   const parsed = named.slice(0, programUsesMax).map(programs.parseUse);
@@ -77,13 +82,14 @@ export async function surveyPrograms(
     workers.map(({ node }) => node),
   );
   const downloads = uses.map((use) => programs.installationOf(use.program)?.download);
-  const specs = [...new Set(downloads.flatMap((each) => each?.packages ?? []))];
+  const specs = [...new Set(downloads.flatMap((source) => source?.packages ?? []))];
   const installing = { ...spec, environment: unsolvedEnvironment(specs) };
-  const nodes = workers.flatMap((worker) =>
-    missing.get(worker.node)?.length && wouldRun(peer, installing, worker) ? worker.node : [],
-  );
-  const script = own?.download?.substitute?.script;
-  // A substitute's results differ in detail, so it never works beside the real program.
+  const lacksPrograms = (node: NodeId): boolean => (missing.get(node)?.length ?? 0) > 0;
+  const nodes = workers
+    .filter((worker) => lacksPrograms(worker.node) && wouldRun(peer, installing, worker))
+    .map(({ node }) => node);
+  const script = installation?.download?.substitute?.script;
+  // A substitute's results differ in detail from the real program's, so it is not used if any machine has the real one.
   const isMixed = script !== undefined && [...missing.values()].some(({ length }) => length === 0);
   if (!isSupported || nodes.length === 0 || downloads.includes(undefined) || isMixed)
     return { missing, uses, forSplit, forTasks: null };
@@ -99,7 +105,7 @@ export async function surveyPrograms(
   return { missing, uses, forSplit, forTasks };
 }
 
-function needOf(programs: ProgramRegistry, program: string, platforms: readonly Platform[]): Need {
+function needOf(programs: ProgramRegistry, program: string, platforms: readonly Platform[]): PackageNeed {
   const { title = program, download } = programs.installationOf(program) ?? {};
   return {
     title: download?.substitute?.title ?? title,
@@ -109,7 +115,7 @@ function needOf(programs: ProgramRegistry, program: string, platforms: readonly 
   };
 }
 
-/** A machine that sleeps gets a build too, since it may wake up while the job runs. */
+/** The packages of `--with`. Offline machines get a build too, since they may return while the job runs. */
 function requestedPackages(
   peer: OutlookDependencies,
   spec: JobSpec,
@@ -128,11 +134,17 @@ function requestedPackages(
     const worker = online.get(node);
     return worker === undefined || worker.slots === 0 || wouldRun(peer, anywhere, worker);
   });
-  const nodes = [willing, allowed].find(({ length }) => length > 0) ?? [peer.self];
+  let nodes = willing.length > 0 ? willing : allowed;
+  if (nodes.length === 0) nodes = [peer.self];
   return { title: formatPackageNames(specs), specs, request, nodes, platforms: platformsOf(peer, nodes), megabytes: 0 };
 }
 
-async function splitTools(peer: JobEnvironmentDependencies, paths: readonly string[], split: string): Promise<Need[]> {
+/** The programs that this machine lacks for cutting and joining these files. */
+async function splitTools(
+  peer: JobEnvironmentDependencies,
+  paths: readonly string[],
+  split: string,
+): Promise<PackageNeed[]> {
   const tools = peer.programs.all.filter(({ format }) =>
     paths.some((path) => (split === 'auto' ? format?.isWorthSplitting?.(path) : format?.matches(path))),
   );

@@ -16,7 +16,7 @@ export async function withSecretWarnings(
   const variables = Object.entries(plan.spec.env).flatMap(([name, value]) =>
     isSecretVariable(name, value) ? name : [],
   );
-  const files = webhook === undefined ? [] : await jobFilesWith(webhook, plan);
+  const files = webhook === undefined ? [] : await jobFilesContaining(webhook, plan);
   return {
     ...plan,
     remarks: [
@@ -30,12 +30,16 @@ export async function withSecretWarnings(
   };
 }
 
-async function jobFilesWith(text: string, { shared }: SubmissionPlan): Promise<readonly string[]> {
+/**
+ * The small YAML and JSON inputs that contain the text. The shortest paths are tried first, as a job file is usually
+ * near the top.
+ */
+async function jobFilesContaining(text: string, { shared }: SubmissionPlan): Promise<readonly string[]> {
   const candidates = shared
     .filter((entry) => entry.type === 'file')
     .filter(({ path, bytes }) => /\.(ya?ml|json)$/.test(path) && bytes <= jobFileBytesMax)
     .sort((a, b) => a.path.length - b.path.length)
     .slice(0, jobFilesMax);
   const texts = await Promise.all(candidates.map(({ absolute }) => readFile(absolute, 'utf8').catch(() => '')));
-  return candidates.filter((_, at) => texts[at]?.includes(text)).map(({ path }) => path);
+  return candidates.filter((_, index) => texts[index]?.includes(text)).map(({ path }) => path);
 }

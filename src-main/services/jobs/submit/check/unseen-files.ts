@@ -1,4 +1,7 @@
-/** A job that is no project sends only named files. These are the others, which its command may look for in vain. */
+/**
+ * A job that is not a project gets only the files that the user or the command names. This finds the other files in the
+ * current folder, so that the user can be told of them if the command misses one.
+ */
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
@@ -12,33 +15,42 @@ import { containsHome } from '../select/project-files.ts';
 
 const namesMax = 3;
 
-/** The first few of them; undefined if there are none, or the user has chosen what to send. */
+/**
+ * Returns a few unsent files: one more than `namesMax`, to show that there are more. Undefined if there are none, or if
+ * the user has chosen what to send.
+ */
 export async function findUnseenFiles(
   plan: SubmissionPlan,
   submission: CheckedSubmission,
 ): Promise<readonly string[] | undefined> {
   const { cwd, namedFiles, project, inputs, recipe, uses, split, isPiece, origin } = submission;
-  const isChosen = (project ?? recipe ?? uses ?? split ?? isPiece) !== undefined || inputs.length > 0;
+  const isChosen = [project, recipe, uses, split, isPiece].some((option) => option !== undefined) || inputs.length > 0;
   if (namedFiles !== true || isChosen || (await containsHome(cwd))) return undefined;
-  const definitions = [origin?.list?.path, origin?.jobFile?.path].flatMap(
-    (path) => (path && pathWithin(cwd, path)) || [],
-  );
+
+  // The list file and the job file define the job, so its tasks do not need them.
+  const definitions: string[] = [];
+  for (const path of [origin?.list?.path, origin?.jobFile?.path]) {
+    const relativePath = path ? pathWithin(cwd, path) : null;
+    if (relativePath) definitions.push(relativePath);
+  }
   const sent = [
     ...filesOfPlan(plan),
     ...(plan.folders ?? []),
     ...plan.items.flatMap(({ folders = [] }) => folders),
   ].map(({ path }) => lossyName(path));
-  const known = new Set([...sent, ...definitions]);
+  const coveredPaths = new Set([...sent, ...definitions]);
   const parents = parentsOf([...sent, ...definitions]);
+
+  // A breadth-first walk, which enters only the folders that are sent or contain something that is sent.
   const unseen: string[] = [];
   const folders = [''];
   for (const folder of folders)
     for (const entry of await readdir(toFsPath(join(cwd, folder)), { withFileTypes: true }).catch(() => [])) {
       const path = posix.join(folder, entry.name);
-      if (parents.has(path) || (known.has(path) && entry.isDirectory())) folders.push(path);
-      else if (!known.has(path) && !isSystemFile(entry.name)) unseen.push(path);
+      if (parents.has(path) || (coveredPaths.has(path) && entry.isDirectory())) folders.push(path);
+      else if (!coveredPaths.has(path) && !isSystemFile(entry.name)) unseen.push(path);
     }
-  // People think of hidden files last.
+  // Hidden files come last, because the user is least likely to have meant them.
   const isHidden = (path: string): number => Number(path.startsWith('.'));
   return unseen.length === 0
     ? undefined

@@ -1,3 +1,7 @@
+/**
+ * Supplies the tasks of `--each-message`: claims a queue's ready messages, and stores each as the standard input of one
+ * task.
+ */
 import { randomUUID } from 'node:crypto';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { unwrapResult, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
@@ -80,11 +84,11 @@ export async function withClaimedMessages<Value>(
     const messages = await storeAsStdin(peer, messagesOf(peer, claimed, count), hold, signal);
     return await submit({ messages, claimed });
   } catch (error) {
-    const gate = new ConcurrencyLimiter(releaseConcurrency);
+    const limiter = new ConcurrencyLimiter(releaseConcurrency);
     const { queue, claim: owner } = claimed;
-    for (let nth = 0; nth < count; nth++)
-      void gate.run(() =>
-        replica.propose({ type: 'message-unwanted', queue, session, owner: claimOwnerName(owner, nth) }),
+    for (let index = 0; index < count; index++)
+      void limiter.run(() =>
+        replica.propose({ type: 'message-unwanted', queue, session, owner: claimOwnerName(owner, index) }),
       );
     throw error;
   }
@@ -95,8 +99,8 @@ async function claim(
   { queue, session, claim: owner }: JobMessages,
   signal: AbortSignal,
 ) {
-  const asked = { type: 'messages-claimed', queue, session, owner, most: tasksPerJobMax } as const;
-  const answer = unwrapResult(await replica.propose(asked, { signal, isWithdrawable: true }));
+  const command = { type: 'messages-claimed', queue, session, owner, most: tasksPerJobMax } as const;
+  const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
   if (answer.type !== 'messages-changed' || answer.count === 0) throw emptyQueueError(queue);
   return answer.count;
 }
@@ -107,9 +111,9 @@ function messagesOf(
   count: number,
 ) {
   const queue = replica.state().queues.get(name);
-  const found = Array.from({ length: count }, (_, nth) => {
-    const held = queue?.heldBy({ session, owner: claimOwnerName(owner, nth) }) ?? null;
-    return held === null ? null : (queue?.get(held.message) ?? null);
+  const found = Array.from({ length: count }, (_, index) => {
+    const lease = queue?.heldBy({ session, owner: claimOwnerName(owner, index) }) ?? null;
+    return lease === null ? null : (queue?.get(lease.message) ?? null);
   });
   return found.map((message) => message ?? throwClaimLost(name));
 }
@@ -126,15 +130,15 @@ async function storeAsStdin(
     messages.filter(({ large }) => large === undefined),
     hold,
   );
-  const gate = new ConcurrencyLimiter(fetchConcurrency);
+  const limiter = new ConcurrencyLimiter(fetchConcurrency);
   return Promise.all(
     messages.map(async (message) => {
       const { large, body } = message;
       const stored = large === undefined ? small.get(message) : { ...large, at: large.from ?? 0 };
-      const whole =
-        large === undefined ? message : await gate.run(() => peer.largeBodies.fetch(large, body, hold, signal));
+      const fullMessage =
+        large === undefined ? message : await limiter.run(() => peer.largeBodies.fetch(large, body, hold, signal));
       // For a large message packed with others, the log holds only the start of its first line.
-      const line = firstLine(large?.from === undefined ? message : whole);
+      const line = firstLine(large?.from === undefined ? message : fullMessage);
       return { line, input: stored === undefined ? null : asStdinFile(stored) };
     }),
   );
@@ -146,10 +150,14 @@ async function packSmallMessages(
   hold: BlobPin,
 ) {
   const stored = new Map<QueueMessage, StoredFile>();
-  for (let next = 0; next < messages.length;) {
+  let next = 0;
+  while (next < messages.length) {
     const parts: { readonly message: QueueMessage; readonly at: number; readonly text: Buffer }[] = [];
     let bytes = 0;
-    for (let message = messages[next]; message !== undefined && bytes < packedBlobBytes; message = messages[++next]) {
+    while (bytes < packedBlobBytes) {
+      const message = messages[next];
+      if (message === undefined) break;
+      next++;
       const text = Buffer.from(message.body);
       parts.push({ message, at: bytes, text });
       bytes += text.length;

@@ -13,28 +13,33 @@ export async function findEarlierResults(
   files: readonly SelectedFile[],
   {
     skipResults: pattern,
-    outputs: written = [],
+    outputs: outputPatterns = [],
   }: { readonly skipResults?: string | undefined; readonly outputs?: readonly string[] | undefined },
 ): Promise<ReadonlySet<SelectedFile>> {
   if (pattern === undefined) return new Set();
   const matches = compileGlobMatcher(pattern);
   const nameOf = ({ path }: SelectedFile): string => withoutRenameSuffix(basename(path));
-  // Both forms of `{unique}`.
-  const originals = new Set(
+  // Each file's path without its extension, in both forms of `{unique}`.
+  const originalStems = new Set(
     files.flatMap(({ path }) => {
       const stem = join(dirname(path), basename(path, extname(path)));
       return [stem, stem + extname(path).replace('.', '-')];
     }),
   );
-  const endings = written.map((output) => basename(output).replace(/^.*[}*?\]]/, ''));
-  const hasOriginal = (file: SelectedFile): boolean =>
-    (endings.length === 0 || endings.some((ending) => nameOf(file).endsWith(ending))) &&
-    originals.has(join(dirname(file.path), nameOf(file).replace(/[-_][^-_]*$/, '')));
-  const suspects = files.filter((file) => matches(nameOf(file)));
+  // The literal end of each output's name, after its last placeholder or wildcard.
+  const endings = outputPatterns.map((output) => basename(output).replace(/^.*[}*?\]]/, ''));
+  const hasOriginal = (file: SelectedFile): boolean => {
+    const name = nameOf(file);
+    const endsLikeOutput = endings.length === 0 || endings.some((ending) => name.endsWith(ending));
+    // `logo-small.png` would be the result of `logo`.
+    return endsLikeOutput && originalStems.has(join(dirname(file.path), name.replace(/[-_][^-_]*$/, '')));
+  };
+
+  const candidates = files.filter((file) => matches(nameOf(file)));
   const delivered = await ResultIndex.of(
     peer,
-    suspects.filter((file) => !hasOriginal(file)),
+    candidates.filter((file) => !hasOriginal(file)),
     ({ outputs }) => outputs.some((output) => matches(basename(output))),
   );
-  return new Set(suspects.filter((file) => hasOriginal(file) || delivered.has(file)));
+  return new Set(candidates.filter((file) => hasOriginal(file) || delivered.has(file)));
 }

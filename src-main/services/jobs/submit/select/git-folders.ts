@@ -1,3 +1,4 @@
+/** Selects a project's `.git` folders when `--input` asks for them, in a form that works on a worker. */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
@@ -7,9 +8,9 @@ import { type SelectedEntry, type SelectedFile, toEntries } from '../../../files
 import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
 import { scanTree } from '../../../files/workspaces/scan-tree.ts';
 
-/** What belongs to other work trees, or only points to them. */
-const foreign = /^(modules|worktrees|commondir|gitdir|locked)(\/|$)/;
-/** What each linked work tree has for itself, according to gitrepository-layout(5). */
+/** The paths in a git folder that belong to other work trees, or only point to them. */
+const ofOtherWorkTrees = /^(modules|worktrees|commondir|gitdir|locked)(\/|$)/;
+/** The paths of which each linked work tree has its own version, according to gitrepository-layout(5). */
 const perWorkTree =
   /^([A-Z_]+$|index$|config\.worktree$|logs\/HEAD$|info\/sparse-checkout$|rebase-|sequencer|refs\/(bisect|worktree|rewritten))/;
 
@@ -35,8 +36,8 @@ export async function selectGitFolders(
   for (const dotGit of dotGits) {
     const { own, common } = gitFoldersOf(dirname(join(root, dotGit)));
     const entries = [
-      ...(own === common ? [] : await list(common, [foreign, perWorkTree])),
-      ...(await list(own, [foreign])),
+      ...(own === common ? [] : await list(common, [ofOtherWorkTrees, perWorkTree])),
+      ...(await list(own, [ofOtherWorkTrees])),
     ];
     for (const entry of entries) {
       const path = `${dotGit}/${entry.path}`;
@@ -47,6 +48,7 @@ export async function selectGitFolders(
   return [...selected.values()];
 }
 
+/** Removes `worktree` and `bare = true` from a git config, because they describe the layout on this machine. */
 async function withoutWorkTreePath(config: SelectedFile, store: ContentStore): Promise<SelectedFile> {
   const original = await readFile(toFsPath(config.absolute), 'latin1');
   const text = original.replace(/^\s*(worktree\s*=.*|bare\s*=\s*true\s*)$/gim, '');

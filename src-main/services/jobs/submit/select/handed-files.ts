@@ -1,10 +1,14 @@
+/**
+ * In a workflow, one step's results may be handed to the next step directly from the workers, without passing through
+ * the submitter's disk. These helpers let planning treat such results like input files.
+ */
 import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { Workflow } from '../../../../../shared/contract/workflow.ts';
 import { contentHash } from '../../../../../shared/domain/ids.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 
-/** Presents results that lie on workers as input files that need no reading. */
+/** Presents blobs as selected input files that are already stored and need no reading. */
 export const handedFiles = (files: Workflow['each'] = []): readonly SelectedFile[] =>
   files.map(({ path, mode, modifiedMs, hash, at, bytes }) => ({
     type: 'file',
@@ -24,7 +28,7 @@ export const handedFiles = (files: Workflow['each'] = []): readonly SelectedFile
 export const usesHandedFiles = ({ workflow }: Pick<CheckedSubmission, 'workflow'>): boolean =>
   (workflow?.each ?? workflow?.gathered) !== undefined;
 
-/** Lets a job whose files do not exist yet be checked and previewed. */
+/** Gives a submission one made-up input, so that a job whose files do not exist yet can be checked and previewed. */
 export const withSampleFile = ({ split: _split, ...submission }: CheckedSubmission): CheckedSubmission => ({
   ...submission,
   workflow: {

@@ -1,3 +1,4 @@
+/** Selects the files that a submission's patterns match, and words the warnings about what is included or skipped. */
 import { basename } from 'node:path';
 import { countByExtension } from '../../../../../shared/domain/count-by-extension.ts';
 import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
@@ -68,8 +69,8 @@ export async function selectOriginals(
   [pattern = '']: readonly string[],
   findResults: ResultFinder | undefined,
 ): Promise<{ readonly originals: readonly SelectedFile[]; readonly remarks: readonly Text[] }> {
-  const isOnly = files.length === 1 && basename(pattern) === basename(files[0]?.path ?? '');
-  const results = isOnly ? undefined : await findResults?.(files);
+  const isNamedFile = files.length === 1 && basename(pattern) === basename(files[0]?.path ?? '');
+  const results = isNamedFile ? undefined : await findResults?.(files);
   if (!results?.size) return { originals: files, remarks: [] };
   const remark = msg('verify.earlierResults', { names: formatNameList([...results].map(({ path }) => path)) });
   if (results.size === files.length) throw usageError(remark, msg('verify.nameOneFile'));
@@ -82,28 +83,28 @@ export async function skippedFilesRemarks(
   selected: readonly SelectedFile[],
   options: InputOptions,
 ): Promise<readonly Text[]> {
-  const taken = new Set(selected.map(({ absolute }) => absolute));
+  const selectedPaths = new Set(selected.map(({ absolute }) => absolute));
   const unsearched = new Set<string>();
   for (const pattern of patterns)
-    for (const path of await findUnsearchedPaths(pattern, taken, options)) unsearched.add(path);
+    for (const path of await findUnsearchedPaths(pattern, selectedPaths, options)) unsearched.add(path);
   return [
     ...(unsearched.size === 0 ? [] : [msg('submit.skippedHidden', { names: formatNameList([...unsearched]) })]),
-    ...(await otherKindsRemarks(patterns, taken, options)),
+    ...(await otherKindsRemarks(patterns, selectedPaths, options)),
   ];
 }
 
 /** Names the files that the patterns would match but for their extension. */
 async function otherKindsRemarks(
   patterns: readonly string[],
-  taken: ReadonlySet<string>,
+  selectedPaths: ReadonlySet<string>,
   options: InputOptions,
 ): Promise<readonly Text[]> {
-  const wider = patterns.flatMap((pattern) => /^(.*\*)\.(\w+|\{[\w,]+\})$/.exec(pattern)?.[1] ?? []);
-  if (wider.length === 0) return [];
-  const all = await selectInputs(wider, 'each', options).catch(toFailure);
+  const widerPatterns = patterns.flatMap((pattern) => /^(.*\*)\.(\w+|\{[\w,]+\})$/.exec(pattern)?.[1] ?? []);
+  if (widerPatterns.length === 0) return [];
+  const all = await selectInputs(widerPatterns, 'each', options).catch(toFailure);
   if ('code' in all) return [msg('submit.skippedUnknown', { reason: all.message })];
   const skipped = all.entries.flatMap((entry) =>
-    entry.type === 'file' && !taken.has(entry.absolute) ? entry.path : [],
+    entry.type === 'file' && !selectedPaths.has(entry.absolute) ? entry.path : [],
   );
   return skipped.length === 0 ? [] : [msg('submit.skippedKinds', { names: countByExtension(skipped) })];
 }

@@ -1,3 +1,4 @@
+/** Warns of inputs that a folder or a glob has brought along, and that the user probably did not mean to send. */
 import { join, matchesGlob, posix, resolve } from 'node:path';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -12,10 +13,10 @@ import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts
 const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
 /** Folders that are often generated. Like those that git ignores, they are reported only when large. */
 const buildFolders = new Set(['target', 'venv', '.gradle', '.cache', '.next', '__pycache__']);
-const large = { bytes: 1_024 ** 2, files: 200 };
+const largeFolder = { bytes: 1_024 ** 2, files: 200 };
 
 /** The input patterns that the user gave. */
-interface Request {
+interface InputRequest {
   readonly cwd: string;
   readonly patterns: readonly string[];
   /** Absolute paths that patterns name literally. */
@@ -27,8 +28,8 @@ interface FolderSize {
   files: number;
 }
 
-/** Warns of secrets and of large ignored folders that came with a folder or a glob, and says which flag leaves them out. */
-export function inputWarnings(entries: readonly SelectedEntry[], request: Request): readonly Text[] {
+/** Warns of secrets and of large ignored folders, and says which flag leaves them out. */
+export function inputWarnings(entries: readonly SelectedEntry[], request: InputRequest): readonly Text[] {
   const { cwd, literal } = request;
   const files = entries.filter((entry) => entry.type === 'file');
   const isGitIgnored = gitIgnoredIn(cwd);
@@ -39,7 +40,7 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
   for (const [path, size] of folderSizes(files)) {
     if (isInside(folders, path) || isAskedFor(path)) continue;
     const name = posix.basename(path);
-    const isLarge = size.bytes >= large.bytes || size.files >= large.files;
+    const isLarge = size.bytes >= largeFolder.bytes || size.files >= largeFolder.files;
     // Inside an ignored folder that was asked for, everything counts as ignored.
     const isIgnored = (): boolean => isGitIgnored(path, true) && !isGitIgnored(posix.dirname(path), true);
     if (toolFolders.has(name) || (isLarge && (buildFolders.has(name) || isIgnored()))) folders.set(path, size);
@@ -49,24 +50,20 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
     .map(({ path }) => path);
   const remedy = (paths: readonly string[], areFolders: boolean): string =>
     paths.every((path) => isGitIgnored(path, areFolders)) ? '--gitignore' : flagsFor('--exclude', paths);
-  const sized = [...folders].map(([path, { bytes }]) => phrase`${path} (${byteAmount(bytes)})`);
-  return [
-    ...(secrets.length === 0
-      ? []
-      : [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: remedy(secrets, false) })]),
-    ...(sized.length === 0
-      ? []
-      : [
-          msg('submit.sendingIgnoredFolders', {
-            folders: formatNameList(sized),
-            remedy: remedy([...folders.keys()], true),
-          }),
-        ]),
-  ];
+  const foldersWithSizes = [...folders].map(([path, { bytes }]) => phrase`${path} (${byteAmount(bytes)})`);
+
+  const warnings: Text[] = [];
+  if (secrets.length > 0)
+    warnings.push(msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: remedy(secrets, false) }));
+  if (foldersWithSizes.length > 0) {
+    const flags = remedy([...folders.keys()], true);
+    warnings.push(msg('submit.sendingIgnoredFolders', { folders: formatNameList(foldersWithSizes), remedy: flags }));
+  }
+  return warnings;
 }
 
 /** Whether the user named the file, by its path or by a glob that itself asks for secrets, such as `*.pem`. */
-export function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: Request): boolean {
+export function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: InputRequest): boolean {
   if (literal.has(absolute) || literal.has(join(cwd, path))) return true;
   return patterns.some((pattern) => isSecretName(pattern) && matchesGlob(join(cwd, path), resolve(cwd, pattern)));
 }
@@ -86,10 +83,11 @@ function folderSizes(files: readonly SelectedFile[]): ReadonlyMap<string, Folder
 }
 
 function isInside(folders: ReadonlyMap<string, unknown>, path: string): boolean {
-  const above = posix.dirname(path);
-  return above !== '.' && (folders.has(above) || isInside(folders, above));
+  const parent = posix.dirname(path);
+  return parent !== '.' && (folders.has(parent) || isInside(folders, parent));
 }
 
+/** Returns a test for whether the `.gitignore` files under `cwd` ignore a path. They are read on first use. */
 export function gitIgnoredIn(cwd: string): (path: string, isFolder: boolean) => boolean {
   let exclusions: Exclusions | undefined;
   return (path, isFolder) => {

@@ -1,4 +1,7 @@
-/** Merges a job's requirements into one file whose paths are valid on a worker, and selects what they point to. */
+/**
+ * Prepares the pip part of `--with`: merges the job's requirements into one file whose paths are valid on a worker, and
+ * selects the local packages that they refer to.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
@@ -20,16 +23,17 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { handedFiles } from './handed-files.ts';
 import { selectInputs } from './input-files.ts';
 
-const projectFiles = ['pyproject.toml', 'setup.py', 'setup.cfg'];
+const pythonProjectFiles = ['pyproject.toml', 'setup.py', 'setup.cfg'];
 const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 const listFolder = (path: string): Promise<string[]> => withReadFailure(path, () => readdir(path));
 
 type ListName = 'requirements' | 'constraints';
 
-/** Methods throw a FailureError. */
+/** Call `select` once, and then read the results from the fields. Methods throw a FailureError. */
 export class PipFiles {
+  /** The files to add to the job's shared inputs. */
   readonly entries: SelectedEntry[] = [];
-  /** Those of the entries whose change needs another installation. */
+  /** The files whose change makes pip run again. */
   readonly installed: SelectedFile[] = [];
   readonly remarks: Text[] = [];
   readonly #store: ContentStore;
@@ -71,18 +75,25 @@ export class PipFiles {
       const { use, format } = line;
       const path = line.path.replace(/^~(?=\/)/, homedir);
       const isPackage = use === 'package' || use === 'editable';
-      const found = (isPackage ? bases : [dirname(file), ...bases])
-        .map((base) => resolve(base, path))
-        .find((at) =>
-          isPackage && !isPipArchive(at) ? projectFiles.some((name) => existsSync(join(at, name))) : existsSync(at),
-        );
+      const isUsable = (candidate: string): boolean => {
+        const isSourceFolder = isPackage && !isPipArchive(candidate);
+        if (!isSourceFolder) return existsSync(candidate);
+        return pythonProjectFiles.some((name) => existsSync(join(candidate, name)));
+      };
+      const searchFolders = isPackage ? bases : [dirname(file), ...bases];
+      const found = searchFolders.map((base) => resolve(base, path)).find(isUsable);
+
       const names = { name: basename(file), path };
       if (use === 'index' || (use === 'links' && (found === undefined || /\.html?$/i.test(path)))) {
         this.remarks.push(msg('packages.pathNotSent', names));
         this.#lists[list].push(format(path));
-      } else if (found === undefined) throw usageError(msg('packages.pathMissing', names), msg('packages.checkPath'));
-      else if (use === 'requirements' || use === 'constraints') await this.#include(use, found, bases);
-      else this.#lists[list].push(format(await this.#send(use, found)));
+      } else if (found === undefined) {
+        throw usageError(msg('packages.pathMissing', names), msg('packages.checkPath'));
+      } else if (use === 'requirements' || use === 'constraints') {
+        await this.#include(use, found, bases);
+      } else {
+        this.#lists[list].push(format(await this.#send(use, found)));
+      }
     }
   }
 
@@ -103,35 +114,41 @@ export class PipFiles {
     return absolute === resolve(cwd) ? '.' : pathWithin(cwd, absolute);
   }
 
-  /** Returns the path as the set-up sees it. */
+  /**
+   * Selects a local package, or a folder of packages, for sending. Returns its path relative to the folder of the
+   * set-up.
+   */
   async #send(use: PathUse, absolute: string): Promise<string> {
     const { cwd, exclude, project } = this.#submission;
-    const inside = this.#pathInJob(absolute);
-    if (inside === null) this.remarks.push(msg('packages.sendingOutside', { path: absolute }));
-    const target = inside ?? `.skein-pip-${shortHash(absolute)}/${basename(absolute)}`;
-    const isProject = use !== 'links' && !isPipArchive(absolute);
+    const pathInJob = this.#pathInJob(absolute);
+    if (pathInJob === null) this.remarks.push(msg('packages.sendingOutside', { path: absolute }));
+    const target = pathInJob ?? `.skein-pip-${shortHash(absolute)}/${basename(absolute)}`;
+    const isSourceFolder = use !== 'links' && !isPipArchive(absolute);
     const paths =
-      isProject || isPipArchive(absolute)
+      isSourceFolder || isPipArchive(absolute)
         ? [absolute]
         : (await listFolder(absolute)).filter(isPipArchive).map((name) => join(absolute, name));
     const { entries, remarks } = await selectInputs(paths, 'shared', {
       statReader: this.#store.statReader,
-      cwd: inside === null ? dirname(absolute) : resolve(cwd),
-      ...(isProject && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: rulesWithoutGit() }),
+      cwd: pathInJob === null ? dirname(absolute) : resolve(cwd),
+      ...(isSourceFolder && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: rulesWithoutGit() }),
     });
     // `here` sends its project anyway, by its own rules.
-    const isSent = isProject && inside !== null && project !== undefined;
-    if (!isSent) this.remarks.push(...remarks);
+    const isSentWithProject = isSourceFolder && pathInJob !== null && project !== undefined;
+    if (!isSentWithProject) this.remarks.push(...remarks);
     for (const selected of entries) {
-      const entry = inside === null ? { ...selected, path: `${posix.dirname(target)}/${selected.path}` } : selected;
-      if (!isSent) this.entries.push(entry);
-      if (entry.type === 'file' && (use !== 'editable' || projectFiles.includes(posix.basename(entry.path))))
+      const entry = pathInJob === null ? { ...selected, path: `${posix.dirname(target)}/${selected.path}` } : selected;
+      if (!isSentWithProject) this.entries.push(entry);
+      if (entry.type === 'file' && (use !== 'editable' || pythonProjectFiles.includes(posix.basename(entry.path))))
         this.installed.push(entry);
     }
     return `./${posix.relative(`/${this.#setupDir}`, `/${target}`)}`;
   }
 
-  /** The name depends on the content, so other requirements make another command. */
+  /**
+   * Stores a merged list and returns its file name. The name contains a hash, so that new requirements change the
+   * set-up command.
+   */
   async #storeList(list: ListName): Promise<string> {
     // Without the byte order mark, pip on Windows assumes the system's code page.
     const text = `\ufeff${this.#lists[list].join('\n')}\n`;

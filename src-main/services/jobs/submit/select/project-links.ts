@@ -1,3 +1,4 @@
+/** Adapts a project's symbolic links, and the ignore rules behind them, to the project's copy on a worker. */
 import { isAbsolute, join, posix } from 'node:path';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
@@ -19,25 +20,36 @@ export async function withPortableLinks(
   const sent = new Set(['.', ...selected.map(({ path }) => path)]);
   const folders = parentsOf(sent);
   const entries = new Array<SelectedEntry>();
-  const names = new Array<string>();
+  const danglingLinks = new Array<string>();
   for (const entry of selected) {
     const real = entry.type === 'link' ? await realPath(join(root, entry.path)).catch(() => null) : null;
-    if (entry.type !== 'link' || real === null) entries.push(entry);
-    // Otherwise `--input` has named files behind the link, which becomes their folder.
-    else if (!folders.has(entry.path)) {
-      const parent = posix.dirname(entry.path);
-      const inside = real === root ? '.' : pathWithin(root, real);
-      const written = isAbsolute(entry.target) ? '..' : posix.join(parent, entry.target);
-      const isDetour = inside !== null && written.startsWith('..');
-      entries.push(isDetour ? { ...entry, target: posix.relative(`/${parent}`, `/${inside}`) || '.' } : entry);
-      if (!sent.has(inside ?? written) && !folders.has(inside ?? written)) names.push(entry.path);
+    if (entry.type !== 'link' || real === null) {
+      entries.push(entry);
+      continue;
     }
+    // If `--input` has named files behind the link, a folder with those files takes the link's place.
+    if (folders.has(entry.path)) continue;
+
+    const parent = posix.dirname(entry.path);
+    const targetInProject = real === root ? '.' : pathWithin(root, real);
+    const targetAsWritten = isAbsolute(entry.target) ? '..' : posix.join(parent, entry.target);
+    // A link that reaches its target by an absolute path, or by leaving the project and coming back, breaks in a copy.
+    const isDetour = targetInProject !== null && targetAsWritten.startsWith('..');
+    entries.push(isDetour ? { ...entry, target: posix.relative(`/${parent}`, `/${targetInProject}`) || '.' } : entry);
+
+    const target = targetInProject ?? targetAsWritten;
+    if (!sent.has(target) && !folders.has(target)) danglingLinks.push(entry.path);
   }
-  const remark = msg('submit.linkTargetsNotSent', { names: formatNameList(names), flags: flagsFor('--input', names) });
-  return { entries, remarks: names.length === 0 ? [] : [remark] };
+
+  if (danglingLinks.length === 0) return { entries, remarks: [] };
+  const flags = flagsFor('--input', danglingLinks);
+  return { entries, remarks: [msg('submit.linkTargetsNotSent', { names: formatNameList(danglingLinks), flags })] };
 }
 
-/** Git's rules do not reach behind a link. On a worker it is a folder, in which they would keep results from coming back. */
+/**
+ * Exempts the linked folders among the inputs from the project's git rules. Here those rules do not reach behind a
+ * link. On a worker the link is a real folder, where they would keep results from coming back.
+ */
 export async function withLinkedFolders(
   cwd: string,
   ignore: IgnorePatterns,

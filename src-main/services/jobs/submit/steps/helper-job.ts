@@ -1,3 +1,7 @@
+/**
+ * A helper job is a short job that a program's planner runs before the real one, to learn something that only the
+ * program can tell. This builds its submission and collects what it prints.
+ */
 import { addAbortListener } from 'node:events';
 import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { JobId } from '../../../../../shared/domain/ids.ts';
@@ -7,12 +11,22 @@ import type { LastErrorsDependencies } from '../../output/last-errors.ts';
 
 const outputBytesMax = 16 * 1_024 ** 2;
 
-/** The submission of a job that runs only where the planned one may. */
+/** The submission of a helper job, which may run only on the machines that the planned job may run on. */
 export const helperSubmission = (
   { cwd, on, notOn, private: isPrivate, priority, needs = '' }: CheckedSubmission,
-  { name, argv, uses, needs: more }: HelperJob,
+  { name, argv, uses, needs: helperNeeds }: HelperJob,
 ): CheckedSubmission =>
-  submissionSchema.parse({ cwd, on, notOn, private: isPrivate, priority, needs: `${needs},${more}`, name, argv, uses });
+  submissionSchema.parse({
+    cwd,
+    on,
+    notOn,
+    private: isPrivate,
+    priority,
+    needs: `${needs},${helperNeeds}`,
+    name,
+    argv,
+    uses,
+  });
 
 /** Waits for a helper job and deletes it. Returns what its tasks have printed, or null if it was cancelled. */
 export async function collectHelperOutput(
@@ -60,7 +74,7 @@ async function outputOf(peer: LastErrorsDependencies, job: JobId, index: number,
     } as const;
     const { text, nextOffset } = await peer.outputReader.read(attempt.key, attempt.node, request, signal);
     if (text === '') break;
-    output = output + text;
+    output += text;
     offset = nextOffset;
   }
   return output;

@@ -1,3 +1,7 @@
+/**
+ * The first step of a submission, which previews and dry runs share: builds the job's plan. `planFor` lists the phases,
+ * and the comment of each phase says why it comes where it does.
+ */
 import { projectOf, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
@@ -59,8 +63,8 @@ import { withComposedNames } from '../plan/composed-plan.ts';
 export interface SubmissionPlanDependencies
   extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
 
-/** A submission with all that it implies or refers to. */
-interface Resolved {
+/** A submission with its implied options filled in, and with the jobs and packages that it refers to. */
+interface ResolvedSubmission {
   readonly submission: CheckedSubmission;
   readonly upstream: Awaited<ReturnType<typeof findUpstreamSteps>>;
   /** The results of earlier jobs that this one gets. */
@@ -71,27 +75,31 @@ interface Resolved {
 /** Builds the complete plan of a submission. Nothing is stored. Throws a FailureError. */
 export async function planFor(
   peer: SubmissionPlanDependencies,
-  asked: CheckedSubmission,
+  original: CheckedSubmission,
   messages: ClaimedMessages | null,
   helperJobs?: HelperJobs,
 ): Promise<SubmissionPlan> {
-  const resolved = await resolveSubmission(peer, asked);
+  const resolved = await resolveSubmission(peer, original);
   const selected = withComposedNames(await selectFiles(peer, resolved, messages));
   const settled = await settleInputs(peer, resolved, selected);
-  const expanded = await withFolderChecked(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
+  const expanded = await withFolderRemarks(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
   const wanted = await leaveOutTasks(peer, resolved, expanded);
   const plan = await finishPlan(peer, resolved, wanted);
   checkFeatureLevels(peer, resolved, plan);
   return withPlacementHints(peer, resolved, plan);
 }
 
-async function resolveSubmission(peer: SubmissionPlanDependencies, asked: CheckedSubmission): Promise<Resolved> {
+async function resolveSubmission(
+  peer: SubmissionPlanDependencies,
+  original: CheckedSubmission,
+): Promise<ResolvedSubmission> {
   const local = await peer.jobUploads.resolveSubmission(
-    withImpliedOptions(withLongRunningOptions(await withProjectRoot(asked))),
+    withImpliedOptions(withLongRunningOptions(await withProjectRoot(original))),
   );
   const project = projectOf(local)?.isFiltered === true ? projectOf(local) : undefined;
   checkSplit(local);
   checkWebhook(local);
+
   const upstream = await findUpstreamSteps(peer, local);
   const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)].map((file) =>
     project ? { ...file, path: inWorkdir(project, file.path) } : file,
@@ -101,16 +109,16 @@ async function resolveSubmission(peer: SubmissionPlanDependencies, asked: Checke
   );
   const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, results);
   const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
-  const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
+  const packages = await readPackageRequest(submission.with ?? [], original.cwd);
   if (packages !== null || submission.download === true)
     requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), levelOf.packages);
   return { submission, upstream, gathered, packages };
 }
 
-/** One task for each element, with the files as they are on this disk. */
+/** Makes one task for each element, and selects the input files as they are on this disk. */
 async function selectFiles(
   peer: SubmissionPlanDependencies,
-  { submission, gathered, packages }: Resolved,
+  { submission, gathered, packages }: ResolvedSubmission,
   claimedMessages: ClaimedMessages | null,
 ): Promise<SubmissionPlan> {
   const inputs = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
@@ -131,10 +139,13 @@ async function selectFiles(
   return withWorkspace(peer, await withCreatedFiles(plan, submission, peer.replica.state().levels.level), submission);
 }
 
-/** Puts the results of earlier steps in place, and leaves out the job's own. Names are chosen among the files that remain. */
+/**
+ * Puts the results of earlier steps among the inputs, and leaves out this command's own earlier results. The `{unique}`
+ * names come last, because they depend on which files remain.
+ */
 async function settleInputs(
   peer: SubmissionPlanDependencies,
-  resolved: Resolved,
+  resolved: ResolvedSubmission,
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   const { submission } = resolved;
@@ -143,20 +154,23 @@ async function settleInputs(
   return (submission.batch ?? 1) > 1 ? originals : withStableNames(peer, originals);
 }
 
-/** Turns one task into several. A program reads the inputs for that, so they must be settled. */
+/**
+ * Turns one task into several, by a program's planner or per machine. A planner reads the inputs, so those must be
+ * final.
+ */
 async function expandTasks(
   peer: SubmissionPlanDependencies,
-  { submission }: Resolved,
+  { submission }: ResolvedSubmission,
   plan: SubmissionPlan,
   helperJobs: HelperJobs | undefined,
 ): Promise<SubmissionPlan> {
   return forEachMachine(peer, submission, await withProgramPlan(peer, plan, submission, helperJobs));
 }
 
-/** Names the folder that a project sends, or finds the files that any other job leaves behind. */
-async function withFolderChecked(
+/** For a project, tells the user which folder is sent. For any other job, finds the files that are not sent. */
+async function withFolderRemarks(
   { jobUploads }: SubmissionPlanDependencies,
-  { submission }: Resolved,
+  { submission }: ResolvedSubmission,
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   if (projectOf(submission)?.isFiltered !== true)
@@ -170,23 +184,28 @@ async function withFolderChecked(
   return { ...plan, remarks: [sending, ...plan.remarks] };
 }
 
-/** Needs all tasks with all their files, to tell which are up to date and to lay out the results as for the whole job. */
+/**
+ * Applies `newOnly` and `firstOnly`. This needs all tasks with all their files, to tell which are up to date and to lay
+ * out the results as for the whole job.
+ */
 async function leaveOutTasks(
   peer: SubmissionPlanDependencies,
-  { submission }: Resolved,
-  all: SubmissionPlan,
+  { submission }: ResolvedSubmission,
+  plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   const outdated =
     submission.newOnly === true
-      ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))
-      : all;
+      ? realignMachines(await skipUpToDateTasks(peer, { ...plan, isPerTask: needsFolderPerTask(plan) }))
+      : plan;
   return submission.firstOnly === true ? planFirstTaskOnly(peer, outdated) : outdated;
 }
 
-/** Batches are formed of the tasks that are left, and only files that are really sent get a warning. */
+/**
+ * Forms batches and adds warnings. This comes late, so that it covers only the tasks and files that are really sent.
+ */
 async function finishPlan(
   peer: SubmissionPlanDependencies,
-  { submission }: Resolved,
+  { submission }: ResolvedSubmission,
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   const batched = withJobDependencies(peer, submission, inBatches(plan, submission));
@@ -194,7 +213,11 @@ async function finishPlan(
   return withFollowedWarnings(checked, submission, peer.followedFiles, levelViewOf(peer));
 }
 
-function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
+function checkFeatureLevels(
+  peer: SubmissionPlanDependencies,
+  { submission }: ResolvedSubmission,
+  plan: SubmissionPlan,
+): void {
   if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', levelOf.batches);
   if (plan.apply) requireLevel(peer, '--apply', levelOf.changeReports);
   if (plan.followed?.isFresh === true) requireLevel(peer, '--fresh', levelOf.followedFiles);
@@ -213,10 +236,13 @@ function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Re
   checkOlderWorkers(plan, levelViewOf(peer));
 }
 
-/** A swarm that is too old for these does without them, so they come after the check. */
+/**
+ * Adds optional hints for the scheduler. An older swarm runs the job without them, so they are added after the feature
+ * levels have been checked.
+ */
 function withPlacementHints(
   peer: SubmissionPlanDependencies,
-  { submission }: Resolved,
+  { submission }: ResolvedSubmission,
   plan: SubmissionPlan,
 ): SubmissionPlan {
   const { level } = peer.replica.state().levels;
@@ -225,13 +251,14 @@ function withPlacementHints(
     ...(submission.repeatable === true && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),
   };
-  return withRaceIfPossible(
-    !canAt(level).memoryEstimates ? plan : { ...plan, spec: { ...plan.spec, ...hints } },
-    level,
-  );
+  const hinted = canAt(level).memoryEstimates ? { ...plan, spec: { ...plan.spec, ...hints } } : plan;
+  return withRaceIfPossible(hinted, level);
 }
 
-/** The file of `--stdout` is the last output, `--apply` needs the files back, and `each-result` runs over files. */
+/**
+ * Fills in the options that others imply: the file of `--stdout` is the last output, `--apply` returns the files that
+ * tasks create, and `each-result` makes one task per file. Throws `bad-input`.
+ */
 function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
   const { stdoutTo, outputs, eachResult, workflow, each, apply, noOutput } = submission;
   if (apply === true) refuseTogether('--apply', { '--no-output': noOutput === true });
@@ -246,8 +273,8 @@ function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
 }
 
 /** Throws a FailureError that names the machines that still need an update. */
-function requireLevel(peer: SubmissionPlanDependencies, what: Text, level: number): void {
-  const failure = checkFeatureLevel(what, level, levelViewOf(peer));
+function requireLevel(peer: SubmissionPlanDependencies, feature: Text, level: number): void {
+  const failure = checkFeatureLevel(feature, level, levelViewOf(peer));
   if (failure !== null) throw new FailureError(failure);
 }
 
@@ -256,12 +283,9 @@ async function withDatabaseWarning(plan: SubmissionPlan, files: UserFiles): Prom
   const databases = [...filesOfPlan(plan)].filter(({ path }) => /\.(db|sqlite)3?$/i.test(path));
   const areOpen = await files.areOpenDatabases(databases.map(({ absolute }) => absolute));
   const open = databases.filter((_, index) => areOpen[index]).map(({ path }) => path);
-  return open.length === 0
-    ? plan
-    : {
-        ...plan,
-        remarks: [msg('submit.databaseOpen', { names: formatNameList([...new Set(open)]) }), ...plan.remarks],
-      };
+  if (open.length === 0) return plan;
+  const warning = msg('submit.databaseOpen', { names: formatNameList([...new Set(open)]) });
+  return { ...plan, remarks: [warning, ...plan.remarks] };
 }
 
 /** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */
@@ -281,7 +305,7 @@ function withDefaultPolicy(
   peer: { readonly membership: MembershipSet; readonly replica: Replica },
   submission: CheckedSubmission,
 ): CheckedSubmission & Required<Pick<CheckedSubmission, 'policy'>> {
-  const tooEarly = checkFeatureLevel(msg('feature.fastestPolicy'), levelOf.placementPolicies, levelViewOf(peer));
-  if (submission.policy === 'fastest' && tooEarly !== null) throw new FailureError(tooEarly);
-  return { ...submission, policy: submission.policy ?? (tooEarly === null ? 'fastest' : 'least-loaded') };
+  const unsupported = checkFeatureLevel(msg('feature.fastestPolicy'), levelOf.placementPolicies, levelViewOf(peer));
+  if (submission.policy === 'fastest' && unsupported !== null) throw new FailureError(unsupported);
+  return { ...submission, policy: submission.policy ?? (unsupported === null ? 'fastest' : 'least-loaded') };
 }

@@ -8,24 +8,24 @@ import { onVerifyingMachines } from '../plan/verification.ts';
 import { chooseInputStorage, type InputStorage } from '../store/input-storage.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
-/** A plan with its programs and a place for its inputs. */
+/** A plan whose packages are ready, with the decision on how its inputs are stored. */
 export interface PreparedJob {
   readonly plan: SubmissionPlan;
   readonly storage: InputStorage;
-  /** Which machines can run it. They are asked while the inputs are stored. */
+  /** Which machines can run the job. This is a promise because they are asked while the inputs are being stored. */
   readonly outlook: Promise<PlacementOutlook>;
 }
 
-/** Finds or downloads the job's programs, and decides whether its inputs are copied. */
+/** The step after planning: finds or downloads the job's programs, and decides whether its inputs are copied. */
 export async function prepareJob(
   peer: SubmitDependencies,
-  { asked, submission, hold, signal }: SubmitRequest,
+  { original, submission, hold, signal }: SubmitRequest,
   planned: SubmissionPlan,
 ): Promise<PreparedJob> {
-  const { download = false, solveAgain: again = false, mayReadInPlace = false, verify, project } = asked;
+  const { download = false, solveAgain: again = false, mayReadInPlace = false, verify, project } = original;
   const survey = await surveyPrograms(peer, planned, submission);
-  const equipped = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
-  const plan = verify === true ? await onVerifyingMachines(peer, equipped, survey.missing) : equipped;
+  const withPackages = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
+  const plan = verify === true ? await onVerifyingMachines(peer, withPackages, survey.missing) : withPackages;
   const storage = await chooseInputStorage(
     peer,
     plan,

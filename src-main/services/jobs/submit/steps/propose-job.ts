@@ -17,7 +17,9 @@ import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
 export type StartedJob = Pick<Job, 'id' | 'submitter' | 'spec' | 'taskCount' | 'manifest'>;
 
-/** Signs the job and writes it to the log. From then on its tasks may run. */
+/**
+ * The step after storing: signs the job and writes it to the log, after which its tasks may run. Throws a FailureError.
+ */
 export async function proposeJob(
   peer: SubmitDependencies,
   { submission, signal, timeoutMs, numbered, recorded }: SubmitRequest,
@@ -35,10 +37,11 @@ export async function proposeJob(
   if (plan.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
   await recorded?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
-  const attended = plan.isFollowed || undefined;
-  let number: JobId | undefined;
+  const attended = plan.isFollowed ? true : undefined;
+
+  let announcedId: JobId | undefined;
   const onNumber = async (id: JobId): Promise<void> => {
-    number = id;
+    announcedId = id;
     await numbered?.(id);
   };
   const proposed = await peer.jobs.submit(
@@ -51,19 +54,26 @@ export async function proposeJob(
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     },
   );
-  // Release the job's files: on a full disk they would block whatever frees space.
-  if (!proposed.ok && !isIndeterminate(proposed.failure.code)) await peer.submissions.forget(manifest);
-  else if (!proposed.ok && number !== undefined) throw new FailureError(namingJob(proposed.failure, number));
+
+  if (!proposed.ok) {
+    // If the job certainly does not exist, release its files: on a full disk they would block whatever frees space.
+    if (!isIndeterminate(proposed.failure.code)) await peer.submissions.forget(manifest);
+    // Otherwise it may exist, and the error tells the user its number.
+    else if (announcedId !== undefined) throw new FailureError(namingJob(proposed.failure, announcedId));
+  }
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw failureError('internal', msg('submit.noJobNumber'));
-  if (number === undefined) await numbered?.(answer.job);
+  if (announcedId === undefined) await numbered?.(answer.job);
   return { ...job, id: answer.job };
 }
 
-/** The job's own tasks, which have no job number yet, after those that it reuses. The first piece stands for a split file. */
+/**
+ * Lists the tasks whose results make up this run: the reused tasks of earlier jobs, and then the job's own, which have
+ * no job number yet. The first piece stands for a split file.
+ */
 async function tasksOfRun(plan: SubmissionPlan, manifest: ContentHash): Promise<ReusedTasks> {
   const { reused = [], splits, items } = plan;
-  const tasks = splits && [...items.keys()].filter((at) => (splitFileOf(splits, at)?.first ?? at) === at);
+  const tasks = splits && [...items.keys()].filter((index) => (splitFileOf(splits, index)?.first ?? index) === index);
   return [
     ...reused,
     { job: 0, run: runIdOf(manifest), tasks, ...(reused.length === 0 && { work: await workOf(plan) }) },

@@ -1,4 +1,7 @@
-/** The caller may delete its files once `submit` returns, so it waits for the cut or the copy while the first tasks run. */
+/**
+ * The last step of a submission. The caller may delete its files once `submit` returns, so this waits until they have
+ * been cut or copied. The job's first tasks are already running meanwhile.
+ */
 import { namingJob } from '../../../../../shared/contract/submit-job.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, toFailure } from '../../../../../shared/domain/failure.ts';
@@ -27,11 +30,12 @@ export async function secureInputs(
   try {
     const { plan } = job;
     for (const cut of job.open) await releasePieces(peer, request, started, cut);
-    const uncopied = await copyInputs(peer, request, job, started);
+    const copyWarnings = await copyInputs(peer, request, job, started);
     if (job.isUnannounced) await clearUnannounced(peer, job.manifest);
-    if (plan.spec.private !== true && plan.inputBytes > pieceBytes && !usesHandedFiles(request.stored))
-      void advertiseInputs(peer, job.manifest);
-    return [...uncopied, ...planWarnings({ ...plan, remarks: [...plan.remarks, ...job.remarks] })];
+    const isWorthAdvertising =
+      plan.spec.private !== true && plan.inputBytes > pieceBytes && !usesHandedFiles(request.reusable);
+    if (isWorthAdvertising) void advertiseInputs(peer, job.manifest);
+    return [...copyWarnings, ...planWarnings({ ...plan, remarks: [...plan.remarks, ...job.remarks] })];
   } catch (error) {
     throw await cancelUncopied(peer, started, error);
   }
@@ -40,19 +44,24 @@ export async function secureInputs(
 /** Returns a warning if the inputs have to stay where they are. */
 async function copyInputs(
   peer: SubmitDependencies,
-  { asked, signal, recorded }: SubmitRequest,
+  { original, signal, recorded }: SubmitRequest,
   { plan, storage, reading }: StoredJob,
   started: StartedJob,
 ): Promise<readonly Text[]> {
-  if (storage.own === 'in-place')
+  if (storage.taskFiles === 'in-place')
     return [
-      asked.noCopy === true ? msg('submit.notCopied') : msg('files.readInPlace', { size: byteAmount(plan.inputBytes) }),
+      original.noCopy === true
+        ? msg('submit.notCopied')
+        : msg('files.readInPlace', { size: byteAmount(plan.inputBytes) }),
     ];
-  if (storage.own !== 'copy-meanwhile') return [];
+  if (storage.taskFiles !== 'copy-meanwhile') return [];
   return peer.inputReader.copyAll(started, reading).then(
     () => [],
     (error: unknown) => {
-      if (signal.aborted ? recorded === undefined : asked.mayReadInPlace !== true) throw error;
+      // The job goes on with the original files if an interrupted caller will find it again, or if the copy has failed
+      // and the caller allows reading in place.
+      const mayContinue = signal.aborted ? recorded !== undefined : original.mayReadInPlace === true;
+      if (!mayContinue) throw error;
       return [msg('submit.notCopied')];
     },
   );
@@ -60,8 +69,8 @@ async function copyInputs(
 
 /** Advertises the job's large blobs, because the submitter may be offline when workers need them. */
 async function advertiseInputs({ manifests, exchange }: SubmitDependencies, manifest: ContentHash): Promise<void> {
-  const list = await manifests.read(manifest).catch(() => null);
-  const files = filesOf([...(list?.shared ?? []), ...(list?.items ?? []).flatMap(({ inputs }) => inputs)]);
+  const contents = await manifests.read(manifest).catch(() => null);
+  const files = filesOf([...(contents?.shared ?? []), ...(contents?.items ?? []).flatMap(({ inputs }) => inputs)]);
   for (const { hash, bytes } of files) if (bytes > pieceBytes) exchange.holders.announce(hash);
 }
 
@@ -78,7 +87,7 @@ async function cancelUncopied(
     by: 'Skein',
     reason: english(msg('submit.notReadToEnd')),
   });
-  // The user may retry the job.
+  // The user may retry the cancelled job, and a restart must not cancel it again.
   if (cancelled.ok) await succeeds(clearUnannounced(peer, manifest));
   return new FailureError(
     cancelled.ok

@@ -13,42 +13,49 @@ import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 /** A job with its final tasks. Disposing of it stops the cuts that are still open. */
 export type SplitJob = PreparedJob & SplitPlan & AsyncDisposable;
 
-/** Cuts large files into pieces if the submission asks for that, and marks the tasks for their workers. */
+/**
+ * The step after preparing: cuts large files into pieces if the submission asks for that, and marks the tasks for
+ * `--verify`.
+ */
 export async function splitJob(peer: SubmitDependencies, request: SubmitRequest, job: PreparedJob): Promise<SplitJob> {
   const { split, isPiece, verify, allowDamaged } = request.submission;
   const allowsDamage = verify === true && allowDamaged === true;
-  await using untilReturned = new AsyncDisposableStack();
+
+  // The cuts are stopped if this function throws. Otherwise the returned job takes over that clean-up.
+  await using cleanup = new AsyncDisposableStack();
   const stop = new AbortController();
   let cut: SplitPlan | null = null;
-  untilReturned.defer(async () => {
+  cleanup.defer(async () => {
     stop.abort();
-    await Promise.allSettled(cut?.open.map((each) => each.cut.result) ?? []);
+    await Promise.allSettled(cut?.open.map((openCut) => openCut.cut.result) ?? []);
   });
+
   if (split !== undefined && allowsDamage) cut = withoutPieces(peer.pieces, job.plan, msg('split.mayBeDamaged'));
   else if (split !== undefined)
     cut = await cutFiles(peer, { ...request, signal: AbortSignal.any([request.signal, stop.signal]) }, job, split);
   let plan = cut === null ? job.plan : withOneEncoder(cut.plan);
   if (isPiece === true || (plan.splits?.length ?? 0) > 0) plan = forPieces(plan, peer.replica.state().levels.level);
   if (verify === true) plan = withVerification(peer.programs, plan, allowsDamage);
-  const cutting = untilReturned.move();
+
+  const jobCleanup = cleanup.move();
   const { open = [], remarks = [] } = cut ?? {};
-  // A task's part of the manifest has only its piece.
-  const storage = open.length === 0 ? job.storage : ({ ...job.storage, own: 'copy-first' } as const);
-  return { ...job, plan, storage, open, remarks, [Symbol.asyncDispose]: () => cutting.disposeAsync() };
+  // While a cut is open, a task's part of the manifest holds only its piece, so its other files must be copied first.
+  const storage = open.length === 0 ? job.storage : ({ ...job.storage, taskFiles: 'copy-first' } as const);
+  return { ...job, plan, storage, open, remarks, [Symbol.asyncDispose]: () => jobCleanup.disposeAsync() };
 }
 
 async function cutFiles(
   peer: SubmitDependencies,
-  { asked, hold, signal }: SubmitRequest,
+  { original, hold, signal }: SubmitRequest,
   { plan, storage, outlook }: PreparedJob,
   split: string,
 ): Promise<SplitPlan> {
   const { spec } = plan;
-  const found = await outlook;
+  const resolvedOutlook = await outlook;
   const view = peer.jobs.view.placement();
   const speeds = relativeSpeeds(view, peer.self);
   const machines = view.workers
-    .filter((worker) => whyIneligible(found, worker) === null)
+    .filter((worker) => whyIneligible(resolvedOutlook, worker) === null)
     .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
   const isSupported = peer.replica.state().levels.can.plannedPieces;
   return withPieces(
@@ -59,11 +66,11 @@ async function cutFiles(
       machines,
       hold,
       signal,
-      isInPlace: storage.own === 'in-place',
-      // A surplus task must not count as a first success.
+      isInPlace: storage.taskFiles === 'in-place',
+      // An early start may leave surplus tasks, whose success must not count for `stopAfter` or reach a results queue.
       mayStartEarly:
         isSupported &&
-        asked.cutFirst !== true &&
+        original.cutFirst !== true &&
         traitsOf(spec).mayRepeat &&
         plan.resultsTo === undefined &&
         spec.stopAfter === undefined,

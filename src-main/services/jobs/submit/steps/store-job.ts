@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { JobSources } from '../../../../formats/job-inputs.ts';
 import type { InputReader } from '../store/input-reader.ts';
+import type { InputStorage } from '../store/input-storage.ts';
 import { storeSubmission } from '../store/store-submission.ts';
 import type { PreparedJob } from './prepare-job.ts';
 import type { SplitJob } from './split-job.ts';
@@ -12,35 +13,49 @@ export interface StoredJob extends PreparedJob, Pick<SplitJob, 'open' | 'remarks
   readonly manifest: ContentHash;
   readonly reading: Parameters<InputReader['copyAll']>[1];
   /** The inputs that were still being written when they were read. */
-  readonly unfinished: ReadonlySet<string>;
-  /** Whether a restart cancels it, because it starts before the caller gets its number. */
+  readonly unstableFiles: ReadonlySet<string>;
+  /**
+   * Whether the job starts before the caller gets its number. If the node dies in between, it cancels the job at its
+   * next start.
+   */
   readonly isUnannounced: boolean;
 }
 
+/**
+ * The step after splitting: writes the job's manifest and records to disk, with the inputs that must be copied before
+ * it starts. Throws a FailureError.
+ */
 export async function storeJob(
   peer: SubmitDependencies,
-  { asked, stored, signal, hold, readings, destination, numbered, recorded }: SubmitRequest,
+  { original, reusable, signal, hold, readings, destination, numbered, recorded }: SubmitRequest,
   { plan, storage, outlook, open, remarks }: SplitJob,
 ): Promise<StoredJob> {
-  using untilReturned = new DisposableStack();
-  const unfinished = new Set<string>();
-  const { progress } = untilReturned.use(readings.follow(asked.ticket, plan.inputBytes));
-  const reading = { signal, progress, onUnstableFile: (path: string) => void unfinished.add(path) };
-  const isInPlace = storage.own === 'in-place';
-  const copy: JobSources['copy'] = isInPlace ? 'never' : asked.mayReadInPlace === true ? 'if-room' : 'always';
+  using cleanup = new DisposableStack();
+  const unstableFiles = new Set<string>();
+  const { progress } = cleanup.use(readings.follow(original.ticket, plan.inputBytes));
+  const reading = {
+    signal,
+    progress,
+    onUnstableFile: (path: string): void => {
+      unstableFiles.add(path);
+    },
+  };
+
+  const copy = copyPolicyOf(storage, original.mayReadInPlace === true);
   const isCut = open.length > 0;
-  const isUnannounced = (isCut || storage.own === 'copy-meanwhile') && numbered === undefined && recorded === undefined;
-  const manifest = await storeSubmission(peer, plan, stored, {
+  const startsWhileReading = isCut || storage.taskFiles === 'copy-meanwhile';
+  const isUnannounced = startsWhileReading && numbered === undefined && recorded === undefined;
+  const manifest = await storeSubmission(peer, plan, reusable, {
     ...reading,
     hold,
     storage,
-    patterns: stored.each.type === 'files' ? stored.each.globs.map((glob) => resolve(stored.cwd, glob)) : [],
+    patterns: reusable.each.type === 'files' ? reusable.each.globs.map((glob) => resolve(reusable.cwd, glob)) : [],
     destination,
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isCut }),
   });
-  if (isCut) untilReturned.use(peer.inputReader.duringCut(manifest));
-  await peer.hooks.add(manifest, stored);
-  const held = untilReturned.move();
+  if (isCut) cleanup.use(peer.inputReader.duringCut(manifest));
+  await peer.hooks.add(manifest, reusable);
+  const jobCleanup = cleanup.move();
   return {
     plan,
     storage,
@@ -49,8 +64,13 @@ export async function storeJob(
     remarks,
     manifest,
     reading,
-    unfinished,
+    unstableFiles,
     isUnannounced,
-    [Symbol.dispose]: () => held.dispose(),
+    [Symbol.dispose]: () => jobCleanup.dispose(),
   };
+}
+
+function copyPolicyOf(storage: InputStorage, mayReadInPlace: boolean): JobSources['copy'] {
+  if (storage.taskFiles === 'in-place') return 'never';
+  return mayReadInPlace ? 'if-room' : 'always';
 }

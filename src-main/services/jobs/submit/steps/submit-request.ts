@@ -1,3 +1,4 @@
+/** The options, dependencies and request object that all steps of a submission share. */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { FailureError, storedFailure } from '../../../../../shared/domain/failure.ts';
@@ -23,7 +24,10 @@ import type { InputReader } from '../store/input-reader.ts';
 
 /** Options for cancelling a submission and following its progress. */
 export interface SubmitOptions extends ProposeOptions {
-  /** What a plan knows of its results folder. Its job waits for an unplugged disk, whereas any other is refused. */
+  /**
+   * The results folder as a schedule or workflow last saw it. With this, a job waits for an unplugged disk instead of
+   * being refused.
+   */
   readonly destination?: Destination | undefined;
   readonly signal: AbortSignal;
   readonly readings: InputReadProgress;
@@ -46,29 +50,30 @@ export interface SubmitDependencies
   readonly resultQueuePublisher: ResultQueuePublisher;
 }
 
-/** What every step of one submission knows. */
+/** One submission, as each step receives it. */
 export interface SubmitRequest extends SubmitOptions {
-  readonly asked: CheckedSubmission;
-  /** What is kept for a later run: `asked` without the options of this one call. */
-  readonly stored: CheckedSubmission;
-  /** What is planned: `stored`, with standard input if the swarm supports that. */
+  /** The submission with all the options that the caller gave. */
+  readonly original: CheckedSubmission;
+  /** `original` without the options that apply only to this call. It is stored, so that the job can be run again. */
+  readonly reusable: CheckedSubmission;
+  /** The submission to plan: `reusable`, with standard input if the swarm supports that. */
   readonly submission: CheckedSubmission;
-  /** Keeps the job's blobs until the job itself does. */
+  /** Protects the job's blobs from deletion until the job is in the log. */
   readonly hold: BlobPin;
 }
 
-/** Throws a FailureError. */
+/** Checks that this machine may submit the job and can reach its results folder. Throws a FailureError. */
 export async function openRequest(
   peer: SubmitDependencies,
-  asked: CheckedSubmission,
+  original: CheckedSubmission,
   options: SubmitOptions,
   hold: BlobPin,
 ): Promise<SubmitRequest> {
-  const { stdin, ticket: _ticket, mayReadInPlace: _mayReadInPlace, solveAgain: _solveAgain, ...stored } = asked;
+  const { stdin, ticket: _ticket, mayReadInPlace: _mayReadInPlace, solveAgain: _solveAgain, ...reusable } = original;
   requireSubmitter(peer);
-  if (options.destination === undefined) await requireResultsDisk(peer.ledger, stored);
-  const hasInput = stdin !== undefined && peer.replica.state().levels.can.standardInput;
-  return { ...options, asked, stored, submission: hasInput ? { ...stored, stdin } : stored, hold };
+  if (options.destination === undefined) await requireResultsDisk(peer.ledger, reusable);
+  const sendsStdin = stdin !== undefined && peer.replica.state().levels.can.standardInput;
+  return { ...options, original, reusable, submission: sendsStdin ? { ...reusable, stdin } : reusable, hold };
 }
 
 /**

@@ -1,3 +1,7 @@
+/**
+ * A job is unannounced while it already runs and its client still waits for the job's number. If the node dies then,
+ * the client reports a failed submission, so the job must not go on after a restart.
+ */
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
 import { noTimeoutMs, type Replica } from '../../../replica/replica.ts';
@@ -18,12 +22,12 @@ export async function clearUnannounced({ submissions }: Dependencies, manifest: 
 /** Called at start. Cancels the jobs whose inputs were being copied when the node died, if their clients never got a number. */
 export async function cancelUnannounced(peer: Dependencies): Promise<void> {
   const { self, replica, submissions } = peer;
-  const own = replica
+  const unfinishedJobs = replica
     .state()
     .tasks.jobs()
     .filter(({ submitter, endedAt }) => submitter === self && endedAt === null);
   await Promise.all(
-    own.map(async ({ id, manifest }) => {
+    unfinishedJobs.map(async ({ id, manifest }) => {
       if ((await submissions.readSources(manifest))?.isUnannounced !== true) return;
       const cancelled = await replica.propose(cancelAbandonedCommand(id), { timeoutMs: noTimeoutMs });
       if (cancelled.ok) await clearUnannounced(peer, manifest);

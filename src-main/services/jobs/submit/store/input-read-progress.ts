@@ -21,8 +21,12 @@ export class InputReadProgress {
     const state: ReadState = { total, since: this.#clock.now(), bytes: 0 };
     if (ticket !== undefined) this.#byTicket.set(ticket, state);
     return {
-      progress: (bytes) => void (state.bytes = Math.min(total, state.bytes + bytes)),
-      [Symbol.dispose]: () => void this.#byTicket.delete(ticket ?? ''),
+      progress: (bytes) => {
+        state.bytes = Math.min(total, state.bytes + bytes);
+      },
+      [Symbol.dispose]: () => {
+        this.#byTicket.delete(ticket ?? '');
+      },
     };
   }
 

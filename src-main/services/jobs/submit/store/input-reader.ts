@@ -1,3 +1,8 @@
+/**
+ * A job with large inputs starts before they have all been read. Its manifest lists them as unread, and each task's
+ * files follow in a signed part of the manifest. This file produces those parts on the submitter: when a worker asks
+ * for one, in a background copy, or as a cut yields pieces.
+ */
 import { assert } from '../../../../../shared/assert.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
@@ -34,8 +39,11 @@ const diskPollMs = 500;
 const releaseDelayMs = 500;
 /** More reads at once make a hard disk seek, and delay the first task. */
 const concurrentReads = 3;
-/** A piece is cut when there is room for it, for a task that uses it here, and for results. */
-const roomPerPiece = 4;
+/**
+ * A piece is extracted once the disk has this many times its size free: for the piece, for a task that uses it here,
+ * and for results.
+ */
+const freeSpacePerPiece = 4;
 
 export interface InputReaderOptions {
   readonly signer: Signer;
@@ -45,6 +53,7 @@ export interface InputReaderOptions {
   readonly pieces: Pick<Pieces, 'extract'>;
   readonly absent: Pick<AbsentInputs, 'holdJob'>;
   readonly clock: Clock;
+  /** Whether the disk has space for so many more bytes. */
   readonly takes: (bytes: number) => Promise<boolean>;
 }
 
@@ -58,7 +67,7 @@ interface OpenJob extends PartedJob {
   readonly versions: Map<string, StagedFile>;
   /** The tasks that get each file, by path. Only built once a file has been touched. */
   readers?: ReadonlyMap<string, readonly { readonly task: number }[]>;
-  /** Keeps what was read for a task available until it has started. */
+  /** Protects each task's blobs from deletion until the task has started. */
   readonly pins: Map<PartIndex, { readonly pin: BlobPin; readonly since: number }>;
   /** Set while `copyAll` runs. */
   copying: Pick<StagingOptions, 'progress' | 'onUnstableFile'> | null;
@@ -69,11 +78,15 @@ interface OpenJob extends PartedJob {
 export class InputReader {
   readonly #options: InputReaderOptions;
   readonly #jobs = new Map<ContentHash, OpenJob>();
-  /** For the jobs whose files are being cut: when each task's part is there, or the cut has ended. */
+  /**
+   * For each job whose files are being cut, a promise per task. It resolves when the task's part is published or the
+   * cut ends.
+   */
   readonly #cuts = new Map<ContentHash, Map<number, PromiseWithResolvers<void>>>();
   readonly #locks = new KeyedMutex();
   readonly #reads = new KeyedLimiter(concurrentReads);
-  readonly #awaited = new Set<Promise<unknown>>();
+  /** The reads that workers are waiting for. The background copy gives way to them. */
+  readonly #urgentReads = new Set<Promise<unknown>>();
   readonly #timer: EarliestTimer;
   readonly #unsubscribe: () => void;
 
@@ -114,38 +127,42 @@ export class InputReader {
   async publish(manifest: ContentHash, task: number, piece: StagedFile | undefined): Promise<void> {
     const { records, signer } = this.#options;
     await records.parts.put(manifest, signPart(signer, manifest, task, piece === undefined ? [] : [piece]));
-    this.#publication(manifest, task)?.resolve();
+    this.#publicationOf(manifest, task)?.resolve();
   }
 
   /** Makes inputs ready to be fetched, and returns their part. Throws an UnreadableInputError if the files are to blame. */
-  async read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
-    const { isCut = false, isPredicted = false } = (await this.#open(of).sources) ?? {};
-    if (task === null || !(isCut || isPredicted)) return this.#read(of, task);
-    await this.#publication(of.manifest, task)?.promise;
-    const isAbandoned = isPredicted || (await this.#wasCutInterrupted(of.manifest, task));
-    const part = isAbandoned ? null : await this.#options.records.parts.get(of.manifest, task);
+  async read(job: PartedJob, task: PartIndex): Promise<SignedPart | null> {
+    const { isCut = false, isPredicted = false } = (await this.#open(job).sources) ?? {};
+    if (task === null || !(isCut || isPredicted)) return this.#read(job, task);
+
+    await this.#publicationOf(job.manifest, task)?.promise;
+    const isAbandoned = isPredicted || (await this.#wasCutInterrupted(job.manifest, task));
+    const part = isAbandoned ? null : await this.#options.records.parts.get(job.manifest, task);
     if (part === null) throw new UnreadableInputError(msg('split.notScanned'), false);
     return part;
   }
 
-  /** The pieces of such a file are not worth running, because their results can never be joined. */
+  /**
+   * Whether the cut of a task's file never finished. Its pieces are then not worth running, since their results cannot
+   * be joined.
+   */
   async #wasCutInterrupted(manifest: ContentHash, task: number): Promise<boolean> {
     if (this.#cuts.has(manifest)) return false;
     return splitFileOf((await this.#options.records.read(manifest))?.splits, task)?.isBeingCut === true;
   }
 
-  #publication(manifest: ContentHash, task: number): PromiseWithResolvers<void> | undefined {
+  #publicationOf(manifest: ContentHash, task: number): PromiseWithResolvers<void> | undefined {
     const tasks = this.#cuts.get(manifest);
     if (tasks?.has(task) === false) tasks.set(task, Promise.withResolvers());
     return tasks?.get(task);
   }
 
-  async #read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
+  async #read(partedJob: PartedJob, task: PartIndex): Promise<SignedPart | null> {
     const { store, clock, absent } = this.#options;
-    const job = this.#open(of);
+    const job = this.#open(partedJob);
     const pin = store.hold();
     const reading = this.#reads.run(job.manifest, () => this.#readPart(job, task, pin));
-    this.#awaited.add(reading);
+    this.#urgentReads.add(reading);
     try {
       const part = await reading;
       job.stop.signal.throwIfAborted();
@@ -162,28 +179,30 @@ export class InputReader {
         throw error instanceof UnreadableInputError ? error : new UnreadableInputError(error.failure.message, false);
       throw await absent.holdJob(job, { task, source: missing });
     } finally {
-      this.#awaited.delete(reading);
+      this.#urgentReads.delete(reading);
     }
   }
 
   /** Resolves once all inputs are copied and recorded, or the job is cancelled. Throws a FailureError. */
   async copyAll(
-    of: PartedJob,
+    partedJob: PartedJob,
     { signal, ...copying }: Pick<StagingOptions, 'progress' | 'onUnstableFile'> & { readonly signal: AbortSignal },
   ): Promise<void> {
     const { store } = this.#options;
-    const job = this.#open(of);
+    const job = this.#open(partedJob);
     job.copying = copying;
     try {
       const { tasks = [] } = (await job.sources) ?? {};
       const sizes = tasks.map((files) => files.reduce((sum, { bytes }) => sum + bytes, 0));
-      job.bytesToCopy = [
-        ...new Map(tasks.flat().map(({ path, bytes }) => [path, job.versions.has(path) ? 0 : bytes])).values(),
-      ].reduce((sum, bytes) => sum + bytes, 0);
+      const uncopiedBytesByPath = new Map(
+        tasks.flat().map(({ path, bytes }) => [path, job.versions.has(path) ? 0 : bytes]),
+      );
+      job.bytesToCopy = [...uncopiedBytesByPath.values()].reduce((sum, bytes) => sum + bytes, 0);
+
       // Large tasks tend to start first.
       const order = [...sizes.entries()].filter(([, bytes]) => bytes > 0).sort(([, one], [, other]) => other - one);
       const copy = async ([task, bytes]: [number, number]): Promise<void> => {
-        await Promise.allSettled(this.#awaited);
+        await Promise.allSettled(this.#urgentReads);
         signal.throwIfAborted();
         const hold = store.hold();
         const part = await this.#readPart(job, task, hold).finally(() => hold.release());
@@ -210,23 +229,27 @@ export class InputReader {
         for (const source of sources) await referenceSource(source, store, options);
         return null;
       }
-      const known = await records.parts.get(job.manifest, task);
-      if (sources.length === 0) return known;
-      const earlier = known === null ? [] : filesOfPart(known);
+      const storedPart = await records.parts.get(job.manifest, task);
+      if (sources.length === 0) return storedPart;
+
+      const signedFiles = storedPart === null ? [] : filesOfPart(storedPart);
       const files: StagedFile[] = [];
-      for (const [at, source] of sources.entries())
-        files.push(
-          await this.#locks.run(`${job.id}/${source.absolute}`, () =>
-            this.#readFile(job, source, earlier[at], options),
-          ),
-        );
-      if (isSameList(files, earlier)) return known;
+      for (const [position, source] of sources.entries()) {
+        const read = (): Promise<StagedFile> => this.#readFile(job, source, signedFiles[position], options);
+        files.push(await this.#locks.run(`${job.id}/${source.absolute}`, read));
+      }
+      if (isSameList(files, signedFiles)) return storedPart;
+
       const part = signPart(signer, job.manifest, task, files);
       await records.parts.put(job.manifest, part);
       return part;
     });
   }
 
+  /**
+   * Makes one input available as a blob: extracts a piece, references the file in place, or copies it. `signed` is the
+   * version that the task's part already promises, if it has one.
+   */
   async #readFile(
     job: OpenJob,
     source: SourceFile,
@@ -235,13 +258,18 @@ export class InputReader {
   ): Promise<StagedFile> {
     const { store, takes, pieces, clock } = this.#options;
     const { piece } = source;
-    const known = signed ?? (piece === undefined ? job.versions.get(source.path) : undefined);
+    const earlierVersion = signed ?? (piece === undefined ? job.versions.get(source.path) : undefined);
     options.signal.throwIfAborted();
-    if (known !== undefined) options.hold.keep([known.hash]);
-    if (known !== undefined && (await store.has(known.hash))) return known;
+    if (earlierVersion !== undefined) {
+      options.hold.keep([earlierVersion.hash]);
+      if (await store.has(earlierVersion.hash)) return earlierVersion;
+    }
+
     const { copy } = (await job.sources) ?? {};
     if (piece !== undefined && piece.type !== 'range') {
-      while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
+      // Waiting for space helps only while some task's inputs are pinned, since those will be released.
+      const hasTaskPins = (): boolean => job.pins.size > (job.pins.has(null) ? 1 : 0);
+      while (hasTaskPins() && !(await takes(freeSpacePerPiece * piece.bytes)))
         await pause(clock, diskPollMs, options.signal);
       const file = await findUnchangedSource(source, store, options);
       const stored = await pieces
@@ -249,13 +277,18 @@ export class InputReader {
         .finally(() => findUnchangedSource(source, store, options));
       return stagedFile(source, stored);
     }
-    if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)))) {
-      const current = known === undefined && piece === undefined ? await this.#withCurrentTime(job, source) : source;
-      const stored = await referenceSource({ ...current, hash: known?.hash ?? current.hash }, store, options);
-      const referenced = known ?? stagedFile(current, stored);
+
+    const readsInPlace =
+      earlierVersion !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)));
+    if (readsInPlace) {
+      const current =
+        earlierVersion === undefined && piece === undefined ? await this.#withCurrentTime(job, source) : source;
+      const stored = await referenceSource({ ...current, hash: earlierVersion?.hash ?? current.hash }, store, options);
+      const referenced = earlierVersion ?? stagedFile(current, stored);
       if (copy === 'never' && piece === undefined) job.versions.set(source.path, referenced);
       return referenced;
     }
+
     const file = await findSource(source, store.statReader);
     const [stored] = unwrapResult(await store.stage([file], { ...options, ...job.copying }));
     assert(stored !== undefined, 'a staged file has a blob');
@@ -264,7 +297,10 @@ export class InputReader {
     return stagedFile(file, stored);
   }
 
-  /** A file of which nothing was read yet is taken as it is now, unless it is being written. Its size must still match. */
+  /**
+   * Accepts a newer modification time for a file that no task has got yet, unless the file is still being written. Its
+   * size must still match.
+   */
   async #withCurrentTime(job: OpenJob, source: SourceFile): Promise<SourceFile> {
     const { store, records } = this.#options;
     const file = await findSource(source, store.statReader);
@@ -280,7 +316,9 @@ export class InputReader {
       if (part !== null) return { ...source, hash: filesOfPart(part).find(({ path }) => path === source.path)?.hash };
     }
     let { modifiedMs } = file;
-    await waitForEntriesToSettle([file], store.statReader, () => (modifiedMs = source.modifiedMs));
+    await waitForEntriesToSettle([file], store.statReader, () => {
+      modifiedMs = source.modifiedMs;
+    });
     return { ...source, modifiedMs };
   }
 
@@ -309,8 +347,10 @@ export class InputReader {
     const { replica, clock } = this.#options;
     const { tasks } = replica.state();
     for (const job of this.#jobs.values()) {
-      const logged = tasks.job(job.id);
-      if (job.copying === null ? logged?.endedAt !== null : logged?.state === 'cancelled') this.#close(job);
+      const loggedJob = tasks.job(job.id);
+      // Only cancellation stops a copy that is in progress.
+      const isOver = job.copying === null ? loggedJob?.endedAt !== null : loggedJob?.state === 'cancelled';
+      if (isOver) this.#close(job);
       for (const [task, { pin, since }] of job.pins) {
         const isWaiting =
           task === null ||

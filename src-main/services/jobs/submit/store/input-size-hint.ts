@@ -12,7 +12,7 @@ import type { SubmissionPlan } from '../plan/submission-plan.ts';
 /** The inputs of a smaller job transfer too quickly to affect placement. */
 const hintBytesMin = 512 * 1_024;
 
-export interface JobFileSummaryDependencies {
+export interface InputSizeHintDependencies {
   readonly self: NodeId;
   readonly replica: Pick<Replica, 'state'>;
   readonly manifests: Pick<ManifestStore, 'read'>;
@@ -20,7 +20,7 @@ export interface JobFileSummaryDependencies {
 
 /** The size of a job's inputs, as a hint for the scheduler. A private job only discloses its totals. */
 export async function inputSizeHint(
-  { self, replica, manifests }: JobFileSummaryDependencies,
+  { self, replica, manifests }: InputSizeHintDependencies,
   { spec, items, places }: Pick<SubmissionPlan, 'spec' | 'items' | 'places'>,
   hash: ContentHash,
   gathered: readonly string[] = [],
@@ -34,10 +34,10 @@ export async function inputSizeHint(
   const { ownBytes, sizes } = summarizeSizes(items.map(bytesOfItem));
   if (sharedBytes + ownBytes * items.length < hintBytesMin) return {};
   if (spec.private === true) return { files: { id: digestOf(hash), sharedBytes, ownBytes } };
-  const listed = sizes !== undefined && state.levels.can.taskSizes ? { sizes } : {};
+  const taskSizes = sizes !== undefined && state.levels.can.taskSizes ? { sizes } : {};
   const id = digestOf(sharedIn ?? sharedChunks ?? filesOf(shared).map((file) => [file.hash, file.at]));
-  // A plan may gather from a job that has left the log.
-  const from = gathered.map((selector) =>
+  // A workflow may gather from a job that has left the log, so a job number is not looked up.
+  const gatheredJobs = gathered.map((selector) =>
     /^\d+$/.test(selector) ? jobId(Number(selector)) : parseJobSelector(state, self, selector, { orDeleted: true }).job,
   );
   return {
@@ -45,9 +45,9 @@ export async function inputSizeHint(
       id,
       sharedBytes,
       ownBytes,
-      ...listed,
+      ...taskSizes,
       ...(places && { places }),
-      ...(from.length === 0 ? {} : { gathered: from }),
+      ...(gatheredJobs.length === 0 ? {} : { gathered: gatheredJobs }),
     },
   };
 }

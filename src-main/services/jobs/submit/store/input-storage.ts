@@ -1,3 +1,7 @@
+/**
+ * Decides whether a job's inputs are copied into the content store or read where they are, by their size and the free
+ * space.
+ */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, failureError } from '../../../../../shared/domain/failure.ts';
@@ -12,19 +16,22 @@ import { filesOfPlan } from '../plan/planned-files.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
-/** Less input is copied in a moment. */
+/** Inputs up to this size are copied before the job starts, since that takes only a moment. */
 const smallInputBytes = 32 * 1_024 ** 2;
+/** Inputs below this size are copied without checking the free space. */
 const uncheckedBytes = 1_024 ** 2;
 
 /** How the inputs of a submission are read. */
 export interface InputStorage {
-  /** The tasks' own files are copied before the job is submitted, copied while it runs, or not at all. */
-  readonly own: 'copy-first' | 'copy-meanwhile' | 'in-place';
+  /**
+   * Whether the tasks' own files are copied before the job is submitted, copied while it runs, or not copied at all.
+   */
+  readonly taskFiles: 'copy-first' | 'copy-meanwhile' | 'in-place';
   readonly isSharedInPlace: boolean;
   readonly isStdinInPlace?: boolean;
 }
 
-export const copyFirst: InputStorage = { own: 'copy-first', isSharedInPlace: false };
+export const copyFirst: InputStorage = { taskFiles: 'copy-first', isSharedInPlace: false };
 
 /** Throws a FailureError if a copy is required and does not fit. */
 export async function chooseInputStorage(
@@ -40,37 +47,38 @@ export async function chooseInputStorage(
   const isStdinInPlace = unsupported === null && !hasWorkspace && stdin?.type === 'file' && stdin.stays === true;
   const isLocal = ({ stored, path }: SelectedFile): boolean =>
     stored === undefined && !(isStdinInPlace && path === stdinStagingPath);
-  const bytesOf = async (files: readonly SelectedFile[], isCut: boolean): Promise<number> => {
-    const local = [...new Map(files.filter(isLocal).map((file) => [file.path, file])).values()];
-    return isCut ? local.reduce((sum, file) => sum + file.bytes, 0) : store.stagingBytes(local, hold);
-  };
+  const uniqueLocalFiles = (files: readonly SelectedFile[]): SelectedFile[] => [
+    ...new Map(files.filter(isLocal).map((file) => [file.path, file])).values(),
+  ];
   if (plan.inputBytes < uncheckedBytes && !noCopy) return copyFirst;
-  const shared = await bytesOf(filesOfPlan({ ...plan, items: [] }), false);
+
+  const sharedBytes = await store.stagingBytes(uniqueLocalFiles(filesOfPlan({ ...plan, items: [] })), hold);
   const inProject = new Set(plan.projectList === undefined ? [] : plan.shared.map(({ path }) => path));
-  const own = await bytesOf(
-    filesOfPlan({ ...plan, shared: [] }).filter(({ path }) => !inProject.has(path)),
-    split !== undefined && split !== 'auto',
-  );
-  // A workspace is updated from the store.
-  const canBeInPlace =
-    unsupported === null && (!hasWorkspace || (plan.spec.workdir === undefined && (noCopy || own > shared)));
-  // Where there is a choice, half of the space is left for tasks and their results.
-  const hasChoice = canBeInPlace && (noCopy || mayReadInPlace);
+  const taskFiles = uniqueLocalFiles(filesOfPlan({ ...plan, shared: [] }).filter(({ path }) => !inProject.has(path)));
+  // Pieces are new blobs, even if the store already has the whole file.
+  const isCut = split !== undefined && split !== 'auto';
+  const taskBytes = isCut
+    ? taskFiles.reduce((sum, file) => sum + file.bytes, 0)
+    : await store.stagingBytes(taskFiles, hold);
+
+  // A workspace is updated from the store, so its files are always copied. Only a job that is not a project can leave
+  // its tasks' own files in place.
+  const workspaceAllowsInPlace = plan.spec.workdir === undefined && (noCopy || taskBytes > sharedBytes);
+  const canBeInPlace = unsupported === null && (!hasWorkspace || workspaceAllowsInPlace);
+  // If the inputs may stay in place, a copy must leave as much space again for tasks and their results.
+  const mayStayInPlace = canBeInPlace && (noCopy || mayReadInPlace);
   const fits = async (bytes: number): Promise<boolean> =>
-    !noCopy && inputReader.hasRoomFor(hasChoice ? 2 * bytes : bytes);
-  const startsEarly = unsupported === null && !isStdinInPlace && own > smallInputBytes && plan.taskCount > 1;
-  if (await fits(shared + own))
-    return { own: startsEarly ? 'copy-meanwhile' : 'copy-first', isSharedInPlace: false, isStdinInPlace };
-  if (hasChoice)
-    return {
-      own: 'in-place',
-      isStdinInPlace,
-      isSharedInPlace: !hasWorkspace && shared > smallInputBytes && !(await fits(shared)),
-    };
-  const message = msg('submit.copyDoesNotFit', { size: byteAmount(shared + own) });
-  throw failureError(
-    'disk-full',
-    message,
-    canBeInPlace ? msg('submit.useNoCopy') : (unsupported?.message ?? msg('files.freeSpace')),
-  );
+    !noCopy && inputReader.hasRoomFor(mayStayInPlace ? 2 * bytes : bytes);
+
+  const startsEarly = unsupported === null && !isStdinInPlace && taskBytes > smallInputBytes && plan.taskCount > 1;
+  if (await fits(sharedBytes + taskBytes))
+    return { taskFiles: startsEarly ? 'copy-meanwhile' : 'copy-first', isSharedInPlace: false, isStdinInPlace };
+  if (mayStayInPlace) {
+    const isSharedInPlace = !hasWorkspace && sharedBytes > smallInputBytes && !(await fits(sharedBytes));
+    return { taskFiles: 'in-place', isStdinInPlace, isSharedInPlace };
+  }
+
+  const message = msg('submit.copyDoesNotFit', { size: byteAmount(sharedBytes + taskBytes) });
+  const hint = canBeInPlace ? msg('submit.useNoCopy') : (unsupported?.message ?? msg('files.freeSpace'));
+  throw failureError('disk-full', message, hint);
 }

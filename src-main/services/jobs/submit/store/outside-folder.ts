@@ -1,4 +1,8 @@
-/** A file that a command moves to a folder outside the one that was sent lands on the worker, and merely looks deleted. */
+/**
+ * Finds out whether a command names a folder outside the one that is sent. A file that the command moves there stays on
+ * the worker, and looks to the submitter as if it had been deleted. The submission record keeps the folder, so that
+ * such a deletion can be told from a real one.
+ */
 import { homedir } from 'node:os';
 import { isAbsolute, parse, resolve } from 'node:path';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
@@ -14,14 +18,14 @@ import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 const homeVariable = /^(~|\$HOME|\$\{HOME\}|%USERPROFILE%|\$env:USERPROFILE)(?=$|[\\/])/i;
 const windowsPath = /^([A-Za-z]:[\\/]|\\\\\w)/;
-/** The arguments of these programs begin with a slash if they are patterns, as in `sed /^#/d`. */
+/** For these programs, an argument that begins with a slash may be a pattern rather than a path, as in `sed /^#/d`. */
 const takesPatterns = /(^|\/)(sed|[gm]?awk|[ef]?grep|perl|ex|ed)$/;
-/** As in `del /q`. */
+/** A switch of a Windows command, such as the `/q` of `del /q`. */
 const windowsSwitch = /^\/[A-Za-z?](:\w+)?$/;
-/** The tasks of a long list are taken to name the same folders. */
+/** Only so many tasks are checked. The others are assumed to name the same folders. */
 const itemsMax = 100;
 
-/** The first such folder that the command or its variables name, or a path in it. */
+/** The first word of the command or its variables that names an outside folder, or a path that does not exist here. */
 export async function outsideFolderOf({ spec, items, sources }: SubmissionPlan): Promise<string | undefined> {
   const words = pathWordsOf(spec.argv);
   const values = Object.values(spec.env).map((text) => ({ text, role: 'argument' }) as const);
@@ -34,12 +38,12 @@ export async function outsideFolderOf({ spec, items, sources }: SubmissionPlan):
   return undefined;
 }
 
-async function isOutsideFolder(text: string, workdir: string, sent: string): Promise<boolean> {
+async function isOutsideFolder(text: string, workdir: string, sentFolder: string): Promise<boolean> {
   if (windowsSwitch.test(text)) return false;
   const expanded = text.replace(homeVariable, () => homedir());
   if (!isAbsolute(expanded) && !/(^|[\\/])\.\.([\\/]|$)/.test(expanded)) return windowsPath.test(text);
   const path = resolve(workdir, expanded);
-  const isInside = path === sent || pathWithin(sent, path) !== null;
+  const isInside = path === sentFolder || pathWithin(sentFolder, path) !== null;
   // On the worker, an absolute path does not lead to the copy of the folder.
   if (isInside && !isAbsolute(expanded)) return false;
   // A folder that is not here may be on the worker.

@@ -1,3 +1,7 @@
+/**
+ * Turns a plan into the job's manifest, and copies into the content store the inputs that are not read later or in
+ * place.
+ */
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
@@ -58,11 +62,14 @@ export async function storePlan(
   }: { readonly store: ContentStore; readonly manifests: ManifestStore; readonly clock: Clock },
   { submitter, storage = copyFirst, patterns = [], onUncopied, ...options }: StorePlanOptions,
 ): Promise<ContentHash> {
-  const unfinished = new Set<string>();
-  const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile: (path: string) => void unfinished.add(path) };
+  const unstableFiles = new Set<string>();
+  const onUnstableFile = (path: string): void => {
+    unstableFiles.add(path);
+  };
+  const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile };
   // Standard input is a temporary file that the command line has just finished.
   const isUsersFile = ({ path }: SelectedEntry): boolean => path !== stdinStagingPath;
-  const settled = (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> =>
+  const waitForWriters = (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> =>
     waitForEntriesToSettle(
       entries.filter((entry) => asStored(entry) === null),
       store.statReader,
@@ -70,14 +77,14 @@ export async function storePlan(
       (file) => plan.awaitsWriters && isUsersFile(file),
     );
 
-  const selected = await settled(plan.shared);
+  const selected = await waitForWriters(plan.shared);
   const isInPlace = (entry: SelectedEntry): boolean =>
     isUsersFile(entry) ? storage.isSharedInPlace : storage.isStdinInPlace === true;
   const referenced = await referenceEntries(selected.filter(isInPlace), store, {
     ...storing,
     isSettled: !storage.isSharedInPlace,
   });
-  const lacking = lackingFolders(plan.shared, options.level);
+  const foldersToCreate = lackingFolders(plan.shared, options.level);
   const shared = [
     ...referenced.entries,
     ...(await storeEntries(
@@ -86,40 +93,37 @@ export async function storePlan(
       storing,
     )),
     ...plan.shared.flatMap((entry) => asStored(entry) ?? []),
-    ...lacking(plan.folders),
+    ...foldersToCreate(plan.folders),
   ];
 
   // An item of a project is among the shared files too, and is read once.
   const inProject = plan.projectList === undefined ? new Map<string, StagedEntry>() : sharedByPath({ shared });
-  const all = plan.items
+  const unstoredFiles = plan.items
     .flatMap(filesOfItem)
-    .filter(({ path, stored, awaited }) => (stored ?? awaited) === undefined && !inProject.has(path));
-  const own = (await settled([...new Map(all.map((file) => [file.path, file])).values()])).filter(
-    (entry) => entry.type === 'file',
+    .filter(({ path, stored, awaited }) => stored === undefined && awaited === undefined && !inProject.has(path));
+  const taskFiles = (
+    await waitForWriters([...new Map(unstoredFiles.map((file) => [file.path, file])).values()])
+  ).filter((entry) => entry.type === 'file');
+  const isReadLater = await readLaterTest(plan, storage);
+  const readLater = new Map(taskFiles.filter(isReadLater).map((file) => [file.path, file]));
+  const patternFolders = await startFoldersOf(readLater.size === 0 ? [] : patterns);
+  const describe = await checkSources([...readLater.values()], store.statReader, (folder) =>
+    patternFolders.has(pathKey(folder)),
   );
-  const isReadLater = await laterFiles(plan, storage);
-  const later = new Map(own.filter(isReadLater).map((file) => [file.path, file]));
-  const named = await namedFolders(later.size === 0 ? [] : patterns);
-  const describe = await checkSources([...later.values()], store.statReader, (folder) => named.has(pathKey(folder)));
-  const ofTasks = new Map(
-    (
-      await storeEntries(
-        own.filter(({ path }) => !later.has(path)),
-        store,
-        storing,
-      )
-    ).map((entry) => [entry.path, entry]),
-  );
-  for (const path of unfinished) options.onUnstableFile?.(path);
+  const readNow = taskFiles.filter(({ path }) => !readLater.has(path));
+  const storedEntries = await storeEntries(readNow, store, storing);
+  const storedTaskFiles = new Map(storedEntries.map((entry) => [entry.path, entry]));
+  for (const path of unstableFiles) options.onUnstableFile?.(path);
 
+  // A task that reads its piece from standard input does not get it as a file too.
   const sentFiles = (item: PlannedItem): readonly SelectedFile[] =>
     filesOfItem(item.input ? { ...item, file: null } : item);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
     sentFiles(item).flatMap((file) =>
-      file.awaited ? [] : (asStored(file) ?? ofTasks.get(file.path) ?? inProject.get(file.path) ?? []),
+      file.awaited ? [] : (asStored(file) ?? storedTaskFiles.get(file.path) ?? inProject.get(file.path) ?? []),
     );
   const sourceOf = (file: SelectedFile): SourceFile[] => {
-    const unread = file.piece === undefined ? later.get(file.path) : file;
+    const unread = file.piece === undefined ? readLater.get(file.path) : file;
     if (unread === undefined || file.stored !== undefined) return [];
     return [describe(file.piece?.isStdin === true ? { ...unread, path: stdinStagingPath, mode: 0o600 } : unread)];
   };
@@ -128,7 +132,8 @@ export async function storePlan(
     sources.length === 0
       ? {}
       : { unread: sources.map(({ path, bytes, piece }) => ({ path, bytes: piece?.bytes ?? bytes })) };
-  const hasUncopied = later.size + referenced.sources.length > 0;
+
+  const hasUncopied = readLater.size > 0 || referenced.sources.length > 0;
   const manifest: JobManifest = {
     version: 1,
     submission: randomUUID(),
@@ -140,20 +145,20 @@ export async function storePlan(
     ...(plan.apply && { returnsEdits: true }),
     ...(plan.projectList && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
-    ...(hasUncopied && storage.own !== 'copy-meanwhile' && { inPlace: true }),
+    ...(hasUncopied && storage.taskFiles !== 'copy-meanwhile' && { inPlace: true }),
     ...(plan.long === undefined ? {} : { long: plan.long }),
     // Other members have no need to know where the files are.
     ...(plan.splits && {
       splits: plan.splits.map((split) => ({ ...split, source: { ...split.source, absolute: '' } })),
     }),
-    items: plan.items.map((item, at): TaskItem => ({
+    items: plan.items.map((item, position): TaskItem => ({
       index: item.index,
       ...(item.file === null ? {} : { file: item.file.path }),
       ...(item.line === null ? {} : { line: item.line }),
       ...(item.named === undefined ? {} : { named: item.named }),
       ...(item.more === undefined ? {} : { more: item.more }),
-      inputs: [...inputsOf(item), ...[item.input ?? []].flat(), ...lacking(item.folders)],
-      ...(item.file?.awaited ? { unread: [item.file.awaited] } : unreadOf(tasks[at])),
+      inputs: [...inputsOf(item), ...(item.input ? [item.input] : []), ...foldersToCreate(item.folders)],
+      ...(item.file?.awaited ? { unread: [item.file.awaited] } : unreadOf(tasks[position])),
     })),
   };
   const owner = plan.spec.private === true ? submitter : null;
@@ -164,15 +169,18 @@ export async function storePlan(
 }
 
 /** The folders in which patterns start to search. A list of plain paths names none. */
-async function namedFolders(patterns: readonly string[]): Promise<ReadonlySet<string>> {
+async function startFoldersOf(patterns: readonly string[]): Promise<ReadonlySet<string>> {
   const starts = patterns.flatMap((pattern) => /^.*?[*?[{]/s.exec(pattern)?.[0] ?? []);
   return new Set((await Promise.all(starts.map((start) => realFolder(dirname(start))))).map(pathKey));
 }
 
 /** Returns a test for the tasks' own files that are read after the job has started. */
-async function laterFiles(plan: SubmissionPlan, { own }: InputStorage): Promise<(file: SelectedFile) => boolean> {
+async function readLaterTest(
+  plan: SubmissionPlan,
+  { taskFiles }: InputStorage,
+): Promise<(file: SelectedFile) => boolean> {
   if (plan.items.some(({ file }) => file?.piece !== undefined)) return () => true;
-  if (own !== 'copy-meanwhile') return () => own === 'in-place';
+  if (taskFiles !== 'copy-meanwhile') return () => taskFiles === 'in-place';
   // Small files are much faster in packs, and a file that another task's result may replace must be copied before that.
   const outputs = await outputsOfOthers(plan, plan.items);
   return ({ bytes, absolute }) => bytes > packedFileBytesMax && !outputs.has(pathKey(absolute));
@@ -181,14 +189,18 @@ async function laterFiles(plan: SubmissionPlan, { own }: InputStorage): Promise<
 /** A file that changed more recently than this may change again without new timestamps. */
 const timestampResolutionMs = 2_500;
 
+/**
+ * Adds a version stamp to each file that has not changed just now. A workspace uses it to skip the files that it
+ * already has.
+ */
 function withVersions(
   staged: readonly StagedEntry[],
   selected: readonly SelectedEntry[],
   now: number,
 ): readonly StagedEntry[] {
   const settledBy = now - timestampResolutionMs;
-  return staged.map((entry, at) => {
-    const file = selected[at];
+  return staged.map((entry, position) => {
+    const file = selected[position];
     const isSettled =
       file?.type === 'file' && file.path === entry.path && file.stored === undefined && file.changedMs < settledBy;
     return isSettled ? { ...entry, version: formatStamp(file, 'version') } : entry;
@@ -198,14 +210,15 @@ function withVersions(
 const asStored = (entry: SelectedEntry): StagedFile | null =>
   entry.type === 'file' && entry.stored !== undefined ? stagedFile(entry, entry.stored) : null;
 
-const isAt = (absolute: string, folder: string, path: string): boolean =>
+const isFileAt = (absolute: string, folder: string, path: string): boolean =>
   absolute === `${folder}/${path}` || composed(join(absolute)) === composed(join(folder, path));
 
 /** Whether every input file is at its own path in the results folder, where a result of that name would replace it. */
 export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean {
   const files = [...shared.filter((entry) => entry.type === 'file'), ...items.flatMap(filesOfItem)];
   return (
-    files.length > 0 && files.every(({ path, absolute }) => path === stdinStagingPath || isAt(absolute, folder, path))
+    files.length > 0 &&
+    files.every(({ path, absolute }) => path === stdinStagingPath || isFileAt(absolute, folder, path))
   );
 }
 
@@ -222,20 +235,23 @@ function lackingFolders(
       present ??= parentsOf(shared.map((entry) => `${entry.path}/`));
       // A command that renames `Scans` to `scans` must not find both.
       folded ??= new Set([...present].map(foldName));
-      return (
-        canAt(level).trees && !folded.has(foldName(path)) && !links.some((link) => path.startsWith(`${link.path}/`))
-      );
+      const isBehindLink = links.some((link) => path.startsWith(`${link.path}/`));
+      return canAt(level).trees && !folded.has(foldName(path)) && !isBehindLink;
     });
 }
 
-/** Where the inputs were read. An empty path stands for one that is no file of the user's. */
+/**
+ * Where the inputs were read: each at its path in `folder`, apart from the exceptions. An exception with an empty
+ * location is not one of the user's files.
+ */
 export async function sourcesOfInputs(plan: SubmissionPlan): Promise<SubmissionRecord['sentFrom']> {
   const { cwd } = plan.sources;
   const folder = await realFolder(cwd);
   const except = new Map<string, string>();
-  for (const { path, absolute, changedMs } of filesOfPlan(plan))
-    // Results that lie on workers have no time of change.
+  for (const { path, absolute, changedMs } of filesOfPlan(plan)) {
+    // Results that are kept on workers have no change time.
     if (path === stdinStagingPath || changedMs === 0) except.set(path, '');
-    else if (!isAt(absolute, folder, path) && !isAt(absolute, cwd, path)) except.set(path, absolute);
+    else if (!isFileAt(absolute, folder, path) && !isFileAt(absolute, cwd, path)) except.set(path, absolute);
+  }
   return { folder, except: [...except] };
 }

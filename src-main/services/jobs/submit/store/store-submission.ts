@@ -1,3 +1,7 @@
+/**
+ * Writes all that a submitter keeps on disk about a job: the manifest with its inputs, the submission record that says
+ * where results go, and the request from which the job can be run again.
+ */
 import { basename, dirname } from 'node:path';
 import type { JobSource } from '../../../../../shared/contract/job-views.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
@@ -23,22 +27,22 @@ type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultsPeer & { readonly jobUploads: JobUploads; readonly followedFiles: FollowedFiles };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
-const manyTasks = 50;
+const inlineResultListsTasksMin = 50;
 
 /** Stores the job's input files and its submission record on disk. Returns the manifest's hash. */
 export async function storeSubmission(
   peer: StoreDependencies,
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
-  { isFollowed: _isFollowed, newOnly = false, ...asked }: CheckedSubmission,
+  { isFollowed: _isFollowed, newOnly = false, ...submission }: CheckedSubmission,
   options: Omit<Parameters<typeof storePlan>[2], 'level' | 'submitter'> & {
     readonly destination: Destination | undefined;
   },
 ): Promise<ContentHash> {
   const { level } = peer.replica.state().levels;
   const existing = await existingPartOf(plan.folder, options.destination?.existing);
-  const missing = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
-  const mount = missing ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
+  const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
+  const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
   const followed = plan.followed && (await peer.followedFiles.publish(plan.followed, options.hold));
   const workspace = plan.workspace && { workspace: { ...plan.workspace, followed } };
   const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, level, submitter: peer.self });
@@ -64,27 +68,27 @@ export async function storeSubmission(
       workflowStartedAt: plan.workflowStartedAt,
       submittedAt: peer.clock.wall(),
       newOnly,
-      isSingle: asked.each.type === 'once' && plan.taskCount === 1,
-      umask: asked.umask,
+      isSingle: submission.each.type === 'once' && plan.taskCount === 1,
+      umask: submission.umask,
       resultsTo,
       sharedIn,
       sharedChunks: sharedChunks?.slice(),
       splits: plan.splits,
-      source: jobSourceOf(plan, asked, peer.jobUploads),
-      expectSmaller: asked.expectSmaller,
+      source: jobSourceOf(plan, submission, peer.jobUploads),
+      expectSmaller: submission.expectSmaller,
       existing,
       mount,
       ...(plan.spec.workdir !== undefined && plan.projectList === undefined && { isProject: true }),
       listsResults: isLongJob(plan),
-      listsFew: plan.taskCount >= manyTasks && canAt(level).resultLists,
+      listsFew: plan.taskCount >= inlineResultListsTasksMin && canAt(level).resultLists,
     }),
-    recordDisks(peer.ledger, asked),
-    peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
+    recordDisks(peer.ledger, submission),
+    peer.submissions.writeRequest(manifest, { ...submission, reused: plan.reused }),
   ]);
   return manifest;
 }
 
-/** What a job with a task for each file, or for each piece of one, works on. */
+/** Describes the inputs of a per-file job for the list of jobs. Undefined for other jobs. */
 function jobSourceOf(
   { items, splits = [] }: SubmissionPlan,
   { cwd, name, recipe }: CheckedSubmission,

@@ -1,3 +1,7 @@
+/**
+ * Handles the files that a command appends to, as with `>> results.csv`. A task that is sent such a file returns it
+ * longer, and only the new lines are added to the user's file.
+ */
 import { isAbsolute, join, posix } from 'node:path';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -12,7 +16,9 @@ import { CommandPathResolver } from './command-path-resolver.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import { gitIgnoredIn } from '../select/input-warnings.ts';
 
-/** Each task gets the whole file and returns it. Beyond this for all tasks together, it is not sent. */
+/**
+ * Each task gets the whole file and returns it. A file is not sent if its size times the number of tasks exceeds this.
+ */
 const sentBytesMax = 256 * 1_024 ** 2;
 
 /** Decides for each file that a job appends to whether it is sent, and what happens to its new lines. */
@@ -33,6 +39,7 @@ export class AppendTargets {
     this.#isGitIgnored = gitIgnoredIn(options.cwd);
   }
 
+  /** The rules for the submission record, which delivery follows. Undefined if the command appends to nothing. */
   record(isSent: (path: string) => boolean): AppendedFiles | undefined {
     if (this.#merged.size + this.#kept.size === 0) return undefined;
     const sent = [...this.#kept].filter(isSent);
@@ -58,20 +65,26 @@ export class AppendTargets {
     for (const path of appended) {
       if (/^(\/dev\/|nul$)/i.test(path)) continue;
       if (read.includes(path)) this.#read.add(path);
-      if (isAbsolute(path) || /^(\.\.|~)\//.test(path)) this.#outside.add(path);
-      else if (path.includes('*')) {
+      if (isAbsolute(path) || /^(\.\.|~)\//.test(path)) {
+        this.#outside.add(path);
+        continue;
+      }
+      if (path.includes('*')) {
+        // Only the shell knows the whole path, so the rule matches by file name.
         if (/[^*]/.test(posix.basename(path))) this.#kept.add(`*/${posix.basename(path)}`);
         for (const other of replaced) this.#replaced.add(replaceBraces(other, () => '*'));
-      } else {
-        const found = taskCount === 0 ? null : await this.#paths.find(path, undefined, false);
-        const file = found === null || 'reason' in found ? null : found;
-        // Each task would write a header of its own.
-        const isNew = found === null && !initialised.includes(path) && (await isMissing(join(this.#options.cwd, path)));
-        (isNew ? this.#merged : this.#kept).add(path);
-        if (file === null) continue;
-        if (this.#isGitIgnored(path, false) || file.bytes * taskCount > sentBytesMax) this.#withheld.add(path);
-        else sent.push(file);
+        continue;
       }
+
+      const found = taskCount === 0 ? null : await this.#paths.find(path, undefined, false);
+      // A new file is not merged if the command may initialise it, because each task would write a header of its own.
+      const isNew = found === null && !initialised.includes(path) && (await isMissing(join(this.#options.cwd, path)));
+      if (isNew) this.#merged.add(path);
+      else this.#kept.add(path);
+
+      if (found === null || 'reason' in found) continue;
+      if (this.#isGitIgnored(path, false) || found.bytes * taskCount > sentBytesMax) this.#withheld.add(path);
+      else sent.push(found);
     }
     return sent;
   }

@@ -83,14 +83,16 @@ export class CommandPathResolver {
     if (target === null) return { path, reason: 'link' };
     const file = toSelectedFile(path, real, found);
     if (looksSecret(file) || (await containsPrivateKey(file))) return { path, reason: 'secret' };
-    const exclusions = (this.#exclusions ??= new Exclusions(cwd, this.#options));
-    const isExcluded = [path, target].some((each) => exclusions.excludedBy(join(cwd, each), false) !== null);
+    this.#exclusions ??= new Exclusions(cwd, this.#options);
+    const exclusions = this.#exclusions;
+    const isExcluded = [path, target].some((candidate) => exclusions.excludedBy(join(cwd, candidate), false) !== null);
     return isExcluded ? { path, reason: 'excluded' } : file;
   }
 
   /** Whether the path is among the entries, holds one of them, or is reached through one that is a link. */
   #isSent(path: string): boolean {
-    const sent = (this.#sent ??= typesByPath(this.#entries));
+    this.#sent ??= typesByPath(this.#entries);
+    const sent = this.#sent;
     const key = keyOf(path);
     return sent.has(key) || foldersAbove(key).some((folder) => sent.get(folder) === 'link');
   }
@@ -109,7 +111,7 @@ const foldersAbove = (path: string): readonly string[] =>
 function typesByPath(entries: readonly SelectedEntry[]): ReadonlyMap<string, SelectedEntry['type']> {
   const types = new Map(entries.map(({ path, type }) => [keyOf(path), type]));
   for (const path of [...types.keys()])
-    for (let above = posix.dirname(path); above !== '.' && !types.has(above); above = posix.dirname(above))
-      types.set(above, 'folder');
+    for (let parent = posix.dirname(path); parent !== '.' && !types.has(parent); parent = posix.dirname(parent))
+      types.set(parent, 'folder');
   return types;
 }

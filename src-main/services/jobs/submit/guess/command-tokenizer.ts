@@ -1,3 +1,6 @@
+/**
+ * Splits a command into words and gives each a role, so that the other files in `guess` can tell which paths it names.
+ */
 import { cmdCommandIndex } from '../../../../windows/cmd-quoting.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import { shellScriptsIn } from '../../../common/shell-scripts.ts';
@@ -5,7 +8,10 @@ import { shellScriptsIn } from '../../../common/shell-scripts.ts';
 /** A word of a command that may name a file. It may still hold placeholders. */
 export interface CommandWord {
   readonly text: string;
-  /** A `glob` is expanded by the shell; a `script` is a placeholder whose value the shell executes. The last two follow `>` and `>>`. */
+  /**
+   * A `glob` is expanded by the shell, and a `script` is a placeholder whose value the shell executes. A `written` word
+   * follows `>`, and an `appended` word follows `>>`.
+   */
   readonly role: 'program' | 'argument' | 'glob' | 'script' | 'written' | 'appended';
   readonly shell?: Shell;
 }
@@ -31,14 +37,16 @@ const beforeProgram = /^(if|then|elif|else|while|until|do|time|exec|env|nohup|[!
  * into words, not interpreted: variables stay unexpanded. The files that a simple command writes to follow its other words.
  */
 export const tokenizeWithTargets = (argv: readonly string[]): readonly CommandWord[] =>
-  withScripts(argv.map((text, at) => ({ text, role: at === 0 ? 'program' : 'argument' })));
+  withScripts(argv.map((text, index) => ({ text, role: index === 0 ? 'program' : 'argument' })));
 
-export const isTarget = ({ role }: CommandWord): boolean => role === 'written' || role === 'appended';
+/** Whether the word is the file after `>` or `>>`. */
+export const isRedirectTarget = ({ role }: CommandWord): boolean => role === 'written' || role === 'appended';
 
+/** Like `tokenizeWithTargets`, without the files that output is redirected to. */
 export const tokenizeCommand = (argv: readonly string[]): readonly CommandWord[] =>
-  tokenizeWithTargets(argv).filter((word) => !isTarget(word));
+  tokenizeWithTargets(argv).filter((word) => !isRedirectTarget(word));
 
-/** The words with one task's values. */
+/** Replaces the placeholders in the words by one task's values. */
 export const expandWords = (words: readonly CommandWord[], task: PlaceholderValues): readonly CommandWord[] =>
   words.flatMap(({ text, role, shell = 'posix' }) => {
     const value = expandPlaceholders(text, task);
@@ -51,8 +59,9 @@ function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
   // A line or cell that is only printed stays text, even if a file happens to have that name.
   const program = words.find(({ role }) => role === 'program')?.text ?? '';
   if (/^(echo|printf)$/.test(program)) return words.filter(({ text }) => !/\{[^{}]*\}/.test(text));
-  const forCmd = cmdCommandIndex(argv);
-  const [script] = forCmd < 0 ? shellScriptsIn(argv) : [{ language: 'cmd', from: forCmd, to: argv.length }];
+  const cmdScriptIndex = cmdCommandIndex(argv);
+  const [script] =
+    cmdScriptIndex < 0 ? shellScriptsIn(argv) : [{ language: 'cmd', from: cmdScriptIndex, to: argv.length }];
   if (script === undefined) return words;
   const parts = argv.slice(script.from, script.to);
   // Windows shells join several arguments into the script, and one that holds spaces is then meant as a single word.
@@ -61,6 +70,7 @@ function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
   return [...words.slice(0, script.from), ...inner, ...words.slice(script.to)];
 }
 
+/** Splits a shell script into words. Comments and here-documents are dropped. */
 export function tokenizeScript(script: string, shell: Shell): readonly CommandWord[] {
   if (/^\{[^{}]*\}$/.test(script) && !/[;\n]/.test(script)) return [{ text: script, role: 'script', shell }];
   const found: CommandWord[] = [];
@@ -73,16 +83,20 @@ export function tokenizeScript(script: string, shell: Shell): readonly CommandWo
       found.push(...withScripts(command), ...targets.splice(0));
       command = [];
     } else if (word !== undefined && previous['output'] !== undefined) {
-      if (!previous['output'].endsWith('&'))
-        targets.push({ text: unquoted(word, shell), role: previous['output'].endsWith('>>') ? 'appended' : 'written' });
+      const redirection = previous['output'];
+      const role = redirection.endsWith('>>') ? 'appended' : 'written';
+      // After `>&` comes a file descriptor.
+      if (!redirection.endsWith('&')) targets.push({ text: unquoted(word, shell), role });
     } else if (word !== undefined && previous['text'] === undefined) {
       const text = unquoted(word, shell);
       const hasProgram = command.some(({ role }) => role === 'program');
       const isProgram = !hasProgram && previous['input'] === undefined && !beforeProgram.test(word);
       const isGlob = /[*?]/.test(word.replace(quoted[shell], ''));
-      command.push({ text, role: isProgram ? 'program' : isGlob ? 'glob' : 'argument' });
-      for (const [, inner, older = ''] of word.matchAll(/\$\(([^()]*)\)|`([^`]*)`/g))
-        found.push(...tokenizeScript(inner ?? older, shell));
+      const argumentRole = isGlob ? 'glob' : 'argument';
+      command.push({ text, role: isProgram ? 'program' : argumentRole });
+      // The word may contain command substitutions.
+      for (const [, inner, inBackticks = ''] of word.matchAll(/\$\(([^()]*)\)|`([^`]*)`/g))
+        found.push(...tokenizeScript(inner ?? inBackticks, shell));
     }
     previous = groups;
   }

@@ -1,3 +1,7 @@
+/**
+ * Guesses a job's inputs from its command, so that `skein run python fit.py data.csv` needs no `--input`. It also gives
+ * hints for paths that the command names but that are not sent.
+ */
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
@@ -7,7 +11,13 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import { candidatePaths, expandWords, isTarget, tokenizeCommand, type CommandWord } from './command-tokenizer.ts';
+import {
+  candidatePaths,
+  expandWords,
+  isRedirectTarget,
+  tokenizeCommand,
+  type CommandWord,
+} from './command-tokenizer.ts';
 import { CommandPathResolver, type WithheldReason } from './command-path-resolver.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import type { WrittenFiles } from './written-files.ts';
@@ -63,7 +73,8 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     for (const file of needed?.files ?? [])
       if ((await paths.find(file.path, task.file, false)) !== null) files.set(file.path, file);
     const folders = [...(job.written?.shared.folders ?? []), ...(needed?.folders ?? [])];
-    for (const word of words.filter((each) => !isTarget(each))) {
+    for (const word of words) {
+      if (isRedirectTarget(word)) continue;
       if (word.role === 'glob' && task.file === undefined && (await paths.matchesUnsent(word.text)))
         withheld.set(word.text, 'glob');
       for (const text of candidatePaths(word)) {
@@ -71,10 +82,14 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
         if (found === null || files.has(found.path) || folders.some(({ path }) => path === found.path)) continue;
         const isOutput = word.role !== 'program' && isDeclaredOutput(found.path, job.outputs, task);
         if ('reason' in found) {
-          if (!isOutput || found.reason !== 'folder') withheld.set(found.path, found.reason);
-        } else if (!isOutput) files.set(found.path, found);
-        // An output that is named after the task's own file is the result of an earlier run, and needs no hint.
-        else if (task.file === undefined) withheld.set(found.path, 'output');
+          const isOutputFolder = isOutput && found.reason === 'folder';
+          if (!isOutputFolder) withheld.set(found.path, found.reason);
+        } else if (!isOutput) {
+          files.set(found.path, found);
+        } else if (task.file === undefined) {
+          // A per-file task gets no hint, since its output is named after its file and is left from an earlier run.
+          withheld.set(found.path, 'output');
+        }
       }
     }
     return [...files.values()];
@@ -88,17 +103,17 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     { index: first?.index ?? 0 },
     job.written?.shared,
   );
-  const isShared = new Set(shared.map(({ path }) => path));
+  const sharedPaths = new Set(shared.map(({ path }) => path));
   const varying = words.filter((word) => varies(word) && word.text !== '{file}');
   const perTask: (readonly SelectedFile[])[] = [];
   const written = job.written?.perTask ?? [];
-  const differ = varying.length > 0 || written.some(({ files }) => files.length > 0);
-  for (let at = 0; differ && at < job.tasks.length; at += tasksAtOnce) {
-    const tasks = job.tasks.slice(at, at + tasksAtOnce);
+  const variesByTask = varying.length > 0 || written.some(({ files }) => files.length > 0);
+  for (let start = 0; variesByTask && start < job.tasks.length; start += tasksAtOnce) {
+    const tasks = job.tasks.slice(start, start + tasksAtOnce);
     const found = await Promise.all(
-      tasks.map((task, offset) => filesOf(expandWords(varying, task), task, written[at + offset])),
+      tasks.map((task, offset) => filesOf(expandWords(varying, task), task, written[start + offset])),
     );
-    perTask.push(...found.map((files) => files.filter(({ path }) => !isShared.has(path))));
+    perTask.push(...found.map((files) => files.filter(({ path }) => !sharedPaths.has(path))));
     // Words that name no file need no I/O, so a long list would otherwise block the event loop.
     await setImmediate();
   }
@@ -110,12 +125,12 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
  * declares nothing.
  */
 function isDeclaredOutput(path: string, outputs: readonly string[], task: PlaceholderValues): boolean {
-  const normal = (text: string): string => posix.normalize(text).replace(/\/$/, '');
+  const normalize = (text: string): string => posix.normalize(text).replace(/\/$/, '');
   return outputs.some((output) => {
     if (/^[*./]*$/.test(output)) return false;
-    const literal = normal(expandPlaceholders(output, task));
+    const literal = normalize(expandPlaceholders(output, task));
     if (`${path}/`.startsWith(`${literal}/`) || literal.startsWith(`${path}/`)) return true;
-    return /[*?[{]/.test(literal) && compileGlobMatcher(normal(expandPattern(output, task)))(path);
+    return /[*?[{]/.test(literal) && compileGlobMatcher(normalize(expandPattern(output, task)))(path);
   });
 }
 

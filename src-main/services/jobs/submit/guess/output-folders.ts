@@ -7,15 +7,18 @@ import { realPath } from '../../../files/paths/real-path.ts';
 import type { WrittenPaths } from './written-paths.ts';
 import type { InputOptions } from '../select/input-files.ts';
 
-interface Found {
+interface ExistingFolder {
   readonly folder: StagedFolder;
   readonly isEmpty: boolean;
 }
 
-/** Finds the folders that exist here and that a command writes into. Its tasks get them, empty. */
+/**
+ * Finds the folders that exist here and that a command writes into. Its tasks get an empty folder of the same name, so
+ * that `-o out/a.png` works on a worker as it does here.
+ */
 export class OutputFolders {
   readonly #options: InputOptions;
-  readonly #found = new Map<string, Promise<Found | null>>();
+  readonly #found = new Map<string, Promise<ExistingFolder | null>>();
   readonly #listings = new Map<string, Promise<ReadonlySet<string>>>();
 
   constructor(options: InputOptions) {
@@ -28,11 +31,14 @@ export class OutputFolders {
       const names = destination.split('/');
       for (let depth = 1; depth <= names.length; depth++) {
         const path = names.slice(0, depth).join('/');
-        if (/(^|\/)(\.{0,2}|\.git)$|[*?:]/.test(path) || created.includes(path)) break;
+        const isUnusable = /(^|\/)(\.{0,2}|\.git)$|[*?:]/.test(path);
+        if (isUnusable || created.includes(path)) break;
+        // The folders above the task's own file exist anyway.
         if (`${ownFile}/`.startsWith(`${path}/`)) continue;
         const found = await this.#find(path);
         if (found === null) break;
         const isRead = read.some((other) => other === path || (/[*?]/.test(other) && other.startsWith(`${path}/`)));
+        // An empty stand-in would give a wrong result if the command may read the folder's files.
         if (!found.isEmpty && (isRead || depth === names.length)) break;
         folders.set(path, found.folder);
       }
@@ -40,13 +46,13 @@ export class OutputFolders {
     return [...folders.values()];
   }
 
-  #find(path: string): Promise<Found | null> {
+  #find(path: string): Promise<ExistingFolder | null> {
     const found = this.#found.get(path) ?? this.#read(path).catch(() => null);
     this.#found.set(path, found);
     return found;
   }
 
-  async #read(path: string): Promise<Found | null> {
+  async #read(path: string): Promise<ExistingFolder | null> {
     const { cwd, statReader } = this.#options;
     if (!(await this.#namesIn(posix.dirname(path))).has(posix.basename(path).toLowerCase())) return null;
     const real = await realPath(join(cwd, path));

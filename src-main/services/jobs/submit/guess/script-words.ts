@@ -1,4 +1,7 @@
-/** Reads the scripts that a command names, to learn where it writes. */
+/**
+ * Reads the shell scripts, Python scripts and Makefile that a command runs, to learn which files and folders it writes
+ * to.
+ */
 import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { toFsPath } from '../../../../os/fs-path.ts';
@@ -19,15 +22,15 @@ export async function withScriptFiles(
   paths: CommandPathResolver,
   seen = new Set<string>(),
 ): Promise<readonly CommandWord[]> {
-  const all: CommandWord[] = [];
-  const inner: CommandWord[] = [];
+  const result: CommandWord[] = [];
+  const scriptWords: CommandWord[] = [];
   let program = '';
   for (const word of words) {
     const { text, role } = word;
     if (role === 'program') program = text;
-    // A script follows its arguments.
-    if (role === 'program' || /^\w+=/.test(text)) all.push(...inner.splice(0));
-    all.push(word);
+    // The words of a script are inserted after its arguments, where the next command begins.
+    if (role === 'program' || /^\w+=/.test(text)) result.push(...scriptWords.splice(0));
+    result.push(word);
     const isSourced = role === 'argument' && /^(\.|source)$/.test(program);
     const isMake = role === 'program' && text === 'make';
     const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
@@ -39,19 +42,24 @@ export async function withScriptFiles(
     if (file === null || 'reason' in file || file.bytes > scriptBytesMax || seen.has(file.path)) continue;
     // A file that cannot be read is reported when it is sent.
     const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
-    if (isPython) inner.push(...appendsOfPython(script));
-    if (!(isMake || isSourced || /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))) continue;
-    const own = tokenizeScript(
+    if (isPython) scriptWords.push(...appendsOfPython(script));
+    const isShellScript = isSourced || /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh');
+    if (!isMake && !isShellScript) continue;
+    const wordsOfFile = tokenizeScript(
       script.replace(ownFolder, () => posix.dirname(text)),
       'posix',
     );
-    if (isMake) inner.push(...appendsOfMakefile(own));
-    else inner.push(...(await withScriptFiles(own, inProject, paths, seen.add(file.path))));
+    if (isMake) scriptWords.push(...appendsOfMakefile(wordsOfFile));
+    else scriptWords.push(...(await withScriptFiles(wordsOfFile, inProject, paths, seen.add(file.path))));
   }
-  return [...all, ...inner];
+  return [...result, ...scriptWords];
 }
 
-/** Make would take a file that it is sent for a target that is up to date. So only logs are named; a pattern is kept, but not sent. */
+/**
+ * The files that a Makefile appends to. Make would treat a file that is sent as a target that is up to date, so only
+ * logs are returned by name. Other files are returned as patterns, which protects them from being replaced but does not
+ * send them.
+ */
 function appendsOfMakefile(words: readonly CommandWord[]): readonly CommandWord[] {
   const isBuilt = (path: string): boolean =>
     path.includes('$') || words.some(({ role, text }) => text === (role === 'written' ? path : `${path}:`));
@@ -62,7 +70,10 @@ function appendsOfMakefile(words: readonly CommandWord[]): readonly CommandWord[
   });
 }
 
-/** `open("name", "a")` in a shell's words. The test stands for a header, which the program may write into a new file. */
+/**
+ * Translates each `open("name", "a")` into the words of `test name >> name`. The `test` marks the file as one that the
+ * program may initialise with a header.
+ */
 const appendsOfPython = (script: string): readonly CommandWord[] =>
   [...script.matchAll(/\bopen\(["']([^"'{}\\\n]+)["'], *(?:mode *= *)?["']a/g)].flatMap(
     ([, text = '']): CommandWord[] => [

@@ -1,4 +1,7 @@
-/** What tasks need in order to write where the command would write locally. */
+/**
+ * Guesses from a command which files it appends to and which folders it writes into. Its tasks need these in order to
+ * write on a worker as the command would locally.
+ */
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
@@ -18,18 +21,19 @@ import type { InputOptions } from '../select/input-files.ts';
 import { OutputFolders } from './output-folders.ts';
 import { withScriptFiles } from './script-words.ts';
 
+/** The event loop gets a turn after this many tasks. */
 const tasksPerTurn = 256;
 
-interface Needed {
+interface WriteTargets {
   /** The files that are appended to. */
   readonly files: readonly SelectedFile[];
   readonly folders: readonly StagedFolder[];
 }
 
 export interface WrittenFiles {
-  readonly shared: Needed;
-  /** What placeholders name, in task order. */
-  readonly perTask: readonly Needed[];
+  readonly shared: WriteTargets;
+  /** The targets whose paths contain placeholders, in task order. */
+  readonly perTask: readonly WriteTargets[];
   readonly appended: Pick<AppendTargets, 'record' | 'remarks'>;
 }
 
@@ -49,35 +53,37 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   const folders = new OutputFolders(options);
   const inProject = (path: string): string =>
     project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);
-  const own = tokenizeWithTargets(argv);
-  const words = await withScriptFiles(own, inProject, new CommandPathResolver(options, []));
-  const all = mapPaths(writtenPathsOf(words, env), (paths) => paths.map(inProject));
+  const commandWords = tokenizeWithTargets(argv);
+  const words = await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
+  const projectPaths = mapPaths(writtenPathsOf(words, env), (paths) => paths.map(inProject));
   const paths = {
-    ...all,
-    destinations: [...all.destinations, ...outputs.map((output) => `${normalizePath(output)}/`)],
+    ...projectPaths,
+    destinations: [...projectPaths.destinations, ...outputs.map((output) => `${normalizePath(output)}/`)],
   };
-  const neededFor = async (written: WrittenPaths, count: number, ownFile?: string): Promise<Needed> => ({
+  const targetsOf = async (written: WrittenPaths, count: number, ownFile?: string): Promise<WriteTargets> => ({
     files: await appended.add(written, namedFiles ? count : 0),
     folders: namedFiles || project !== undefined ? await folders.of(written, ownFile) : [],
   });
 
   const varies = (path: string): boolean => placeholdersIn([path]).length > 0;
-  const isListed = (path: string): boolean => tasks.length > 0 && varies(path) && !path.includes('*');
-  const common = paths.appended.filter((path) => !isListed(path)).map((path) => replaceBraces(path, () => '*'));
-  const shared = await neededFor({ ...paths, appended: common }, job.taskCount);
+  const differsByTask = (path: string): boolean => tasks.length > 0 && varies(path) && !path.includes('*');
+  const sharedAppends = paths.appended
+    .filter((path) => !differsByTask(path))
+    .map((path) => replaceBraces(path, () => '*'));
+  const shared = await targetsOf({ ...paths, appended: sharedAppends }, job.taskCount);
 
   const varying = {
     ...paths,
-    appended: paths.appended.filter(isListed),
+    appended: paths.appended.filter(differsByTask),
     destinations: paths.destinations.filter(varies),
   };
   const hasScripts = words.some(({ role }) => role === 'script');
-  const perTask: Needed[] = [];
+  const perTask: WriteTargets[] = [];
   for (const task of varying.destinations.length === 0 ? [] : tasks) {
     const written = hasScripts
       ? writtenPathsOf(expandWords(words, task), env)
-      : mapPaths(varying, (some) => some.map((path) => posix.normalize(expandPlaceholders(path, task))));
-    const found = await neededFor(written, 1, task.file);
+      : mapPaths(varying, (list) => list.map((path) => posix.normalize(expandPlaceholders(path, task))));
+    const found = await targetsOf(written, 1, task.file);
     perTask.push({
       files: found.files.filter(({ path }) => path !== task.file),
       folders: found.folders.filter((folder) => !shared.folders.includes(folder)),
@@ -87,7 +93,7 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   return { shared, perTask, appended };
 }
 
-const mapPaths = (paths: WrittenPaths, change: (some: readonly string[]) => readonly string[]): WrittenPaths => ({
+const mapPaths = (paths: WrittenPaths, change: (list: readonly string[]) => readonly string[]): WrittenPaths => ({
   appended: change(paths.appended),
   initialised: change(paths.initialised),
   replaced: change(paths.replaced),

@@ -1,3 +1,7 @@
+/**
+ * Implements `--each NAME=VALUES`: a job gets one task for every combination of the lists' values, as in a parameter
+ * sweep.
+ */
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
@@ -12,12 +16,17 @@ interface Dimension {
   readonly values: readonly string[];
 }
 
-const tooMany = (count: number): FailureError =>
+const tooManyTasksError = (count: number): FailureError =>
   failureError('limit-reached', msg('submit.tooManyTasks', { count, max: tasksPerJobMax }), msg('submit.splitJob'));
 
 /** Parses `--each` lists such as `lr=0.1,0.01` and `seed=1-5`. `\,` is a comma within a value. Throws `bad-input`. */
 export function parseDimensions(lists: readonly string[] = []): readonly Dimension[] {
-  const taken = new Set<string>([...placeholderNames, ...Object.keys(pathPlaceholders('')), 'results', 'machine']);
+  const reservedNames = new Set<string>([
+    ...placeholderNames,
+    ...Object.keys(pathPlaceholders('')),
+    'results',
+    'machine',
+  ]);
   return lists.map((text) => {
     const [, name, list = ''] = /^\s*([\p{L}_][\p{L}\p{N}_-]*)\s*=(.*)$/su.exec(text) ?? [];
     const values = list
@@ -26,9 +35,9 @@ export function parseDimensions(lists: readonly string[] = []): readonly Dimensi
       .filter((value) => value !== '');
     if (name === undefined || values.length === 0)
       throw usageError(msg('jobFile.invalidValue', { key: '--each', text }), msg('submit.eachExamples'));
-    if (taken.has(name))
+    if (reservedNames.has(name))
       throw usageError(msg('submit.placeholderTaken', { placeholder: `{${name}}` }), msg('stored.chooseOtherName'));
-    taken.add(name);
+    reservedNames.add(name);
     return { name, values: values.flatMap(expandRange) };
   });
 }
@@ -40,8 +49,8 @@ function expandRange(value: string): readonly string[] {
   if (range?.type !== 'range') return [value];
   const { step = 1, digits = 0 } = range;
   const length = Math.floor((range.to - range.from) / step) + 1;
-  if (length > tasksPerJobMax) throw tooMany(length);
-  return Array.from({ length }, (_, at) => String(range.from + at * step).padStart(digits, '0'));
+  if (length > tasksPerJobMax) throw tooManyTasksError(length);
+  return Array.from({ length }, (_, position) => String(range.from + position * step).padStart(digits, '0'));
 }
 
 /** Repeats each item for every combination of the values. The last list changes fastest, as in GNU Parallel. */
@@ -52,9 +61,10 @@ export function withCombinations<Item extends Pick<TaskItem, 'index' | 'named'>>
   const dimensions = parseDimensions(matrix);
   if (dimensions.length === 0) return items;
   refuseTogether('--each', { '--each-machine': each.type === 'machines', '--each-message': each.type === 'messages' });
-  // A list that is too long for single items has none here.
-  const count = dimensions.reduce((product, { values }) => product * values.length, items.length || tasksPerJobMax + 1);
-  if (count > tasksPerJobMax) throw tooMany(count);
+  // A long job has no items, and already exceeds the limit.
+  const itemCount = items.length > 0 ? items.length : tasksPerJobMax + 1;
+  const count = dimensions.reduce((product, { values }) => product * values.length, itemCount);
+  if (count > tasksPerJobMax) throw tooManyTasksError(count);
   const combined = dimensions.reduce(
     (all, { name, values }) =>
       all.flatMap((item) => values.map((value) => ({ ...item, named: { ...item.named, [name]: value } }))),

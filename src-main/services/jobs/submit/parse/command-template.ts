@@ -1,3 +1,7 @@
+/**
+ * Checks and normalises the placeholders of a command, such as `{}`, `{file}` and a table's `{column}`. Workers fill
+ * them in for each task. An "element" is the file, line or number that one task is for.
+ */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
@@ -45,15 +49,10 @@ const columnsShown = 12;
 
 /** Resolves the placeholders of a submission. Throws `bad-input` for one that has no meaning. */
 export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | null): CommandTemplate {
-  const { each, argv, outputs } = input;
+  const { each } = input;
   // `skein run` has no elements, so braces belong to the command itself.
-  if (table === null && input.isFollowed !== true) checkMissing(input);
-  const template =
-    table !== null
-      ? templateForRows(input, table)
-      : each.type === 'once' || each.type === 'rows'
-        ? { argv, outputs, named: () => undefined, remarks: [] }
-        : templateForElements(input, wholeElement[each.type], each.type);
+  if (table === null && input.isFollowed !== true) checkPlaceholdersHaveValues(input);
+  const template = templateFor(input, table);
   if (input.isFollowed === true) return template;
   // A worker unescapes only the names that its task has a value for.
   const valueless = missingPlaceholders(
@@ -64,6 +63,13 @@ export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | 
   return { ...template, argv: unescaped(template.argv), outputs: unescaped(template.outputs) };
 }
 
+function templateFor(input: TemplateInput, table: ParsedTable | null): CommandTemplate {
+  const { each, argv, outputs } = input;
+  if (table !== null) return templateForRows(input, table);
+  if (each.type === 'once' || each.type === 'rows') return { argv, outputs, named: () => undefined, remarks: [] };
+  return templateForElements(input, wholeElement[each.type], each.type);
+}
+
 /**
  * `{}` stands for the element, unless the command already uses the element's named placeholder: then `{}` belongs to
  * the command, as in `find {file} -exec cat {} +`. A command over files or lines that uses no placeholder gets the
@@ -71,26 +77,27 @@ export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | 
  */
 function templateForElements(
   { argv, outputs, env, split = 'auto' }: TemplateInput,
-  whole: string,
+  elementPlaceholder: string,
   type: keyof typeof wholeElement,
 ): CommandTemplate {
-  const replacing = (value: string) => (text: string) =>
+  const replaceEmptyBraces = (value: string) => (text: string) =>
     replaceBraces(text, (name) => (name === '' ? value : undefined));
-  const isNamed = placeholdersIn(argv).includes(whole.slice(1, -1));
-  const command = argv.map(replacing(isNamed ? '{}' : whole));
-  const results = outputs.map(replacing(whole));
-  const settings = Object.values(env);
-  const isPart = (word: string): boolean => type === 'files' && Object.hasOwn(pathPlaceholders(''), word);
-  const parts = namesInBraces([...command, ...results, ...settings]).filter(isPart);
-  const getsElement = placeholdersIn([...command, ...settings]).some(
-    (word) => isPart(word) || placeholderNames.some((name) => name === word),
+  const namesElement = placeholdersIn(argv).includes(elementPlaceholder.slice(1, -1));
+  const command = argv.map(replaceEmptyBraces(namesElement ? '{}' : elementPlaceholder));
+  const results = outputs.map(replaceEmptyBraces(elementPlaceholder));
+  const envValues = Object.values(env);
+  const isPathPart = (word: string): boolean => type === 'files' && Object.hasOwn(pathPlaceholders(''), word);
+  const pathParts = namesInBraces([...command, ...results, ...envValues]).filter(isPathPart);
+  const getsElement = placeholdersIn([...command, ...envValues]).some(
+    (word) => isPathPart(word) || placeholderNames.some((name) => name === word),
   );
   // A command that does not name its piece of a split file reads it from standard input.
   const appendsElement = !getsElement && split === 'auto' && (type === 'files' || type === 'lines');
   return {
-    ...(appendsElement ? withLastArgument(command, whole) : { argv: command, remarks: [] }),
+    ...(appendsElement ? withLastArgument(command, elementPlaceholder) : { argv: command, remarks: [] }),
     outputs: results,
-    named: ({ file }) => (file === undefined || parts.length === 0 ? undefined : picked(pathPlaceholders(file), parts)),
+    named: ({ file }) =>
+      file === undefined || pathParts.length === 0 ? undefined : pick(pathPlaceholders(file), pathParts),
   };
 }
 
@@ -110,16 +117,16 @@ function withLastArgument(argv: readonly string[], element: string): Pick<Comman
 }
 
 function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: ParsedTable): CommandTemplate {
-  const known = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
+  const columnPlaceholders = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
   const columns = msg('submit.columnList', {
-    columns: known.slice(0, columnsShown).join(', '),
-    more: known.length > columnsShown ? phrase` ${msg('submit.andMore')}` : '',
+    columns: columnPlaceholders.slice(0, columnsShown).join(', '),
+    more: columnPlaceholders.length > columnsShown ? phrase` ${msg('submit.andMore')}` : '',
   });
   const columnIndicesOf = (texts: readonly string[]): ReadonlyMap<string, number> =>
     new Map(
       namesInBraces(texts).flatMap((word) => {
-        const at = findColumn(table, word);
-        return at === null ? [] : [[word, at] as const];
+        const columnIndex = findColumn(table, word);
+        return columnIndex === null ? [] : [[word, columnIndex] as const];
       }),
     );
   const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => findColumn(table, word) !== null);
@@ -133,7 +140,9 @@ function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: P
     argv,
     outputs,
     named: ({ row }) =>
-      row === undefined ? undefined : Object.fromEntries([...columnIndices].map(([word, at]) => [word, row[at] ?? ''])),
+      row === undefined
+        ? undefined
+        : Object.fromEntries([...columnIndices].map(([word, columnIndex]) => [word, row[columnIndex] ?? ''])),
     remarks: [
       ...headerRemarks(table, used),
       ...table.remarks,
@@ -156,10 +165,10 @@ const elementsOf = ({ type }: TemplateInput['each']): { readonly file: boolean; 
   line: ['lines', 'messages', 'machines'].includes(type),
 });
 
-const picked = (values: Readonly<Record<string, string>>, names: readonly string[]): Readonly<Record<string, string>> =>
+const pick = (values: Readonly<Record<string, string>>, names: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(names.map((name) => [name, values[name] ?? '']));
 
-function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
+function checkPlaceholdersHaveValues({ each, argv, outputs, env }: TemplateInput): void {
   const missing = missingPlaceholders([...argv, ...outputs, ...Object.values(env)], elementsOf(each))[0];
   if (missing === undefined) return;
   const option = missing === 'line' ? '--each-line' : '--each-file';

@@ -1,3 +1,4 @@
+/** Expands `{results}`, which stands for the files that `--gather` has collected from earlier jobs. */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { resultsPlaceholder } from '../../../../../shared/domain/allowed-commands.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
@@ -20,14 +21,14 @@ export function expandResultsPlaceholder(
 ): string[] {
   const names = results.map(({ path }) => withLiteralBraces(path));
   const scripts = shellScriptsIn(argv);
-  const isScript = (at: number): boolean =>
-    cmdCommandIndex(argv) >= 0 || scripts.some(({ from, to }) => from <= at && at < to);
+  const isScript = (index: number): boolean =>
+    cmdCommandIndex(argv) >= 0 || scripts.some(({ from, to }) => from <= index && index < to);
   const words = fillCommand((mark) => {
     const marks = (): string[] => names.map((text) => mark({ text, isPath: true }));
-    return argv.flatMap((word, at) => {
+    return argv.flatMap((word, index) => {
       if (word === resultsPlaceholder) return marks();
       // Other programs, such as ssh, get a list that a shell can read.
-      if (!isScript(at)) return replacePlaceholder(word, () => quoteShellCommand(names));
+      if (!isScript(index)) return replacePlaceholder(word, () => quoteShellCommand(names));
       // Like "$@", a quoted "{results}" is still one argument for each name.
       const unquoted = word.replace(
         quotedResults,

@@ -1,3 +1,4 @@
+/** Looks for rows of an `--each-row` table that are probably not data, such as units, totals and notes. */
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 
@@ -18,15 +19,15 @@ export function rowWarnings(rows: readonly TableFileRow[], width: number): reado
   const first = rows[0];
   const last = rows.at(-1);
   // A short row may be a note below the table.
-  const short = rows.find(({ cells }) => cells.length < width);
-  const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));
+  const shortRow = rows.find(({ cells }) => cells.length < width);
+  const paddedRow = rows.find(({ cells }) => cells.some(hasSpacesAround));
   const remarks: Text[] = [];
   if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
     remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
-  if (short !== undefined) remarks.push(msg('submit.tooFewCells', { line: short.line }));
+  if (shortRow !== undefined) remarks.push(msg('submit.tooFewCells', { line: shortRow.line }));
   if (last !== undefined && last !== first && isSum(last))
     remarks.push(msg('submit.looksLikeTotal', { line: last.line }));
-  if (spaced !== undefined) remarks.push(spacesRemark(spaced.line));
+  if (paddedRow !== undefined) remarks.push(spacesRemark(paddedRow.line));
   return remarks;
 }
 
@@ -40,6 +41,6 @@ const isSum = ({ cells }: TableFileRow): boolean =>
 const looksLikeUnitsRow = ({ cells }: TableFileRow, others: readonly TableFileRow[]): boolean =>
   others.length > 1 &&
   cells.some(
-    (cell, at) =>
-      cell.trim() !== '' && !/\d/.test(cell) && others.every((row) => number.test(row.cells[at]?.trim() ?? '')),
+    (cell, column) =>
+      cell.trim() !== '' && !/\d/.test(cell) && others.every((row) => number.test(row.cells[column]?.trim() ?? '')),
   );

@@ -1,3 +1,4 @@
+/** Parses the table of `--each-row`, whose rows become tasks and whose columns become placeholders. */
 import { CsvError, parse } from 'csv-parse/sync';
 import { FailureError, failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { isObject } from '../../../../../shared/domain/json.ts';
@@ -26,8 +27,8 @@ const sampleRows = 200;
 const lineCharsMax = 65_536;
 
 /** Reads CSV, TSV and the like as spreadsheets save them, JSON Lines, and a JSON array of objects. Throws `bad-input`, naming the line. */
-export function readTable(marked: string, hasHeader = true): ParsedTable {
-  const text = stripCodeFence(marked.replace(/^\uFEFF/, ''));
+export function readTable(rawText: string, hasHeader = true): ParsedTable {
+  const text = stripCodeFence(rawText.replace(/^\uFEFF/, ''));
   const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text, hasHeader);
   if (table.rows.length === 0) throw usageError(msg('submit.noRows'), msg('submit.addRowOrNoHeader'));
   if (table.rows.length > tasksPerJobMax) {
@@ -44,9 +45,11 @@ export function readTable(marked: string, hasHeader = true): ParsedTable {
  * 1. Null if there is none.
  */
 export function findColumn({ columns }: ParsedTable, name: string): number | null {
-  const same = columns.flatMap((column, at) => (column === name ? [at] : []));
-  const alike = columns.flatMap((column, at) => (column.toLowerCase() === name.trim().toLowerCase() ? [at] : []));
-  const [found, second] = same.length > 0 ? same : alike;
+  const exactMatches = columns.flatMap((column, index) => (column === name ? [index] : []));
+  const looseMatches = columns.flatMap((column, index) =>
+    column.toLowerCase() === name.trim().toLowerCase() ? [index] : [],
+  );
+  const [found, second] = exactMatches.length > 0 ? exactMatches : looseMatches;
   if (name.trim() === '') return null;
   if (found !== undefined && second !== undefined)
     throw usageError(
@@ -68,38 +71,45 @@ function stripCodeFence(text: string): string {
 }
 
 function csvTable(text: string, hasHeader: boolean): ParsedTable {
-  const [line = '', named] = /^sep=(.)(?:\r\n|\n|\r)/i.exec(text) ?? [];
-  const body = text.slice(line.length);
-  const rows = csvRows(body, named ?? detectSeparator(body), named === undefined ? 0 : 1);
+  // Excel may name the separator in a first line such as `sep=;`.
+  const [separatorLine = '', separator] = /^sep=(.)(?:\r\n|\n|\r)/i.exec(text) ?? [];
+  const body = text.slice(separatorLine.length);
+  const rows = csvRows(body, separator ?? detectSeparator(body), separator === undefined ? 0 : 1);
   if (!hasHeader) return numberedTable(rows);
   const width = Math.max(0, ...rows.slice(0, sampleRows).map(({ cells }) => filledWidth(cells)));
   // A single cell above a table with several columns is the table's title.
-  const title = rows.findIndex(({ cells }) => width < 2 || filledWidth(cells) > 1);
-  const [header, ...others] = rows.slice(Math.max(0, title));
+  const firstWideRow = rows.findIndex(({ cells }) => width < 2 || filledWidth(cells) > 1);
+  const headerIndex = Math.max(0, firstWideRow);
+  const [header, ...dataRows] = rows.slice(headerIndex);
   const columns = (header?.cells ?? []).map((cell) => cell.trim());
-  const long = others.find(({ cells }) => filledWidth(cells) > columns.length);
-  if (long !== undefined)
+  const overlongRow = dataRows.find(({ cells }) => filledWidth(cells) > columns.length);
+  if (overlongRow !== undefined)
     throw usageError(
       msg('submit.tooManyCells', {
-        line: long.line,
-        cells: filledWidth(long.cells),
+        line: overlongRow.line,
+        cells: filledWidth(overlongRow.cells),
         headerLine: header?.line ?? 1,
         columns: columns.length,
       }),
       msg('submit.quoteSeparators'),
     );
-  const above = rows.slice(0, Math.max(0, title)).map(({ cells }) => `“${cells[0] ?? ''}”`);
+  const titles = rows.slice(0, headerIndex).map(({ cells }) => `“${cells[0] ?? ''}”`);
   const remarks: Text[] = [];
-  if (above.length > 0) remarks.push(msg('submit.titleSkipped', { title: above.slice(0, 3).join(', ') }));
-  remarks.push(...rowWarnings(others, filledWidth(columns)));
-  return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), hasHeader, remarks };
+  if (titles.length > 0) remarks.push(msg('submit.titleSkipped', { title: titles.slice(0, 3).join(', ') }));
+  remarks.push(...rowWarnings(dataRows, filledWidth(columns)));
+  return {
+    columns,
+    rows: dataRows.map(({ cells }) => columns.map((_, index) => cells[index] ?? '')),
+    hasHeader,
+    remarks,
+  };
 }
 
 /** Every row is data, and the columns are called 1, 2 and so on. */
 function numberedTable(rows: readonly TableFileRow[]): ParsedTable {
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
-  const columns = Array.from({ length: width }, (_, at) => String(at + 1));
-  const cells = rows.map((row) => columns.map((_, at) => row.cells[at] ?? ''));
+  const columns = Array.from({ length: width }, (_, index) => String(index + 1));
+  const cells = rows.map((row) => columns.map((_, index) => row.cells[index] ?? ''));
   return { columns, rows: cells, hasHeader: false, remarks: rowWarnings(rows, width) };
 }
 
@@ -135,9 +145,9 @@ function csvRows(text: string, delimiter: string, linesAbove: number, to = -1): 
  * separator.
  */
 function isSpaced(text: string, delimiter: string): boolean {
-  const at = text.indexOf(delimiter);
-  const [rest = ''] = at < 0 ? [] : text.slice(at, at + lineCharsMax).split(/[\r\n]/, 1);
-  return at >= 0 && rest.split(delimiter).every((cell, place) => place === 0 || cell.startsWith(' '));
+  const index = text.indexOf(delimiter);
+  const [rest = ''] = index < 0 ? [] : text.slice(index, index + lineCharsMax).split(/[\r\n]/, 1);
+  return index >= 0 && rest.split(delimiter).every((cell, cellIndex) => cellIndex === 0 || cell.startsWith(' '));
 }
 
 /**
@@ -146,12 +156,12 @@ function isSpaced(text: string, delimiter: string): boolean {
  */
 function detectSeparator(text: string): string {
   const readable = separators.flatMap((separator) => {
-    const alike = countConsistentRows(text, separator);
-    return alike === null ? [] : [{ separator, alike }];
+    const consistentRows = countConsistentRows(text, separator);
+    return consistentRows === null ? [] : [{ separator, consistentRows }];
   });
   if (readable.length === 0) return separators.find((separator) => text.includes(separator)) ?? noSeparator;
-  const most = Math.max(...readable.map(({ alike }) => alike));
-  const [best, other] = readable.filter(({ alike }) => alike > 0 && alike === most);
+  const most = Math.max(...readable.map(({ consistentRows }) => consistentRows));
+  const [best, other] = readable.filter(({ consistentRows }) => consistentRows > 0 && consistentRows === most);
   if (best !== undefined && other !== undefined)
     throw usageError(
       msg('submit.ambiguousSeparator', { first: best.separator, second: other.separator }),
@@ -168,8 +178,8 @@ function countConsistentRows(text: string, separator: string): number | null {
   try {
     const widths = csvRows(text, separator, 0, sampleRows).map(({ cells }) => cells.length);
     const counts = [...Map.groupBy(widths, (width) => width)].map(([width, rows]) => (width > 1 ? rows.length : 0));
-    const alike = Math.max(0, ...counts);
-    return alike === 1 && widths.length > 1 ? 0 : alike;
+    const consistentRows = Math.max(0, ...counts);
+    return consistentRows === 1 && widths.length > 1 ? 0 : consistentRows;
   } catch (error) {
     if (error instanceof FailureError) return null;
     throw error;
@@ -193,13 +203,13 @@ function jsonTable(text: string): ParsedTable {
 function jsonLines(text: string): readonly Readonly<Record<string, unknown>>[] {
   return text
     .split(/\r\n|\n|\r/)
-    .flatMap((line, at) => (line.trim() === '' ? [] : [jsonObject(line, msg('jobFile.line', { line: at + 1 }))]));
+    .flatMap((line, index) => (line.trim() === '' ? [] : [jsonObject(line, msg('jobFile.line', { line: index + 1 }))]));
 }
 
 function jsonArray(text: string): readonly Readonly<Record<string, unknown>>[] {
   const list = jsonValue(text, msg('submit.theList'));
-  return (Array.isArray(list) ? list : []).map((entry: unknown, at) =>
-    objectOf(entry, msg('submit.entry', { number: at + 1 })),
+  return (Array.isArray(list) ? list : []).map((entry: unknown, index) =>
+    objectOf(entry, msg('submit.entry', { number: index + 1 })),
   );
 }
 

@@ -11,6 +11,8 @@ import { RecordedResults, type ResultsPeer } from './recorded-results.ts';
 /** How long a stop waits for jobs to be recorded. The rest follows after the next start. */
 const stopGraceMs = 3_000;
 const concurrentJobs = 4;
+/** The progress summary of a job that has done nothing yet. */
+const noProgress = '0,0,0';
 
 interface JobRecorderOptions extends ResultsPeer {
   readonly clock: Clock;
@@ -18,17 +20,22 @@ interface JobRecorderOptions extends ResultsPeer {
 }
 
 /**
- * Copies this machine's jobs into the ledger: when they have ended, when `newOnly` asks, and before they or the machine leave the
- * swarm's log. A job's submission record notes how far that has got, so the jobs of earlier releases need no other migration.
+ * Copies this machine's jobs into the ledger, which remembers finished tasks and their results after the swarm's log
+ * has dropped them. A job is copied when it has ended, when `newOnly` needs it, and before the job or the machine
+ * leaves the log. Its submission record notes how much has been copied, so the jobs of earlier releases need no other
+ * migration.
  */
 export class JobRecorder {
   readonly #options: JobRecorderOptions;
   readonly #mutex = new KeyedMutex();
   readonly #stopping = new AbortController();
-  /** A job is gone from the log by the time that its removal is reported. */
+  /**
+   * This machine's jobs. They are kept here because a job is gone from the log by the time that its removal is
+   * reported.
+   */
   readonly #jobs = new Map<JobId, MutableJob>();
   /** The jobs that may have done more than the ledger knows. */
-  readonly #behind = new Set<JobId>();
+  readonly #unrecorded = new Set<JobId>();
   #unsubscribe: (() => void) | null = null;
 
   constructor(options: JobRecorderOptions) {
@@ -47,7 +54,7 @@ export class JobRecorder {
       this.#stopping.abort();
       void ledger.close();
     });
-    await forEachConcurrently([...this.#behind], concurrentJobs, (id) => this.#record(id).catch(this.#warn));
+    await forEachConcurrently([...this.#unrecorded], concurrentJobs, (id) => this.#record(id).catch(this.#warn));
     cancel();
     this.#stopping.abort();
     await ledger.close();
@@ -55,9 +62,9 @@ export class JobRecorder {
 
   /** Resolves when the ledger has all that the jobs with this command have done. Throws on disk errors. */
   async catchUp(command: string): Promise<void> {
-    for (const id of [...this.#behind]) {
+    for (const id of [...this.#unrecorded]) {
       const job = this.#jobs.get(id);
-      if (job !== undefined && identityOf(job.spec).command === command) await this.#record(id, true);
+      if (job !== undefined && identityOf(job.spec).command === command) await this.#record(id, { isForNewOnly: true });
     }
   }
 
@@ -95,7 +102,14 @@ export class JobRecorder {
         void this.#record(id)
           .catch(this.#warn)
           .then(() => this.#untrack(id));
-    const jobs = [...tasks.records()].filter((job) => this.#jobs.get(job.id) !== job && this.#track(job.id));
+
+    const jobs: MutableJob[] = [];
+    for (const job of tasks.records()) {
+      const isTracked = this.#jobs.get(job.id) === job;
+      if (!isTracked && this.#track(job.id)) jobs.push(job);
+    }
+
+    // Lookups in the ledger wait for the jobs of releases that had none. Other ended jobs are recorded afterwards.
     const ended: JobId[] = [];
     const migrate = async ({ id, manifest }: MutableJob): Promise<void> => {
       const record = await submissions.read(manifest);
@@ -110,31 +124,34 @@ export class JobRecorder {
     );
   }
 
+  /** Marks a job as possibly ahead of the ledger. Returns false if it is not a job of this machine. */
   #track(id: JobId): boolean {
     const job = this.#options.replica.state().tasks.record(id);
     if (job?.submitter !== this.#options.self) return false;
     this.#jobs.set(id, job);
-    this.#behind.add(id);
+    this.#unrecorded.add(id);
     return true;
   }
 
   #untrack(id: JobId): void {
     if (this.#options.replica.state().tasks.job(id) !== null) return;
     this.#jobs.delete(id);
-    this.#behind.delete(id);
+    this.#unrecorded.delete(id);
   }
 
   #isSettled(id: JobId): boolean {
     return this.#jobs.get(id)?.endedAt !== null && (this.#options.delivery.stateOf(id)?.pending ?? 0) === 0;
   }
 
-  #record(id: JobId, isAsked = false): Promise<void> {
+  #record(id: JobId, { isForNewOnly = false } = {}): Promise<void> {
     const { submissions } = this.#options;
     const { signal } = this.#stopping;
     return this.#mutex.run(String(id), async () => {
       const job = this.#jobs.get(id);
       const record = job === undefined || signal.aborted ? null : await submissions.read(job.manifest);
       if (job === undefined || record === null) return;
+
+      // A summary of the job's progress. If it equals the stored one, the ledger is up to date.
       const progressOf = (): string =>
         [
           job.counts.succeeded,
@@ -143,17 +160,18 @@ export class JobRecorder {
           ...(record.settlement?.isUndone === true ? ['undone'] : []),
         ].join();
       const progress = progressOf();
-      if (progress !== (record.inLedger ?? '0,0,0')) {
-        // A single command that left no files is of no interest later, unless `newOnly` asks for it while it is in the log.
-        // One that is on record must be kept current, or `newOnly` would compare with an earlier run.
+      if (progress !== (record.inLedger ?? noProgress)) {
+        // A single command that left no files is not recorded, unless `newOnly` asks for it while it is in the log. But
+        // if the ledger already knows the command, it must be kept current, or `newOnly` would compare with an earlier
+        // run.
         const isOneOff =
-          !isAsked && record.isSingle === true && record.newOnly === false && record.delivered.size === 0;
+          !isForNewOnly && record.isSingle === true && record.newOnly === false && record.delivered.size === 0;
         if (isOneOff && !(await this.#options.ledger.tasks.knows(identityOf(job.spec).command))) return;
         const recorded = await RecordedResults.of(this.#options, job);
         if (recorded !== null) await recordJob(this.#options, recorded, signal);
         await submissions.recordInLedger(job.manifest, progress);
       }
-      if (job.endedAt !== null && this.#jobs.get(id) === job && progress === progressOf()) this.#behind.delete(id);
+      if (job.endedAt !== null && this.#jobs.get(id) === job && progress === progressOf()) this.#unrecorded.delete(id);
     });
   }
 

@@ -1,3 +1,4 @@
+/** Converts one job's tasks and results into entries of the ledger. `JobRecorder` decides when. */
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Task } from '../../../../core/tasks/job.ts';
@@ -15,20 +16,22 @@ import type { RecordedResults, ResultsPeer } from './recorded-results.ts';
 export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, signal: AbortSignal): Promise<void> {
   const { store, ledger } = peer;
   const { run, manifest, record, spec } = recorded;
+  // Tasks are recorded only if `newOnly` could compare a later run with them. Result files are always recorded.
   const isComparable =
     manifest !== null &&
     manifest.stdin === undefined &&
     spec.handOn !== 'only' &&
     (record.isProject !== true || record.newOnly === true);
   using hold = store.hold();
-  if (isComparable)
-    hold.keep(
-      smallFilesOf([...manifest.shared, ...manifest.items.flatMap(({ inputs }) => inputs)]).map(({ hash }) => hash),
-    );
+  if (isComparable) {
+    const inputs = [...manifest.shared, ...manifest.items.flatMap((item) => item.inputs)];
+    hold.keep(smallFilesOf(inputs).map(({ hash }) => hash));
+  }
+
   const describe = isComparable ? await taskDescriber(peer, recorded, manifest) : null;
   for (const batch of recorded.tasks()) {
     signal.throwIfAborted();
-    const read = await Promise.all(
+    const outcomes = await Promise.all(
       // Each task is copied, because it may end while its results are read.
       batch.map(async ({ ...task }) => {
         const found = await recorded.ofTask(task);
@@ -40,10 +43,10 @@ export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, si
       }),
     );
     await ledger.files.add(
-      read.flatMap(({ files }) => files),
+      outcomes.flatMap(({ files }) => files),
       'earlier',
     );
-    const tasks = read.flatMap(({ done }) => (done ? [done] : []));
+    const tasks = outcomes.flatMap(({ done }) => (done ? [done] : []));
     const hashed = await ownHashes(
       store,
       tasks.flatMap(([, { inputs = [] }]) => inputs),
@@ -76,24 +79,22 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
     const { index } = task;
     const item = taskItemAt(manifest, index);
     const split = splitFileOf(record.splits, index);
+    if (item === undefined) return null;
     // The first piece stands for the whole file, once it holds the joined results.
-    if (
-      item === undefined ||
-      (split !== undefined && (index !== split.first || !record.joined.has(decidingAttemptName(task))))
-    )
-      return null;
-    // A success that the user has had repeated no longer counts.
+    if (split !== undefined && (index !== split.first || !record.joined.has(decidingAttemptName(task)))) return null;
+
+    // An earlier success no longer counts if the user has retried the task.
     if (task.state !== 'succeeded')
       return task.attempts.some(({ state }) => state === 'succeeded')
         ? [keyOf(item), { run, index, mayExpire, results: 'unknown' }]
         : null;
     const inputs = split === undefined ? await submissions.parts.inputsOf(job.manifest, index, item) : [];
-    // Nor does one that is undone, and the rows that it had replaced are back.
+    // A success that the user has undone does not count either, and the rows that it had replaced are back.
     if (record.settlement?.isUndone === true)
       return [keyOf(item), { run, index, mayExpire, results: 'unknown', inputs, appended: superseded.get(index) }];
     const appended = record.appendOffsets.textsOf(index);
-    const made = new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
-    const missing = literalOutputs(spec.outputs, item).filter((name) => !made.has(name));
+    const resultPaths = new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
+    const missing = literalOutputs(spec.outputs, item).filter((name) => !resultPaths.has(name));
     return [
       keyOf(item),
       {

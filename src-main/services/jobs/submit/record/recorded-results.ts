@@ -1,3 +1,4 @@
+/** Reads where the results of this machine's jobs were delivered, and finds their current files on disk. */
 import { join } from 'node:path';
 import { inBatches } from '../../../../../shared/domain/collections.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
@@ -31,6 +32,7 @@ import type { SubmissionHistory, SubmissionRecords } from '../../../files/result
 import type { Replica } from '../../../replica/replica.ts';
 import { spellingOf } from '../../../files/results/result-spelling.ts';
 
+/** The parts of the node that are needed to look up earlier results. */
 export interface ResultsPeer {
   readonly self: NodeId;
   readonly replica: Replica;
@@ -90,8 +92,11 @@ export class RecordedResults {
     const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
-    const own = await delivery.ownFolder({ ...job, record }, { index: task.index, failed });
-    return withAppendMarks(placedResults(this, task.index, own, await spellingOf(this).ofEntries(entries)), record);
+    const taskFolder = await delivery.ownFolder({ ...job, record }, { index: task.index, failed });
+    return withAppendMarks(
+      placedResults(this, task.index, taskFolder, await spellingOf(this).ofEntries(entries)),
+      record,
+    );
   }
 }
 
@@ -103,16 +108,20 @@ export async function locateResult({ store, ledger }: ResultsPeer, result: TaskR
   const { run, entry } = result;
   const candidates = [...otherNamesOf(result), entry.path].map((name) => join(run.folder, name));
   const stats = await statEach(store.statReader, candidates);
-  const files = candidates.flatMap((path, at) =>
-    stats[at]?.type === 'file' ? toSelectedFile(entry.path, path, stats[at]) : [],
+  const files = candidates.flatMap((path, index) =>
+    stats[index]?.type === 'file' ? toSelectedFile(entry.path, path, stats[index]) : [],
   );
   const intact = files.find((file) => isUnmodifiedResult(result, file));
   if (intact !== undefined) return intact;
-  // A job of an earlier swarm may have had the same number.
+
+  // A renamed result has its job's number in its name, but a job of an earlier swarm may have had the same number.
   const renamed = await ledger.files.at(
     files.flatMap(({ absolute }) => (absolute === targetOf(result) ? [] : absolute)),
   );
-  for (const file of files.filter(({ absolute }) => (renamed.get(absolute)?.[0]?.run ?? run).id === run.id))
+  for (const file of files) {
+    const lastWriter = renamed.get(file.absolute)?.[0]?.run ?? run;
+    if (lastWriter.id !== run.id) continue;
     if (file.changedMs >= run.submittedAt || (await isSameFile(file.absolute, entry, store))) return file;
+  }
   return null;
 }

@@ -1,3 +1,7 @@
+/**
+ * Answers from the ledger whether files on this machine are results of earlier jobs, so that planning can tell them
+ * from the user's own files.
+ */
 import { join } from 'node:path';
 import type { Run } from '../../../../formats/ledger.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -13,7 +17,9 @@ export const withoutRenameSuffix = (path: string): string => path.replace(rename
 
 const namesOf = ({ absolute }: SelectedFile): string[] => [...new Set([absolute, withoutRenameSuffix(absolute)])];
 
-/** Recognises which of some files were created by certain jobs of this machine. */
+/**
+ * The results that the chosen runs delivered to a set of files. It is loaded once, so that its tests are synchronous.
+ */
 export class ResultIndex {
   readonly #byPath = new Map<string, readonly PlacedResult[]>();
 
@@ -67,28 +73,31 @@ export class ResultIndex {
   }
 }
 
-/** The files that are unedited results whose own name a later run has taken. A new result may have such a name too. */
+/**
+ * Finds the unedited results that were saved under another name, and whose original name a later run has since taken.
+ * The name alone does not tell, because the newest result may have been renamed too.
+ */
 export async function findSuperseded(
   { ledger }: Pick<ResultsPeer, 'ledger'>,
   files: readonly SelectedFile[],
 ): Promise<ReadonlySet<SelectedFile>> {
-  const suspects = files.filter(({ absolute }) => renameSuffix.test(absolute));
-  if (suspects.length === 0) return new Set();
-  const found = await ledger.files.at(suspects.flatMap(namesOf));
+  const renamedFiles = files.filter(({ absolute }) => renameSuffix.test(absolute));
+  if (renamedFiles.length === 0) return new Set();
+  const found = await ledger.files.at(renamedFiles.flatMap(namesOf));
   const rivalsOf = ({ absolute }: SelectedFile) => found.get(withoutRenameSuffix(absolute)) ?? [];
   const otherPaths = (result: PlacedResult): string[] =>
     otherNamesOf(result).map((name) => join(result.run.folder, name));
-  const renamed = await ledger.files.at(suspects.flatMap(rivalsOf).flatMap(otherPaths));
+  const renamed = await ledger.files.at(renamedFiles.flatMap(rivalsOf).flatMap(otherPaths));
   const hasOwnName = (result: PlacedResult): boolean =>
     !otherPaths(result).some((path) => renamed.get(path)?.[0]?.run.id === result.run.id);
   const isSuperseded = (file: SelectedFile): boolean => {
     const result = found
       .get(file.absolute)
-      ?.find((each) => isUnmodifiedResult(each, file) && targetOf(each) !== file.absolute);
+      ?.find((candidate) => isUnmodifiedResult(candidate, file) && targetOf(candidate) !== file.absolute);
     return (
       result !== undefined &&
       rivalsOf(file).some((rival) => rival.run.submittedAt > result.run.submittedAt && hasOwnName(rival))
     );
   };
-  return new Set(suspects.filter(isSuperseded));
+  return new Set(renamedFiles.filter(isSuperseded));
 }

@@ -1,3 +1,7 @@
+/**
+ * A folder often holds results of earlier jobs beside the real inputs. This planning step decides, file by file, which
+ * version a task gets, and which files are leftovers that are not sent.
+ */
 import { basename, dirname, join, resolve } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
@@ -33,82 +37,89 @@ export async function withCurrentInputs(
 ): Promise<SubmissionPlan> {
   const { newOnly, workflow, skipOwnResults, each } = submission;
   const isCleanRun = newOnly === true || workflow !== undefined;
-  const skipsOwn = isCleanRun || (skipOwnResults === true && each.type === 'files');
+  const skipsOwnResults = isCleanRun || (skipOwnResults === true && each.type === 'files');
   const matched = submission.project === undefined ? filesOfPlan(plan) : plan.items.flatMap(({ file }) => file ?? []);
   const superseded = await findSuperseded(
     peer,
     matched.filter(({ path }) => !plan.namedPaths.has(path)),
   );
-  if (upstream.length === 0 && !skipsOwn && superseded.size === 0) return plan;
-  const isGathered = new Set(gathered);
-  const selected = filesOfPlan(plan).filter((file) => !isGathered.has(file));
+  if (upstream.length === 0 && !skipsOwnResults && superseded.size === 0) return plan;
+  const gatheredSet = new Set(gathered);
+  const selected = filesOfPlan(plan).filter((file) => !gatheredSet.has(file));
   if (selected.length === 0) return plan;
 
   const cwd = await realFolder(resolve(submission.cwd));
   const stdin = submission.stdin?.type === 'file' ? [submission.stdin.path] : [];
   const patterns = [...submission.inputs, ...(each.type === 'files' ? each.globs : []), ...stdin];
-  const absolute = patterns.map((pattern) => resolve(cwd, pattern));
-  const named = new Set((await Promise.all(absolute.map(realFolder))).map(pathKey));
-  const overlay = await UpstreamOverlay.of(peer, upstream, absolute, selected);
+  const absolutePatterns = patterns.map((pattern) => resolve(cwd, pattern));
+  const namedKeys = new Set((await Promise.all(absolutePatterns.map(realFolder))).map(pathKey));
+  const overlay = await UpstreamOverlay.of(peer, upstream, absolutePatterns, selected);
   const ownResults = await ResultIndex.of(
     peer,
-    skipsOwn ? selected : [],
+    skipsOwnResults ? selected : [],
     (run) => isSameJob(run, identityOf(plan.spec)) || workflow?.jobNames.includes(run.name) === true,
   );
   const gatheredByPath = new Map(gathered.map((file) => [file.path, file]));
   const skipped = new Set<string>();
-  const isWholeFolder = projectOf(submission)?.isFiltered === true;
+  const isProject = projectOf(submission)?.isFiltered === true;
 
   /** A result may be state that the next run builds on, if the submission names it or a folder that contains it. */
   const isStateFile = (file: SelectedFile): boolean => {
-    const folder = namedFolderOf(file, named);
-    if (!isCleanRun || folder === null) return !isCleanRun;
+    if (!isCleanRun) return true;
+    const folder = namedFolderOf(file, namedKeys);
+    if (folder === null) return false;
     const name = pathWithin(plan.folder, file.absolute) ?? file.path;
     return folder !== cwd || literalOutputs(plan.spec.outputs, { index: 0 }).includes(name);
   };
-  const current = (file: SelectedFile, isElement = false): readonly SelectedFile[] => {
+
+  /** The version of a file to send, or undefined to leave it out. An element is a file that has a task of its own. */
+  const versionToSend = (file: SelectedFile, use: 'element' | 'input'): SelectedFile | undefined => {
+    const isElement = use === 'element';
     const result = gatheredByPath.get(file.path);
-    if (result !== undefined) return [result];
+    if (result !== undefined) return result;
     if (!isElement && appendRuleFor(plan.appended, file.path) === 'merged') {
       if (!file.path.endsWith('.log')) overlay.requireInPlace(file);
-      return [file];
+      return file;
     }
     // A project is sent as it is, with the results of earlier runs.
-    if (isWholeFolder && !isElement) return [overlay.currentVersionOf(file)];
-    const selectedBy = selectionOf(file, named);
+    if (isProject && !isElement) return overlay.currentVersionOf(file);
+
+    const selectedBy = howSelected(file, namedKeys);
     if (selectedBy === 'path' || plan.namedPaths.has(file.path)) overlay.requireWhole(file);
     const resolved = overlay.resolve(file, selectedBy);
-    if (typeof resolved === 'object') return [resolved];
-    if (resolved === 'duplicate') return [];
-    const isOwn =
-      selectedBy !== 'path' &&
-      ownResults.find(file) !== undefined &&
-      (isElement || !(isStateFile(file) || isUpdatedInPlace(plan, file.path)));
+    if (typeof resolved === 'object') return resolved;
+    if (resolved === 'duplicate') return undefined;
+
+    const isOwnResult = selectedBy !== 'path' && ownResults.find(file) !== undefined;
+    const isUnwantedResult = isOwnResult && (isElement || !(isStateFile(file) || isUpdatedInPlace(plan, file.path)));
     const isSetAside = superseded.has(file) && (isElement ? selectedBy !== 'path' : selectedBy === 'match');
-    if (resolved === undefined && !isOwn && !isSetAside) return [file];
+    if (resolved === undefined && !isUnwantedResult && !isSetAside) return file;
     if (!plan.namedPaths.has(file.path)) skipped.add(file.path);
-    return [];
+    return undefined;
   };
 
-  const shared = plan.shared.flatMap((entry): SubmissionPlan['shared'] =>
-    entry.type === 'file' ? current(entry) : [entry],
-  );
+  const shared = plan.shared
+    .map((entry) => (entry.type === 'file' ? versionToSend(entry, 'input') : entry))
+    .filter((entry) => entry !== undefined);
   const sent = new Set(shared.map(({ path }) => path));
   const withheld = plan.shared.flatMap(({ path }) => (plan.namedPaths.has(path) && !sent.has(path) ? path : []));
+
   let items = plan.items.flatMap((item): PlannedItem[] => {
-    const [file] = item.file === null ? [null] : current(item.file, true);
+    const file = item.file === null ? null : versionToSend(item.file, 'element');
     if (file === undefined) return [];
-    return [
-      { ...item, file, ...(item.namedFiles && { namedFiles: item.namedFiles.flatMap((each) => current(each)) }) },
-    ];
+    const namedFiles = item.namedFiles?.flatMap((namedFile) => versionToSend(namedFile, 'input') ?? []);
+    return [{ ...item, file, ...(namedFiles && { namedFiles }) }];
   });
   if (newOnly === true) {
     const outputs = await outputsOfOthers(plan, items);
     const isOutput = ({ file }: PlannedItem): boolean =>
-      file !== null && outputs.has(pathKey(withoutRenameSuffix(file.absolute))) && selectionOf(file, named) !== 'path';
+      file !== null &&
+      outputs.has(pathKey(withoutRenameSuffix(file.absolute))) &&
+      howSelected(file, namedKeys) !== 'path';
     for (const { file } of items.filter(isOutput)) skipped.add(file?.path ?? '');
     items = items.filter((item) => !isOutput(item));
   }
+
   const names = formatNameList([...skipped]);
   if (items.length === 0 && plan.items.length > 0)
     throw failureError('not-found', msg('submit.onlyEarlierResults', { names }), msg('submit.giveFullName'));
@@ -129,28 +140,28 @@ export async function withCurrentList(peer: ResultsPeer, submission: CheckedSubm
   const gathered = (await gatheredFiles(peer, upstream)).find((file) => file.path === path);
   if (gathered !== undefined) return { ...submission, list: { ...list, path: gathered.absolute } };
   const real = await realPath(resolve(cwd, list.path)).catch(() => null);
-  const [found] = real === null ? [] : await peer.store.statReader.stat([real]);
-  if (real === null || found?.type !== 'file') return submission;
-  const file = toSelectedFile(path, real, found);
+  const [stat] = real === null ? [] : await peer.store.statReader.stat([real]);
+  if (real === null || stat?.type !== 'file') return submission;
+  const file = toSelectedFile(path, real, stat);
   const current = (await UpstreamOverlay.of(peer, upstream, [], [file])).resolve(file, 'path');
   return typeof current === 'object' ? { ...submission, list: { ...list, path: current.absolute } } : submission;
 }
 
-function selectionOf(file: SelectedFile, named: ReadonlySet<string>): SelectedBy {
-  if (named.has(pathKey(file.absolute))) return 'path';
-  return namedFolderOf(file, named) === null ? 'match' : 'folder';
+function howSelected(file: SelectedFile, namedKeys: ReadonlySet<string>): SelectedBy {
+  if (namedKeys.has(pathKey(file.absolute))) return 'path';
+  return namedFolderOf(file, namedKeys) === null ? 'match' : 'folder';
 }
 
 /** The innermost folder that contains the file and is named by the submission. */
-function namedFolderOf({ absolute }: SelectedFile, named: ReadonlySet<string>): string | null {
+function namedFolderOf({ absolute }: SelectedFile, namedKeys: ReadonlySet<string>): string | null {
   for (let folder = dirname(absolute); basename(folder) !== ''; folder = dirname(folder))
-    if (named.has(pathKey(folder))) return folder;
+    if (namedKeys.has(pathKey(folder))) return folder;
   return null;
 }
 
 /**
- * The files that tasks declare as outputs, except each task's own input. Unlike the records of earlier jobs, this
- * information cannot be lost.
+ * The `pathKey`s of the files that tasks declare as outputs, except each task's own input. This identifies results even
+ * if the ledger has no record of them.
  */
 export async function outputsOfOthers(
   plan: SubmissionPlan,

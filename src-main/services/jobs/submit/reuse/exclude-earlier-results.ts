@@ -10,32 +10,35 @@ import type { ResultsPeer } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 
 /**
- * Does not send a file that the command names if an earlier run of that command created it and nobody has edited it since. It is the
- * command's destination, and programs such as ffmpeg refuse to write one that exists.
+ * The planning step that leaves out a file which the command names, if an earlier run of that command created it and
+ * nobody has edited it since. Such a file is the command's destination, and programs such as ffmpeg refuse to overwrite
+ * one.
  */
 export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
   if (plan.namedPaths.size === 0) return plan;
   const named = filesOfPlan({ ...plan, shared: plan.shared.filter(({ path }) => plan.namedPaths.has(path)) });
-  const earlier = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);
+  const earlierResults = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);
   const resultOf = (entry: SelectedEntry) =>
     entry.type === 'file' && plan.namedPaths.has(entry.path) && !isUpdatedInPlace(plan, entry.path)
-      ? earlier.find(entry)
+      ? earlierResults.find(entry)
       : undefined;
 
   const withheld = new Set(plan.shared.filter((entry) => resultOf(entry) !== undefined));
   const items = plan.items.map((item) => {
     // With `cp {from} {to}`, the result of one row may be the input of another.
     const namedFiles = item.namedFiles?.filter((file) => {
-      const madeFor = resultOf(file)?.argv;
-      return madeFor === undefined || madeFor !== hashOfArgv(plan.spec, valuesOfItem(item));
+      const producerArgvHash = resultOf(file)?.argv;
+      return producerArgvHash === undefined || producerArgvHash !== hashOfArgv(plan.spec, valuesOfItem(item));
     });
     return namedFiles === undefined ? item : { ...item, namedFiles };
   });
-  const repeated = plan.items.flatMap(({ file }) => (file !== null && earlier.find(file) ? file.path : []));
+  const resultsWithTasks = plan.items.flatMap(({ file }) =>
+    file !== null && earlierResults.find(file) ? file.path : [],
+  );
   const remarks = [
     ...plan.remarks,
     ...withheldRemark([...withheld].map(({ path }) => path)),
-    ...repeatedRemark(repeated),
+    ...repeatedRemark(resultsWithTasks),
   ];
   return withFiles({ ...plan, remarks }, { shared: plan.shared.filter((entry) => !withheld.has(entry)), items });
 }

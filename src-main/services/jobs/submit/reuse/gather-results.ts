@@ -1,3 +1,6 @@
+/**
+ * Implements `--gather`: finds the result files of earlier jobs or workflow steps, which become inputs of the new job.
+ */
 import { basename, posix } from 'node:path';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
@@ -20,7 +23,7 @@ export async function gatheredFiles(
   upstream: readonly UpstreamStep[],
 ): Promise<readonly SelectedFile[]> {
   const steps: (readonly SelectedFile[])[] = [];
-  for (const step of upstream) if (step.isGathered) steps.push(await filesOf(peer, step));
+  for (const step of upstream) if (step.isGathered) steps.push(await filesOfStep(peer, step));
   const files = [...new Map(steps.flat().map((file) => [file.absolute, file])).values()];
   if (files.length > tasksPerJobMax)
     throw failureError(
@@ -37,16 +40,16 @@ export async function gatheredFiles(
   );
 }
 
-async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly SelectedFile[]> {
+async function filesOfStep(peer: ResultsPeer, step: UpstreamStep): Promise<readonly SelectedFile[]> {
   if (step.job !== undefined) requireSucceeded(peer, step.job);
   const { files, producers, forgotten } = await step.results();
   const id = step.job ?? producers[0]?.run.job ?? '';
-  if (forgotten[0] !== undefined) refuseForgotten(forgotten[0]);
-  for (const { isPending, run } of producers) if (isPending) refusePending(peer, run.job);
+  if (forgotten[0] !== undefined) throwResultsForgotten(forgotten[0]);
+  for (const { isPending, run } of producers) if (isPending) throwResultsPending(peer, run.job);
   if (files.length === 0)
     throw failureError('precondition-failed', msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
   const byName = Map.groupBy(
-    files.map(({ result, file }) => file ?? refuseGone(result)),
+    files.map(({ result, file }) => file ?? throwResultGone(result)),
     ({ path }) => path,
   );
   return sortedNaturally(byName.keys()).flatMap((name) => byName.get(name) ?? []);
@@ -56,7 +59,7 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
   const job = peer.replica.state().tasks.job(jobId(id));
   if (job === null || job.submitter !== peer.self)
     throw failureError('precondition-failed', msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
-  if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) refusePending(peer, id);
+  if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) throwResultsPending(peer, id);
   if (job.state !== 'succeeded')
     throw failureError(
       'precondition-failed',
@@ -65,16 +68,16 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
     );
 }
 
-function refusePending(peer: ResultsPeer, id: number): never {
+function throwResultsPending(peer: ResultsPeer, id: number): never {
   requireFetched(peer, id);
   throw failureError('precondition-failed', msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
 }
 
-export function refuseForgotten(job: number): never {
+export function throwResultsForgotten(job: number): never {
   throw failureError('precondition-failed', msg('submit.resultsForgotten', { job }), msg('submit.submitStepsAgain'));
 }
 
-export function refuseGone({ entry, run }: TaskResult): never {
+export function throwResultGone({ entry, run }: TaskResult): never {
   throw failureError(
     'precondition-failed',
     msg('submit.resultGone', { path: readableName(entry.path), id: run.job }),
@@ -89,20 +92,24 @@ export async function withoutSharedLogs(
   files: readonly SelectedFile[],
 ): Promise<readonly SelectedFile[]> {
   const logs = new Set<string>();
-  for (const step of files.some(({ path }) => path.endsWith('.log')) ? upstream : [])
+  const hasLogs = files.some(({ path }) => path.endsWith('.log'));
+  for (const step of hasLogs ? upstream : []) {
     for (const { result, file } of (await step.results()).files) {
       if (file === null || !file.path.endsWith('.log')) continue;
-      const record = await submissionOf(peer, result);
-      // Without the job's record, a log shows by having grown.
-      if (record ? appendRuleFor(record.appended, file.path) !== null : !isUnmodifiedResult(result, file))
-        logs.add(file.absolute);
+      const record = await submissionRecordOf(peer, result);
+      // Without the job's record, a log that has changed since its delivery is assumed to have been appended to.
+      const isAppended = record
+        ? appendRuleFor(record.appended, file.path) !== null
+        : !isUnmodifiedResult(result, file);
+      if (isAppended) logs.add(file.absolute);
     }
+  }
   const others = files.filter(({ absolute }) => !logs.has(absolute));
   return others.length > 0 ? others : files;
 }
 
 /** Null once the result's job has left the log. */
-export async function submissionOf(
+export async function submissionRecordOf(
   peer: ResultsPeer,
   { run }: TaskResult,
 ): ReturnType<ResultsPeer['submissions']['read']> {

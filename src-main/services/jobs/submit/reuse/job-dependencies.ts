@@ -1,3 +1,4 @@
+/** The planning step for `--after`, which makes a job wait until other jobs have ended. */
 import { isDeepStrictEqual } from 'node:util';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import {
@@ -19,7 +20,7 @@ import { identityOf } from '../../../files/ledger/runs.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { selectWholeJob } from './upstream-steps.ts';
 
-export interface FollowingDependencies {
+export interface JobLookupDependencies {
   readonly self: NodeId;
   readonly replica: Replica;
 }
@@ -29,31 +30,31 @@ export interface FollowingDependencies {
  * wrong state.
  */
 export function withJobDependencies(
-  { replica, self }: FollowingDependencies,
+  { replica, self }: JobLookupDependencies,
   { after = [] }: Pick<CheckedSubmission, 'after'>,
   plan: SubmissionPlan,
 ): SubmissionPlan {
   if (after.length === 0) return plan;
   const state = replica.state();
-  const texts = after.map((argument) => {
+  const encoded = after.map((argument) => {
     const { selector, end } = unwrapResult(parseAfterOption(argument));
     const job = selectWholeJob({ replica, self }, selector);
     if (job >= firstLocalJob && isLegacyLog(state))
       throw usageError(msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst'));
     return encodeJobDependency({ job, end });
   });
-  const spec: JobSpec = { ...plan.spec, after: [...new Set(texts)] };
-  const missed = findFailedDependency(state.tasks, spec);
-  if (missed !== null)
+  const spec: JobSpec = { ...plan.spec, after: [...new Set(encoded)] };
+  const failedDependency = findFailedDependency(state.tasks, spec);
+  if (failedDependency !== null)
     throw failureError(
       'precondition-failed',
-      msg('submit.alreadyFinished', { id: missed.id, state: missed.state }),
-      msg('submit.retryOrFollowEnded', { id: missed.id }),
+      msg('submit.alreadyFinished', { id: failedDependency.id, state: failedDependency.state }),
+      msg('submit.retryOrFollowEnded', { id: failedDependency.id }),
     );
   return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
 }
 
-function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: SubmissionPlan): Text[] {
+function dependencyRemarks(peer: JobLookupDependencies, spec: JobSpec, plan: SubmissionPlan): Text[] {
   const { tasks } = peer.replica.state();
   const awaited = (spec.after ?? [])
     .flatMap((text) => tasks.job(decodeJobDependency(text)?.job ?? jobId(0)) ?? [])
@@ -61,7 +62,7 @@ function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: Sub
   if (awaited.length === 0) return [];
   // An argument may name a result that does not exist yet.
   const mayReadResults = plan.inputBytes > 0 || (spec.argv.length > 1 && awaited.some((job) => returnsFiles(job.spec)));
-  const twin = tasks
+  const duplicate = tasks
     .unfinishedJobs()
     .findLast(
       (job) =>
@@ -71,6 +72,6 @@ function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: Sub
     );
   return [
     ...(mayReadResults ? [msg('submit.useGather')] : []),
-    ...(twin === undefined ? [] : [msg('submit.duplicateFollower', { id: twin.id })]),
+    ...(duplicate === undefined ? [] : [msg('submit.duplicateFollower', { id: duplicate.id })]),
   ];
 }

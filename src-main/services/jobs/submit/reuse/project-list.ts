@@ -1,4 +1,7 @@
-/** Decides which files of a project every task of a list gets. */
+/**
+ * When a project runs a list of tasks, every machine gets the whole project by default. This planning step takes out
+ * the tasks' own files and earlier results if they are too large for that.
+ */
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -10,17 +13,23 @@ import { ResultIndex } from '../record/result-index.ts';
 import type { UpstreamStep } from './upstream-steps.ts';
 
 /**
- * Items or results beyond either limit are not sent to every machine. Each task checks all its files for changes, so sharing many
- * items would take time in the square of their number.
+ * Items or results beyond either limit are not sent to every machine. Each task checks all its files for changes, so
+ * the time for sharing items grows with the square of their number.
  */
 const sharedMax = { bytes: 64 * 1_024 ** 2, files: 2_000 };
 
-/** The files that are left when the smallest have used up a limit. A small result may be a database that the tasks build on. */
+/**
+ * The files that exceed the limits, counting from the smallest. Small results are sent, since one may be a database
+ * that the tasks build on.
+ */
 function beyondLimits(files: readonly SelectedFile[]): readonly SelectedFile[] {
-  let bytes = 0;
-  return files
-    .toSorted((one, other) => one.bytes - other.bytes)
-    .filter((file, at) => (bytes += file.bytes) > sharedMax.bytes || at >= sharedMax.files);
+  const smallestFirst = files.toSorted((one, other) => one.bytes - other.bytes);
+  let totalBytes = 0;
+  for (const [index, file] of smallestFirst.entries()) {
+    totalBytes += file.bytes;
+    if (totalBytes > sharedMax.bytes || index >= sharedMax.files) return smallestFirst.slice(index);
+  }
+  return [];
 }
 
 export async function withProjectList(
@@ -33,26 +42,33 @@ export async function withProjectList(
   const itemPaths = new Set(plan.items.flatMap(filesOfItem).map(({ path }) => path));
   const files = plan.shared.filter((entry) => entry.type === 'file').filter(({ path }) => !named.has(path));
   const { items = [], others = [] } = Object.groupBy(files, ({ path }) => (itemPaths.has(path) ? 'items' : 'others'));
-  // What earlier steps of this run have made is meant for this one.
-  const runs = new Set<string>();
-  for (const step of upstream) for (const { run } of (await step.results()).producers) runs.add(run.id);
-  const index = await ResultIndex.of(peer, others, ({ id }) => !runs.has(id));
-  const results = beyondLimits(others.filter((file) => index.find(file) !== undefined && !index.wasAppended(file)));
+  // The results of this run's earlier steps are inputs of this step, so they are always sent.
+  const upstreamRuns = new Set<string>();
+  for (const step of upstream) for (const { run } of (await step.results()).producers) upstreamRuns.add(run.id);
+  const earlierResults = await ResultIndex.of(peer, others, ({ id }) => !upstreamRuns.has(id));
+  const largeResults = beyondLimits(
+    others.filter((file) => earlierResults.find(file) !== undefined && !earlierResults.wasAppended(file)),
+  );
   const areItemsLarge = itemPaths.size > 1 && beyondLimits(items).length > 0;
-  const resultsStayed = results.length > 0;
-  const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...results]);
+  const resultsStayed = largeResults.length > 0;
+  const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...largeResults]);
+
+  // For `newOnly`, a change of another task's item or of this command's own results does not make a task outdated.
   const { command } = identityOf(plan.spec);
-  const own = await ResultIndex.of(
+  const ownResults = await ResultIndex.of(
     peer,
-    others.filter((file) => index.wasWritten(file)),
+    others.filter((file) => earlierResults.wasWritten(file)),
     (run) => run.command === command,
   );
-  const uncompared = [...items, ...others.filter((file) => own.wasCreated(file))].flatMap((file) =>
-    unsent.has(file) ? [] : file.path,
-  );
+  const uncompared = [...items, ...others.filter((file) => ownResults.wasCreated(file))]
+    .filter((file) => !unsent.has(file))
+    .map(({ path }) => path);
+
   const remarks = [
     ...(areItemsLarge ? [msg('submit.itemsStayApart')] : []),
-    ...(resultsStayed ? [msg('submit.resultsStay', { names: formatNameList(results.map(({ path }) => path)) })] : []),
+    ...(resultsStayed
+      ? [msg('submit.resultsStay', { names: formatNameList(largeResults.map(({ path }) => path)) })]
+      : []),
   ];
   return withFiles(
     { ...plan, remarks: [...plan.remarks, ...remarks], projectList: { named, uncompared, resultsStayed } },

@@ -1,3 +1,7 @@
+/**
+ * The planning step for `--new-only`. It compares each task with the ledger, which is this machine's record of finished
+ * tasks and their results. A task's "position" is its place in the plan before any task is left out.
+ */
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
@@ -43,6 +47,7 @@ export interface UpToDateDependencies extends ResultsPeer {
   readonly recorder: Pick<JobRecorder, 'catchUp'>;
 }
 
+/** The key under which the ledger files a plan's tasks: their command and their results folder. */
 export const workOf = async ({ spec, folder }: SubmissionPlan): Promise<Work> => ({
   command: identityOf(spec).command,
   folder: await realFolder(folder),
@@ -76,34 +81,33 @@ export async function skipUpToDateTasks(peer: UpToDateDependencies, plan: Submis
   const check = new UpToDateCheck(peer, plan, work);
   const positions: number[] = [];
   for (let from = 0; from < plan.taskCount; from += batchSize) {
-    positions.push(
-      ...(await check.outdated(
-        Array.from({ length: Math.min(batchSize, plan.taskCount - from) }, (_, at) => from + at),
-      )),
-    );
+    const batch = Array.from({ length: Math.min(batchSize, plan.taskCount - from) }, (_, offset) => from + offset);
+    positions.push(...(await check.outdated(batch)));
     await setImmediate();
   }
+
   const { reused } = check;
-  const superseded = positions.flatMap((position, at) => {
+  const superseded = positions.flatMap((position, index) => {
     const texts = check.appendedBy.get(position);
-    return texts === undefined ? [] : [[at, texts] as const];
+    return texts === undefined ? [] : [[index, texts] as const];
   });
-  const done = plan.taskCount - positions.length;
-  if (done === 0) return { ...plan, superseded };
-  if (positions.length === 0) throw new AllUpToDateError(done, reused);
+  const skippedCount = plan.taskCount - positions.length;
+  if (skippedCount === 0) return { ...plan, superseded };
+  if (positions.length === 0) throw new AllUpToDateError(skippedCount, reused);
   const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, positions);
-  const items = positions.flatMap((at) => plan.items[at] ?? []);
+  const items = positions.flatMap((position) => plan.items[position] ?? []);
+  // The remaining tasks keep the folder names that they have in the whole job.
   const names =
     plan.isPerTask === true && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
-  const taskFolders = names && positions.flatMap((at) => names[at] ?? []);
+  const taskFolders = names && positions.flatMap((position) => names[position] ?? []);
   return withFiles(
-    { ...plan, long, reused, superseded, taskFolders, remarks: [...plan.remarks, skippedRemark(done)] },
+    { ...plan, long, reused, superseded, taskFolders, remarks: [...plan.remarks, skippedRemark(skippedCount)] },
     { items },
   );
 }
 
-const skippedRemark = (done: number): Text =>
-  done === 1 ? msg('submit.oneSkipped') : msg('submit.severalSkipped', { count: done });
+const skippedRemark = (skippedCount: number): Text =>
+  skippedCount === 1 ? msg('submit.oneSkipped') : msg('submit.severalSkipped', { count: skippedCount });
 
 /** Compares the tasks of a plan with those in the ledger. */
 class UpToDateCheck {
@@ -112,10 +116,10 @@ class UpToDateCheck {
   readonly #peer: ResultsPeer;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
-  #commands: ReadonlySet<string> | undefined;
-  readonly #lines = new Map<string, Promise<ReadonlySet<string> | null>>();
+  #plannedArgvHashes: ReadonlySet<string> | undefined;
+  readonly #lineDigests = new Map<string, Promise<ReadonlySet<string> | null>>();
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
-  readonly #isSharedSame = new Map<string | undefined, Promise<boolean>>();
+  readonly #isSharedUnchanged = new Map<string | undefined, Promise<boolean>>();
 
   constructor(peer: ResultsPeer, plan: SubmissionPlan, work: Work) {
     this.#peer = peer;
@@ -127,60 +131,69 @@ class UpToDateCheck {
   get reused(): ReusedTasks {
     return [...this.#reused.values()]
       .sort((one, other) => other.run.submittedAt - one.run.submittedAt)
-      .map(({ run, tasks }, at) => ({
+      .map(({ run, tasks }, index) => ({
         job: run.job,
         run: run.id,
         ...(tasks.size < run.taskCount && { tasks: [...tasks] }),
-        ...(at === 0 && { work: this.#work }),
+        ...(index === 0 && { work: this.#work }),
       }));
   }
 
-  /** Those of the plan's tasks at these positions that have to run. */
+  /** Returns those of the positions whose tasks have to run, and records the others as reused. */
   async outdated(positions: readonly number[]): Promise<readonly number[]> {
     const { spec, items, long, shared } = this.#plan;
     const { tasks } = this.#peer.ledger;
     const keyOf = elementKeys(spec);
-    const elements = positions.map((at) =>
-      keyOf(items[at] ? valuesOfItem(items[at]) : (taskItemAt({ items: [], long }, at) ?? { index: at })),
+    const elements = positions.map((position) => {
+      const item = items[position];
+      return keyOf(item ? valuesOfItem(item) : (taskItemAt({ items: [], long }, position) ?? { index: position }));
+    });
+    const histories = await this.#findDone(elements, long === undefined || shared.length > 0);
+    const upToDate = await Promise.all(
+      positions.map((position, offset) => this.#findUpToDate(histories[offset] ?? [], items[position])),
     );
-    const known = await this.#findDone(elements, long === undefined || shared.length > 0);
-    const valid = await Promise.all(positions.map((position, at) => this.#findValid(known[at] ?? [], items[position])));
-    const lasting: [ElementKey, DoneTask][] = [];
-    for (const [at, element] of elements.entries()) {
-      const task = valid[at];
+
+    // The ledger must keep a task for good once `newOnly` has relied on it.
+    const madePermanent: [ElementKey, DoneTask][] = [];
+    for (const [offset, element] of elements.entries()) {
+      const task = upToDate[offset];
       if (task === undefined) continue;
       const { run, index, mayExpire } = task;
-      this.#reused.set(run.id, { run, tasks: (this.#reused.get(run.id)?.tasks ?? new Set<number>()).add(index) });
-      if (mayExpire) lasting.push([element, { ...task, mayExpire: false }]);
+      const reusedTasks = this.#reused.get(run.id)?.tasks ?? new Set<number>();
+      reusedTasks.add(index);
+      this.#reused.set(run.id, { run, tasks: reusedTasks });
+      if (mayExpire) madePermanent.push([element, { ...task, mayExpire: false }]);
     }
-    await tasks.add(this.#work, lasting);
-    for (const [at, position] of positions.entries()) {
-      // A log is a record of runs, and keeps its lines.
-      const last = valid[at] === undefined ? known[at]?.find(({ run }) => run.folder === this.#work.folder) : undefined;
+    await tasks.add(this.#work, madePermanent);
+
+    // A task that runs again replaces the rows that it appended last time. A log keeps its lines, as a record of runs.
+    for (const [offset, position] of positions.entries()) {
+      if (upToDate[offset] !== undefined) continue;
+      const last = histories[offset]?.find(({ run }) => run.folder === this.#work.folder);
       const rows = last?.appended?.filter(({ path }) => !path.endsWith('.log')) ?? [];
+      if (last === undefined || rows.length === 0) continue;
+      // If the task's own file has new content, the old rows stay, as when each day's export has the same name.
       const item = items[position];
-      // An item with new content brings new rows, as when each day's export has the same name.
-      if (
-        last !== undefined &&
-        rows.length > 0 &&
-        (await this.#isSame(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
-      )
+      if (await this.#areInputsUnchanged(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
         this.appendedBy.set(position, rows);
     }
-    return positions.filter((_, at) => valid[at] === undefined);
+    return positions.filter((_, offset) => upToDate[offset] === undefined);
   }
 
-  /** Releases up to 0.7 recorded a Mac's names as Finder spells them. */
+  /** Each element's earlier tasks, newest first. Releases up to 0.7 recorded names on macOS decomposed, so that form is tried too. */
   async #findDone(elements: readonly ElementKey[], hasFiles: boolean): Promise<readonly (readonly DoneTask[])[]> {
     const { tasks } = this.#peer.ledger;
-    const known = await tasks.find(this.#work, elements, hasFiles);
+    const histories = await tasks.find(this.#work, elements, hasFiles);
     const olderKeys = elements.map((element) => (typeof element === 'string' ? decomposed(element) : element));
-    if (olderKeys.every((key, at) => key === elements[at])) return known;
-    const older = await tasks.find(this.#work, olderKeys, hasFiles);
-    return known.map((found, at) => (found.length > 0 ? found : (older[at] ?? [])));
+    if (olderKeys.every((key, index) => key === elements[index])) return histories;
+    const underOlderKeys = await tasks.find(this.#work, olderKeys, hasFiles);
+    return histories.map((found, index) => (found.length > 0 ? found : (underOlderKeys[index] ?? [])));
   }
 
-  async #findValid(newestFirst: readonly DoneTask[], planned: PlannedItem | undefined): Promise<DoneTask | undefined> {
+  async #findUpToDate(
+    newestFirst: readonly DoneTask[],
+    planned: PlannedItem | undefined,
+  ): Promise<DoneTask | undefined> {
     for (const task of newestFirst) {
       if (task.results === 'discarded' && returnsFiles(this.#plan.spec)) continue;
       if (task.results === 'pending' && !this.#mayStillDeliver(task.run)) continue;
@@ -200,23 +213,29 @@ class UpToDateCheck {
     { run, index, shared, inputs = [], source, results, appended = [] }: DoneTask,
     planned: PlannedItem | undefined,
   ): Promise<boolean> {
-    if (!this.#isSharedSame.has(shared?.hash))
-      this.#isSharedSame.set(
+    if (!this.#isSharedUnchanged.has(shared?.hash))
+      this.#isSharedUnchanged.set(
         shared?.hash,
         (shared?.read() ?? Promise.resolve([])).then((sent) => sent !== null && this.#hasSameShared(sent, run)),
       );
-    if ((await this.#isSharedSame.get(shared?.hash)) !== true) return false;
+    if ((await this.#isSharedUnchanged.get(shared?.hash)) !== true) return false;
+
+    // Only a file that was split has a `source`.
     if (source !== undefined) {
       if (!planned?.file || !hasSameSizeAndTime(source, planned.file)) return false;
-    } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs, run))) return false;
+    } else if (planned !== undefined && !(await this.#areInputsUnchanged(filesOfItem(planned), inputs, run)))
+      return false;
     if (typeof results === 'string') return results !== 'unknown';
-    // A log may have been rotated.
-    const own = filesOf(results).filter(
+
+    // Files that are appended to need not exist, unless they are the only results: a log may have been rotated.
+    const wholeResults = filesOf(results).filter(
       ({ path }) => appendRuleFor(this.#plan.appended, path) === null && !appended.some((text) => text.path === path),
     );
-    const given = new Map(filesOf(inputs).map((input) => [input.path, input]));
-    for (const entry of own.length > 0 ? own : filesOf(results))
-      if (!(await this.#isStillThere({ run, task: index, entry }, given.get(entry.path)))) return false;
+    const inputsByPath = new Map(filesOf(inputs).map((input) => [input.path, input]));
+    for (const entry of wholeResults.length > 0 ? wholeResults : filesOf(results))
+      if (!(await this.#isStillThere({ run, task: index, entry }, inputsByPath.get(entry.path)))) return false;
+
+    // The first row that the task appended to a table must still be there.
     for (const { path, head } of appended)
       if (!path.endsWith('.log') && (await this.#linesOf(path))?.has(head) === false) return false;
     return true;
@@ -224,51 +243,58 @@ class UpToDateCheck {
 
   /** The digests of a table's lines; null if it cannot be read. */
   #linesOf(name: string): Promise<ReadonlySet<string> | null> {
-    const lines = this.#lines.get(name) ?? digestsOfLines(join(this.#work.folder, name)).catch(() => null);
-    this.#lines.set(name, lines);
+    const lines = this.#lineDigests.get(name) ?? digestsOfLines(join(this.#work.folder, name)).catch(() => null);
+    this.#lineDigests.set(name, lines);
     return lines;
   }
 
   /** In a project, other tasks' items do not count, nor do results that have appeared since. */
   async #hasSameShared(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
     const { shared, projectList, items } = this.#plan;
-    if (projectList === undefined) return this.#isSame(shared, sent, run);
+    if (projectList === undefined) return this.#areInputsUnchanged(shared, sent, run);
     const skipped = new Set([
       ...(projectList.uncompared ?? []),
       ...items.flatMap(filesOfItem).flatMap(({ path }) => (projectList.named.has(path) ? [] : path)),
     ]);
-    const known = new Set(sent.map(({ path }) => composed(path)));
+    const sentPaths = new Set(sent.map(({ path }) => composed(path)));
     const added = shared
       .filter((entry) => entry.type === 'file')
-      .filter(({ path }) => !known.has(path) && !projectList.named.has(path));
+      .filter(({ path }) => !sentPaths.has(path) && !projectList.named.has(path));
     const results = await ResultIndex.of(this.#peer, added, () => true);
     for (const file of added) if (results.find(file) !== undefined) skipped.add(file.path);
     const isCompared = ({ path }: { readonly path: string }): boolean => !skipped.has(composed(path));
-    return this.#isSame(shared.filter(isCompared), sent.filter(isCompared), run);
+    return this.#areInputsUnchanged(shared.filter(isCompared), sent.filter(isCompared), run);
   }
 
   /**
    * Whether the inputs are unchanged. Files that the command itself has since created or updated in place do not count
    * as changes.
    */
-  async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[], run: Run): Promise<boolean> {
+  async #areInputsUnchanged(
+    selected: readonly SelectedEntry[],
+    sent: readonly StagedEntry[],
+    run: Run,
+  ): Promise<boolean> {
     const peer = this.#peer;
     for await (const { path, now } of inputDifferences(selected, sent, peer.store, run.submittedAt)) {
       const { appended } = this.#plan;
-      if (appendRuleFor(appended, path) === 'merged' && appended?.read.includes(path) === false) continue;
+      const isMerged = appendRuleFor(appended, path) === 'merged';
+      const isRead = appended?.read.includes(path) === true;
+      if (isMerged && !isRead) continue;
+
       const file = now ?? (await this.#fileAt(path));
       if (file?.type !== 'file') return false;
-      const own = await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command);
-      if (
-        !own.has(file) &&
-        !(own.wasAppended(file) && appendRuleFor(appended, path) !== 'merged' && appended?.read.includes(path) !== true)
-      )
-        return false;
+      const ownResults = await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command);
+      const isOnlyAppendedTo = ownResults.wasAppended(file) && !isMerged && !isRead;
+      if (!ownResults.has(file) && !isOnlyAppendedTo) return false;
     }
     return true;
   }
 
-  /** False if the result was deleted, the user has put back the `input` that it replaced, or a later job with another command has replaced it with its own result. */
+  /**
+   * Whether a result still counts. It does not if it was deleted, if the user has put back the `input` that it
+   * replaced, or if a later job with another command has replaced it with its own result.
+   */
   async #isStillThere(result: TaskResult, input: StagedFile | undefined): Promise<boolean> {
     const file = await locateResult(this.#peer, result);
     if (file === null) return false;
@@ -280,23 +306,24 @@ class UpToDateCheck {
       !(await isSameFile(file.absolute, result.entry, store));
     if (isReverted) return false;
     const occupant = await this.#fileAt(result.entry.path);
-    if (occupant === null || (await this.#isOfRemovedRow(occupant, result))) return false;
-    const others = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);
-    // If this task was sent a file of that name, and that one is unchanged, the other job did not just update the result.
-    const own = await ResultIndex.of(this.#peer, [occupant], ({ id }) => id === result.run.id);
-    if (own.wasInput(occupant) && others.has(occupant)) return file.absolute !== occupant.absolute;
-    return (others.find(occupant)?.run.submittedAt ?? -Infinity) < result.run.submittedAt;
+    if (occupant === null || (await this.#wasMadeForRemovedRow(occupant, result))) return false;
+    const otherResults = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);
+    // If this task was sent a file of that name and another job's unedited result is there now, this task's result only
+    // counts if it was saved beside it.
+    const ownResults = await ResultIndex.of(this.#peer, [occupant], ({ id }) => id === result.run.id);
+    if (ownResults.wasInput(occupant) && otherResults.has(occupant)) return file.absolute !== occupant.absolute;
+    return (otherResults.find(occupant)?.run.submittedAt ?? -Infinity) < result.run.submittedAt;
   }
 
   /** Whether a later run made the file for a row or line that is no longer listed, as when an edit has been undone. */
-  async #isOfRemovedRow(file: SelectedFile, { run }: TaskResult): Promise<boolean> {
+  async #wasMadeForRemovedRow(file: SelectedFile, { run }: TaskResult): Promise<boolean> {
     const { items, spec } = this.#plan;
     if (items[0]?.file !== null) return false;
     const isLater = ({ command, submittedAt }: Run): boolean =>
       command === run.command && submittedAt > run.submittedAt;
     const argv = (await ResultIndex.of(this.#peer, [file], isLater)).find(file)?.argv;
-    this.#commands ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
-    return argv !== undefined && !this.#commands.has(argv);
+    this.#plannedArgvHashes ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
+    return argv !== undefined && !this.#plannedArgvHashes.has(argv);
   }
 
   async #fileAt(name: string): Promise<SelectedFile | null> {

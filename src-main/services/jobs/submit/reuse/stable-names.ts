@@ -11,8 +11,8 @@ import type { ResultsPeer } from '../record/recorded-results.ts';
 import { workOf } from './skip-up-to-date.ts';
 
 /**
- * Makes `{unique}` hold across the jobs of one command: a file keeps the name that its result has, and avoids that of another
- * file's result, even if that file has been deleted.
+ * The planning step that keeps `{unique}` stable across the jobs of one command. A file keeps the name that its earlier
+ * result has, and avoids the name of another file's result, even if that other file has been deleted.
  */
 export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
   const { spec } = plan;
@@ -32,7 +32,7 @@ export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): 
     return [short, long].map((unique) => choiceOf({ ...item, named: { ...item.named, unique } }));
   });
 
-  // In this order, a result that arrives meanwhile is not missed.
+  // Pending results are read before delivered ones, so that a result which arrives in between is not missed.
   const expected = await expectedOwners(peer, work);
   const delivered = await deliveredOwners(
     peer,
@@ -41,11 +41,13 @@ export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): 
   );
   const owners = new Map([...delivered, ...expected]);
   const ownersOf = (paths: readonly string[]): string[] => paths.flatMap((path) => owners.get(pathKey(path)) ?? []);
-  const items = plan.items.map((item, at) => {
-    const [short, long] = choices[at] ?? [];
+  const items = plan.items.map((item, index) => {
+    const [short, long] = choices[index] ?? [];
     if (short === undefined || long === undefined) return item;
-    const own = [long, short].find(({ paths, argv }) => ownersOf(paths).includes(argv));
-    return own?.item ?? (ownersOf(short.paths).length > 0 ? long.item : item);
+    const alreadyUsed = [long, short].find(({ paths, argv }) => ownersOf(paths).includes(argv));
+    if (alreadyUsed !== undefined) return alreadyUsed.item;
+    const isShortNameTaken = ownersOf(short.paths).length > 0;
+    return isShortNameTaken ? long.item : item;
   });
   return { ...plan, items };
 }
@@ -53,6 +55,7 @@ export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): 
 /** The `hashOfArgv` of the task that a result belongs to, by `pathKey`. */
 type Owners = ReadonlyMap<string, string>;
 
+/** The results that this command's jobs have yet to deliver. */
 async function expectedOwners(peer: ResultsPeer, work: Work): Promise<Owners> {
   const owners = new Map<string, string>();
   for (const { id, submitter, spec, manifest, endedAt } of peer.replica.state().tasks.jobs()) {
@@ -66,11 +69,14 @@ async function expectedOwners(peer: ResultsPeer, work: Work): Promise<Owners> {
   return owners;
 }
 
+/** The results that this command has delivered to these paths, and that still exist. */
 async function deliveredOwners({ ledger, store }: ResultsPeer, work: Work, paths: readonly string[]): Promise<Owners> {
-  const known = [...(await ledger.files.at(paths))].flatMap(([path, results]) => {
+  const delivered = [...(await ledger.files.at(paths))].flatMap(([path, results]) => {
     const argv = results.find(({ run }) => run.command === work.command && run.folder === work.folder)?.argv;
     return argv ? { path, argv } : [];
   });
-  const stats = await store.statReader.stat(known.map(({ path }) => path));
-  return new Map(known.filter((_, at) => stats[at]?.type === 'file').map(({ path, argv }) => [pathKey(path), argv]));
+  const stats = await store.statReader.stat(delivered.map(({ path }) => path));
+  return new Map(
+    delivered.filter((_, index) => stats[index]?.type === 'file').map(({ path, argv }) => [pathKey(path), argv]),
+  );
 }

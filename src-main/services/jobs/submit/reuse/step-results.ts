@@ -1,3 +1,4 @@
+/** Reads which result files an earlier workflow step or job has produced, for the jobs that depend on it. */
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { Run } from '../../../../formats/ledger.ts';
@@ -8,6 +9,7 @@ import { runIdOf, type TaskResult } from '../../../files/ledger/runs.ts';
 import { ExpectedOutputs } from '../record/expected-outputs.ts';
 import { locateResult, RecordedResults, type ResultsPeer } from '../record/recorded-results.ts';
 
+/** A job that made some of a step's results, or may still make them. */
 export interface Producer {
   readonly run: Run;
   /** Whether some results are not in their folder yet. */
@@ -35,11 +37,12 @@ export async function readStepResults(peer: ResultsPeer, sets: ReusedTasks): Pro
   const producers: Producer[] = done
     .slice(0, 1)
     .map(({ run }) => ({ run, isPending: false, expected: () => expectedOf(done) }));
+
   const forgotten = new Set<number>();
   for (const { job: id, run, tasks } of sets.filter((set) => !inLedger.has(set))) {
     const job = peer.replica.state().tasks.record(jobId(id));
-    const isListed = job !== undefined && (run === undefined || run === runIdOf(job.manifest));
-    const recorded = isListed ? await RecordedResults.of(peer, job) : null;
+    const isInLog = job !== undefined && (run === undefined || run === runIdOf(job.manifest));
+    const recorded = isInLog ? await RecordedResults.of(peer, job) : null;
     if (recorded === null) {
       forgotten.add(id);
       continue;
@@ -47,8 +50,8 @@ export async function readStepResults(peer: ResultsPeer, sets: ReusedTasks): Pro
     let isPending = tasks === undefined && recorded.job.endedAt === null;
     const wanted = tasks === undefined ? null : new Set(tasks);
     for (const batch of recorded.tasks()) {
-      const own = batch.filter(({ index, state }) => state === 'succeeded' && (wanted?.has(index) ?? true));
-      for (const found of await Promise.all(own.map((task) => recorded.ofTask(task)))) {
+      const succeededTasks = batch.filter(({ index, state }) => state === 'succeeded' && (wanted?.has(index) ?? true));
+      for (const found of await Promise.all(succeededTasks.map((task) => recorded.ofTask(task)))) {
         if (found === 'pending') isPending = true;
         else if (found === 'unknown') forgotten.add(id);
         else for (const result of found) results.push(result);
@@ -56,6 +59,7 @@ export async function readStepResults(peer: ResultsPeer, sets: ReusedTasks): Pro
     }
     producers.push({ run: recorded.run, isPending, expected: async () => new ExpectedOutputs(recorded) });
   }
+
   const files: StepResults['files'][number][] = [];
   for (const result of results) files.push({ result, file: await locateResult(peer, result) });
   return { files, producers, forgotten: [...forgotten] };
@@ -74,8 +78,8 @@ async function findInLedger(
     });
   return new Map(
     sets.flatMap((set) => {
-      const known = byRun.get(set.run);
-      const tasks = set.tasks?.flatMap((index) => known?.get(index) ?? []) ?? [...(known?.values() ?? [])];
+      const tasksOfRun = byRun.get(set.run);
+      const tasks = set.tasks?.flatMap((index) => tasksOfRun?.get(index) ?? []) ?? [...(tasksOfRun?.values() ?? [])];
       const isComplete = tasks.length === (set.tasks?.length ?? tasks[0]?.run.taskCount);
       return isComplete ? [[set, tasks.sort((one, other) => one.index - other.index)]] : [];
     }),

@@ -1,3 +1,7 @@
+/**
+ * A later step of a workflow must get what the earlier ("upstream") steps produced in this run. The file at a result's
+ * own path may be older, because a result whose name is taken is saved beside it under another name.
+ */
 import { resolve } from 'node:path';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
@@ -9,7 +13,7 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { hasWildcard } from '../record/expected-outputs.ts';
-import { refuseForgotten, refuseGone, submissionOf } from './gather-results.ts';
+import { throwResultsForgotten, throwResultGone, submissionRecordOf } from './gather-results.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import type { Producer as StepProducer, StepResults } from './step-results.ts';
@@ -30,10 +34,13 @@ export type SelectedBy = 'path' | 'folder' | 'match';
 export class UpstreamOverlay {
   readonly #byTarget = new Map<string, StepResult>();
   readonly #byCurrentPath = new Map<string, StepResult>();
-  /** Files whose content is spread over several: their new lines are beside them, or each task has its own version. */
+  /**
+   * The paths for which no single file has all the content: new lines were saved beside the file, or each task has its
+   * own version.
+   */
   readonly #scattered = new Map<string, 'appended' | 'versions'>();
   readonly #producers: Producer[] = [];
-  /** Jobs with results that are not on record, and that cannot be told from older files. */
+  /** The jobs whose results are no longer on record, and so cannot be told from older files. */
   readonly #forgotten = new Set<number>();
   #earlierRuns = new ResultIndex();
 
@@ -48,7 +55,7 @@ export class UpstreamOverlay {
     for (const step of upstream) {
       const { files, producers, forgotten } = await step.results();
       for (const job of forgotten) overlay.#forgotten.add(job);
-      for (const made of files) await overlay.#add(peer, made);
+      for (const stepResult of files) await overlay.#add(peer, stepResult);
       for (const { run, isPending, expected } of producers) {
         const isShared = (output: string): boolean => globs.includes(resolve(run.folder, output));
         overlay.#producers.push({
@@ -73,16 +80,17 @@ export class UpstreamOverlay {
    * Throws `precondition-failed` if the task would get an outdated file that cannot be left out.
    */
   resolve(file: SelectedFile, selectedBy: SelectedBy): SelectedFile | 'duplicate' | 'left-over' | undefined {
-    const made = this.#byTarget.get(pathKey(file.absolute));
-    const awaited = this.#producers.find((producer) => producer.isPending && this.#mayMake(producer, file));
-    if (awaited !== undefined) refuseEarly(file, awaited.run.job);
+    const stepResult = this.#byTarget.get(pathKey(file.absolute));
+    const pendingProducer = this.#producers.find((producer) => producer.isPending && this.#mayMake(producer, file));
+    if (pendingProducer !== undefined) throwResultPending(file, pendingProducer.run.job);
     if (this.#scattered.get(pathKey(withoutRenameSuffix(file.absolute))) === 'appended') return file;
-    if (made !== undefined) return { ...(made.file ?? refuseGone(made.result)), path: file.path };
+    if (stepResult !== undefined)
+      return { ...(stepResult.file ?? throwResultGone(stepResult.result)), path: file.path };
     if (this.#byTarget.has(pathKey(withoutRenameSuffix(file.absolute))))
       return selectedBy === 'path' || this.#isSibling(file) ? file : 'duplicate';
     const job = this.#staleFor(file, selectedBy);
     if (job === undefined) return undefined;
-    if (this.#forgotten.has(job)) refuseForgotten(job);
+    if (this.#forgotten.has(job)) throwResultsForgotten(job);
     if (selectedBy !== 'path') return 'left-over';
     throw failureError(
       'precondition-failed',
@@ -94,8 +102,8 @@ export class UpstreamOverlay {
   /** The result of this run that belongs at the file's path and was saved beside it, or else the file itself. */
   currentVersionOf(file: SelectedFile): SelectedFile {
     const key = pathKey(file.absolute);
-    const made = this.#scattered.has(key) ? null : this.#byTarget.get(key)?.file;
-    return made ? { ...made, path: file.path } : file;
+    const stepResult = this.#scattered.has(key) ? null : this.#byTarget.get(key)?.file;
+    return stepResult ? { ...stepResult, path: file.path } : file;
   }
 
   /** Throws `precondition-failed` if no single file has all that upstream steps wrote to this one. */
@@ -112,7 +120,8 @@ export class UpstreamOverlay {
   /** Throws `precondition-failed` if lines would be added to an old file, because its new version was saved beside it. */
   requireInPlace({ absolute, path }: SelectedFile): void {
     const key = pathKey(absolute);
-    if (this.#scattered.has(key) || pathKey(this.#byTarget.get(key)?.file?.absolute ?? absolute) === key) return;
+    const currentPath = this.#byTarget.get(key)?.file?.absolute ?? absolute;
+    if (this.#scattered.has(key) || pathKey(currentPath) === key) return;
     throw failureError('precondition-failed', msg('submit.upstreamBeside', { path: readableName(path) }));
   }
 
@@ -121,9 +130,9 @@ export class UpstreamOverlay {
    * current.
    */
   #isSibling(file: SelectedFile): boolean {
-    const made = this.#byCurrentPath.get(pathKey(file.absolute));
-    const winner = made === undefined ? undefined : this.#byTarget.get(pathKey(targetOf(made.result)));
-    return made !== undefined && winner !== undefined && winner !== made && areSiblings(made, winner);
+    const stepResult = this.#byCurrentPath.get(pathKey(file.absolute));
+    const winner = stepResult === undefined ? undefined : this.#byTarget.get(pathKey(targetOf(stepResult.result)));
+    return stepResult !== undefined && winner !== undefined && winner !== stepResult && areSiblings(stepResult, winner);
   }
 
   /** The upstream job that was expected to produce the file but did not. */
@@ -148,27 +157,36 @@ export class UpstreamOverlay {
     return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.run, run));
   }
 
-  async #add(peer: ResultsPeer, made: StepResult): Promise<void> {
-    const { result, file } = made;
+  async #add(peer: ResultsPeer, stepResult: StepResult): Promise<void> {
+    const { result, file } = stepResult;
     const key = pathKey(targetOf(result));
-    const before = this.#byTarget.get(key);
-    if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), made);
+    const previous = this.#byTarget.get(key);
+    if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), stepResult);
+
     const isBeside = file !== null && pathKey(file.absolute) !== key;
-    if (isBeside && appendRuleFor((await submissionOf(peer, result))?.appended, result.entry.path) === 'kept')
+    const hasLinesBeside =
+      isBeside && appendRuleFor((await submissionRecordOf(peer, result))?.appended, result.entry.path) === 'kept';
+    const sibling = previous !== undefined && areSiblings(previous, stepResult) ? previous : undefined;
+    if (hasLinesBeside) {
       this.#scattered.set(key, 'appended');
-    else if (before === undefined || !areSiblings(before, made)) this.#scattered.delete(key);
-    else if (file && before.file && file.absolute !== before.file.absolute && !this.#scattered.has(key))
+    } else if (sibling === undefined) {
+      this.#scattered.delete(key);
+    } else if (file && sibling.file && file.absolute !== sibling.file.absolute && !this.#scattered.has(key)) {
       this.#scattered.set(key, 'versions');
-    if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
+    }
+
+    // Among the results of one step, the one that is at the target path wins.
+    if (sibling?.file && pathKey(sibling.file.absolute) === key) return;
     // A step that returned its input unchanged wrote no second copy of it.
-    if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, peer.store))) return;
-    this.#byTarget.set(key, made);
+    if (file === null && previous?.file && (await isSameFile(previous.file.absolute, result.entry, peer.store))) return;
+    this.#byTarget.set(key, stepResult);
   }
 }
 
+/** Whether two results come from the same step. */
 const areSiblings = (one: StepResult, other: StepResult): boolean => isSameJob(one.result.run, other.result.run);
 
-function refuseEarly({ path }: SelectedFile, job: number): never {
+function throwResultPending({ path }: SelectedFile, job: number): never {
   throw failureError(
     'precondition-failed',
     msg('submit.upstreamMayReplace', { job, path: readableName(path) }),

@@ -1,3 +1,4 @@
+/** Finds the jobs and workflow steps that a submission depends on through `--gather`, `--after` or its workflow. */
 import { lineageSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks, Workflow } from '../../../../../shared/contract/workflow.ts';
 import { decodeJobDependency, parseAfterOption } from '../../../../../shared/domain/job-dependencies.ts';
@@ -36,16 +37,21 @@ export async function findUpstreamSteps(
       return { job, isGathered: false };
     }),
   ];
+
   const steps: UpstreamStep[] = [];
   const visited = new Map<number, UpstreamStep>();
   const visit = async (link: Link): Promise<UpstreamStep> => {
-    const known = link.job === undefined ? undefined : visited.get(link.job);
-    if (known !== undefined) return known;
+    const visitedStep = link.job === undefined ? undefined : visited.get(link.job);
+    if (visitedStep !== undefined) return visitedStep;
     const job = link.job === undefined ? null : peer.replica.state().tasks.job(jobId(link.job));
     const lineage = job?.submitter === peer.self ? await lineageOf(peer, job) : { links: [], reused: [] };
     const tasks = link.job === undefined ? (link.reused ?? []) : [...lineage.reused, { job: link.job }];
     let results: Promise<StepResults> | undefined;
-    const step = { job: link.job, isGathered: false, results: () => (results ??= readStepResults(peer, tasks)) };
+    const readOnce = (): Promise<StepResults> => {
+      results ??= readStepResults(peer, tasks);
+      return results;
+    };
+    const step = { job: link.job, isGathered: false, results: readOnce };
     if (link.job !== undefined) visited.set(link.job, step);
     for (const earlier of lineage.links) await visit(earlier);
     steps.push(step);
@@ -84,12 +90,14 @@ export async function ledgerTasksOf(peer: ResultsPeer, job: MutableJob): Promise
   const { id, command, folder } = recorded.run;
   const { splits } = recorded.record;
   const tasks =
-    splits && [...Array(job.taskCount).keys()].filter((at) => (splitFileOf(splits, at)?.first ?? at) === at);
-  return [...(await lineageOf(peer, job)).reused, { job: job.id, run: id, tasks }].map((set, at) =>
-    at === 0 ? { ...set, work: { command, folder } } : set,
+    splits &&
+    [...Array(job.taskCount).keys()].filter((index) => (splitFileOf(splits, index)?.first ?? index) === index);
+  return [...(await lineageOf(peer, job)).reused, { job: job.id, run: id, tasks }].map((set, index) =>
+    index === 0 ? { ...set, work: { command, folder } } : set,
   );
 }
 
+/** The jobs that a job itself depended on, and the earlier tasks that it reused. */
 async function lineageOf(peer: ResultsPeer, job: Job): Promise<{ links: readonly Link[]; reused: ReusedTasks }> {
   const { data } = lineageSchema.safeParse(await peer.submissions.readRequest(job.manifest));
   const followed = [

@@ -11,7 +11,7 @@ import {
   candidatePaths,
   type CommandWord,
   expandWords,
-  isTarget,
+  isRedirectTarget,
   tokenizeWithTargets,
 } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
@@ -56,6 +56,6 @@ function pathWordsOf(argv: readonly string[]): readonly CommandWord[] {
   let program = '';
   return tokenizeWithTargets(argv).filter((word) => {
     if (word.role === 'program') program = word.text;
-    return word.role !== 'program' && (isTarget(word) || !takesPatterns.test(program));
+    return word.role !== 'program' && (isRedirectTarget(word) || !takesPatterns.test(program));
   });
 }

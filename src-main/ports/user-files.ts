@@ -1,4 +1,7 @@
-/** Operations on users' own files, which other programs may change at any time. Only `services/files/writer` may use the ones that write. */
+/**
+ * Operations on the user's own files, which other programs may change at any time. Each operation that writes states what it expects to
+ * find, and does nothing if the path has changed. Only `services/files/writer` may use the operations that write.
+ */
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import type { FileStat } from './file-stats.ts';
@@ -26,12 +29,12 @@ export interface PathStat extends FileStat {
   readonly attributes?: Attributes;
 }
 
-/** What an operation expects to find. The hash decides if a file's times cannot. */
+/** The file that an operation expects to find. Its hash is compared if its times cannot prove that it is unchanged. */
 export interface Expected extends PathStat {
   readonly hash?: ContentHash | undefined;
 }
 
-/** What is absent stays as it is. The owner, the attributes and the creation time are set where the system allows it. */
+/** Metadata to set. Absent fields are left unchanged. The owner, attributes and creation time are set only where the system allows it. */
 export interface Metadata {
   readonly mode?: number | undefined;
   readonly specialBits?: number | undefined;
@@ -41,20 +44,23 @@ export interface Metadata {
   readonly createdMs?: number | undefined;
 }
 
-/** Prepares a file of Skein's own at `path`. */
+/** An operation that prepares one of Skein's own files at `path`: a temporary file, or a copy for undo. */
 type Preparation =
-  /** Links `source`, unless that has other names, through which it could change. */
+  /** Makes a hard link to `source`. Refuses a file that has other hard links, through which its content could change. */
   | { readonly type: 'hard-link'; readonly source: string; readonly expected?: Expected }
   | { readonly type: 'symlink'; readonly target: string }
-  /** Takes over the owner and attributes of each of `like`, and then sets `metadata`. */
+  /** Copies the owner and attributes from each file in `like`, and then sets `metadata`. */
   | { readonly type: 'finish'; readonly like: readonly string[]; readonly metadata: Metadata }
   /** Cuts a copy to this length, and makes it private and writable. */
   | { readonly type: 'trim'; readonly bytes: number }
   | { readonly type: 'discard' };
 
-/** Changes the user's `path`. A `temporary` path lies in the same folder. */
+/** An operation that changes the user's file at `path`. A `temporary` path lies in the same folder. */
 type Change =
-  /** Expects nothing at the path. `isParked` if the temporary file is the user's own, and will not be cleaned away after a crash. */
+  /**
+   * Renames `temporary` to the path, which must be free. `isParked` means that it is a user's file, which no clean-up
+   * deletes after a crash.
+   */
   | { readonly type: 'create'; readonly temporary: string; readonly isParked?: boolean }
   | { readonly type: 'replace'; readonly temporary: string; readonly expected: Expected }
   | { readonly type: 'delete'; readonly temporary: string; readonly expected: Expected }
@@ -64,7 +70,7 @@ type Change =
   | { readonly type: 'respell'; readonly to: string }
   /** Changes a file or folder in place. With `bytes`, the file is cut to that length. */
   | { readonly type: 'adjust'; readonly expected: Expected; readonly metadata: Metadata; readonly bytes?: number }
-  /** Adds a part of `source`, and syncs. With `createMode` it expects nothing at the path, and otherwise any regular file. */
+  /** Appends a range of `source`, and syncs. With `createMode` the path must be free; otherwise it may have any regular file. */
   | {
       readonly type: 'append';
       readonly source: string;
@@ -87,7 +93,7 @@ export type OperationResult =
   | { readonly type: 'failed'; readonly failure: Failure };
 
 export interface UserFiles {
-  /** Null where nothing is, and undefined where that cannot be found out. Links are not followed. */
+  /** Stats each path without following links. Gives null for a path that does not exist, and undefined for one that cannot be read. */
   inspect(paths: readonly string[]): Promise<readonly (PathStat | null | undefined)[]>;
   /** The hashes that these files, or their first `bytes`, would have as blobs. Null for a file that cannot be read. */
   hash(files: readonly { readonly path: string; readonly bytes: number }[]): Promise<readonly (ContentHash | null)[]>;
@@ -104,5 +110,5 @@ export interface UserFiles {
   sync(paths: { readonly files?: readonly string[]; readonly folders?: readonly string[] }): Promise<void>;
 }
 
-/** Copies a file to a new path, with those of its tags that `Attributes` does not cover on this system. Throws on errors. */
+/** Copies a file to a new path, including any tags that this system stores outside `Attributes`. Throws on errors. */
 export type CopyFile = (from: string, to: string) => Promise<void>;

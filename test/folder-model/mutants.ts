@@ -22,8 +22,8 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'does not check what an exchange has taken away': {
     file: operations,
-    from: 'if (isCheckedFile(temporary, checked, expected)) return discardOld(temporary);\n  // If',
-    to: 'return discardOld(temporary);\n  // If',
+    from: 'if (isCheckedFile(temporary, checked, expected)) return discardOld(temporary);\n  // The user',
+    to: 'return discardOld(temporary);\n  // The user',
   },
   'deletes without looking again': {
     file: operations,
@@ -42,7 +42,7 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'keeps no copies': {
     file: 'writer/copies.ts',
-    from: 'if (all.length === 0) return [];',
+    from: 'if (oldFiles.length === 0) return [];',
     to: 'return [];',
   },
   'replaces a file although there is no room for its copy': {
@@ -53,7 +53,7 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   'logs a step only after it has been taken': {
     file: 'writer/folder-writer.ts',
     from: 'const logged = await this.#logSteps(batch);\n      await stageFiles(batch, this.#store, kept);\n      await this.#commit(batch);',
-    to: 'await stageFiles(batch, this.#store, kept);\n const open = stillOpen(batch).map((each) => ({ ...each }));\n await this.#commit(batch);\n await this.#logSteps(open);\n const logged = [];',
+    to: 'await stageFiles(batch, this.#store, kept);\n const open = withoutOutcome(batch).map((each) => ({ ...each }));\n await this.#commit(batch);\n await this.#logSteps(open);\n const logged = [];',
   },
   'keeps one copy of files with the same content': {
     file: 'writer/copies.ts',
@@ -77,7 +77,7 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'restores a file without its attributes': {
     file: 'writer/stage-files.ts',
-    from: 'source === undefined ? [] : [isOriginal ? temporary : source.path]',
+    from: 'sourcePath === undefined ? [] : [sourcePath]',
     to: '[]',
   },
 };

@@ -1,8 +1,8 @@
 /**
  * Carries out the operations of `ports/user-files.ts`. It blocks, and so runs in the file worker.
  *
- * Another program may save a file between its check and its rename. So whatever a rename has taken away is checked again, and put
- * back if it is not the expected file.
+ * Another program may save a file between the check of its path and the rename. So the file that a rename has displaced is checked again,
+ * and put back if it is not the expected one.
  */
 import {
   chmodSync,
@@ -53,7 +53,7 @@ function dispatch(operation: FileOperation): OperationResult {
       symlinkSync(toFsPath(operation.target), path);
       return done;
     case 'finish':
-      return update(operation.path, mergeMetadata(inheritedMetadata(operation.like), operation.metadata));
+      return updateMetadata(operation.path, mergeMetadata(inheritedMetadata(operation.like), operation.metadata));
     case 'trim':
       chmodSync(path, 0o600);
       truncateSync(path, operation.bytes);
@@ -75,28 +75,28 @@ function dispatch(operation: FileOperation): OperationResult {
     case 'adjust':
       return adjust(operation);
     case 'append':
-      return unlessError(['EEXIST', 'ENOENT', 'ELOOP', 'EISDIR'], () => append(operation));
+      return changedOnError(['EEXIST', 'ENOENT', 'ELOOP', 'EISDIR'], () => append(operation));
     case 'make-folder':
-      return unlessError(['EEXIST'], () => {
+      return changedOnError(['EEXIST'], () => {
         mkdirSync(path, operation.mode);
-        return update(operation.path, operation.metadata);
+        return updateMetadata(operation.path, operation.metadata);
       });
     case 'delete-folder':
-      return unlessError(['ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'ENOENT'], () => {
+      return changedOnError(['ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'ENOENT'], () => {
         removeEmptyFolderSync(path);
         return done;
       });
   }
 }
 
-const mergeMetadata = (inherited: Metadata, own: Metadata): Metadata => ({
-  ...own,
-  owner: own.owner ?? inherited.owner,
+const mergeMetadata = (inherited: Metadata, explicit: Metadata): Metadata => ({
+  ...explicit,
+  owner: explicit.owner ?? inherited.owner,
   attributes: inherited.attributes,
 });
 
-/** These errors mean that the path is not as expected. */
-function unlessError(codes: readonly string[], attempt: () => OperationResult): OperationResult {
+/** Runs `attempt`, and returns `changed` if it fails with one of these codes, which mean that the path is not as expected. */
+function changedOnError(codes: readonly string[], attempt: () => OperationResult): OperationResult {
   try {
     return attempt();
   } catch (error) {
@@ -105,10 +105,10 @@ function unlessError(codes: readonly string[], attempt: () => OperationResult): 
   }
 }
 
-function update(path: string, metadata: Metadata): OperationResult {
-  const now = inspectPath(path);
-  if (now === null) return changed;
-  setMetadata(path, now, metadata);
+function updateMetadata(path: string, metadata: Metadata): OperationResult {
+  const current = inspectPath(path);
+  if (current === null) return changed;
+  setMetadata(path, current, metadata);
   return done;
 }
 
@@ -136,7 +136,7 @@ function replace({ path, temporary, expected }: Operation<'replace'>): Operation
     return done;
   }
   if (isCheckedFile(temporary, checked, expected)) return discardOld(temporary);
-  // If the user has saved the file once more, that version stays.
+  // The user saved the file just before the exchange. Put that version back, unless they have saved yet another since.
   if (inspectPath(path)?.inode === replacement?.inode) renameFileSync(toFsPath(temporary), toFsPath(path));
   return changed;
 }
@@ -166,7 +166,7 @@ function discardOld(temporary: string): OperationResult {
   return done;
 }
 
-/** The metadata changes first: after a crash, a file that has arrived is taken to be finished. */
+/** Sets the metadata before renaming, because after a crash a file under its new name is assumed to be finished. */
 function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationResult {
   const before = statIfExpected(path, expected);
   if (before === null) return changed;
@@ -175,32 +175,33 @@ function rename({ path, to, expected, metadata }: Operation<'rename'>): Operatio
   let hasMoved = false;
   try {
     hasMoved = renameIfFree(path, to);
+    // If the user saved the file just before the rename, their version goes back to the old name.
     if (hasMoved && !isCheckedFile(to, checked, expected)) hasMoved = !renameIfFree(to, path);
     return hasMoved ? done : changed;
   } finally {
-    const isUnchanged = !hasMoved && checked !== before && isCheckedFile(path, checked, expected);
-    if (isUnchanged) setMetadata(path, checked, { mode: before.mode, modifiedMs: before.modifiedMs });
+    const needsOldMetadata = !hasMoved && checked !== before && isCheckedFile(path, checked, expected);
+    if (needsOldMetadata) setMetadata(path, checked, { mode: before.mode, modifiedMs: before.modifiedMs });
   }
 }
 
 function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationResult {
   if (statIfExpected(path, expected) === null) return changed;
   if (bytes !== undefined) truncateSync(toFsPath(path), bytes);
-  return update(path, metadata);
+  return updateMetadata(path, metadata);
 }
 
-/** Appends in place, so that other writers and `tail -f` go on. */
+/** Appends in place, so that other writers and `tail -f` keep working with the same file. */
 function append({ path, source, at, bytes, createMode, metadata }: Operation<'append'>): OperationResult {
   const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = constants;
-  const creating = createMode === undefined ? 0 : O_CREAT | O_EXCL;
-  const file = openSync(toFsPath(path), O_WRONLY | O_APPEND | O_NOFOLLOW | creating, createMode);
+  const createFlags = createMode === undefined ? 0 : O_CREAT | O_EXCL;
+  const file = openSync(toFsPath(path), O_WRONLY | O_APPEND | O_NOFOLLOW | createFlags, createMode);
   try {
     if (bytes > 0) appendFrom(source, file, { at, bytes, path });
     fdatasyncSync(file);
   } finally {
     closeSync(file);
   }
-  update(path, metadata);
+  updateMetadata(path, metadata);
   return done;
 }
 

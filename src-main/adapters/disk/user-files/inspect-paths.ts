@@ -1,4 +1,7 @@
-/** Reads what is at a path in a user's folder. It blocks, and so runs in the file worker. */
+/**
+ * Stats and hashes paths in a user's folder, and checks them against what an operation expects. It blocks, and so runs
+ * in the file worker.
+ */
 import { hash } from 'node:crypto';
 import { closeSync, lstatSync, openSync, readlinkSync, readSync, type Stats } from 'node:fs';
 import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
@@ -16,7 +19,7 @@ import { errorCode } from '../disk-failure.ts';
 const coarseTimesMs = 2_500;
 const fineTimesMs = 50;
 
-/** Null if nothing is there, also if a file is where the path has a folder. */
+/** Stats a path without following links. Null if it does not exist, which includes that one of its parents is a file. */
 export function inspectPath(path: string): PathStat | null {
   const stats = lstatOrNull(path);
   if (stats === null) return null;
@@ -62,22 +65,27 @@ export function hashFile(path: string, bytes: number): ContentHash {
 
 /** Returns the path's stat if it is as expected, and otherwise null. */
 export function statIfExpected(path: string, expected: Expected): PathStat | null {
-  const now = inspectPath(path);
-  return now !== null && matches(path, now, expected, now.changedMs === expected.changedMs) ? now : null;
+  const current = inspectPath(path);
+  if (current === null) return null;
+  const isUntouched = current.changedMs === expected.changedMs;
+  return matches(path, current, expected, isUntouched) ? current : null;
 }
 
-/** Whether the file that was just renamed to `path` is the one that had been `checked`. A rename changes the ctime. */
+/** Whether the file that was just renamed to `path` is the `checked` one. Compares inodes, because a rename changes the ctime. */
 export function isCheckedFile(path: string, checked: PathStat, expected: Expected): boolean {
-  const now = inspectPath(path);
-  return now !== null && matches(path, now, { ...expected, ...checked }, now.inode === checked.inode);
+  const current = inspectPath(path);
+  if (current === null) return false;
+  const isUntouched = current.inode === checked.inode;
+  return matches(path, current, { ...expected, ...checked }, isUntouched);
 }
 
-function matches(path: string, now: PathStat, expected: Expected, isUntouched: boolean): boolean {
-  if (now.type !== expected.type) return false;
-  if (now.type !== 'file') return now.target === expected.target;
+function matches(path: string, current: PathStat, expected: Expected, isUntouched: boolean): boolean {
+  if (current.type !== expected.type) return false;
+  if (current.type !== 'file') return current.target === expected.target;
   // Windows replaces a read-only file only once it has been made writable.
-  const hasSameMode = now.mode === expected.mode || process.platform === 'win32';
-  if (!hasSameSizeAndTime(now, expected) || !hasSameMode) return false;
-  // Tag editors keep a file's size and time. But a new hard link or attribute changes the ctime too, and is no edit.
-  return (isUntouched && !expected.isRacy) || hashFile(path, now.bytes) === expected.hash;
+  const hasSameMode = current.mode === expected.mode || process.platform === 'win32';
+  if (!hasSameSizeAndTime(current, expected) || !hasSameMode) return false;
+  // Equal size and time are no proof, since tag editors preserve both. A new ctime is no proof of an edit either, since a new hard link
+  // or attribute changes it too. So in doubt the hash decides.
+  return (isUntouched && !expected.isRacy) || hashFile(path, current.bytes) === expected.hash;
 }

@@ -6,27 +6,29 @@ import type { Attributes, Metadata, Owner, PathStat } from '../../../ports/user-
 import { toFileTime } from '../blobs/file-time.ts';
 import { inspectPath } from './inspect-paths.ts';
 
-/** Leaves alone what is already right, since only the owner of a file may change it. */
-export function setMetadata(path: string, now: PathStat, wanted: Metadata): void {
+/** Sets only the values that differ, since only a file's owner may change them and a needless call could fail. */
+export function setMetadata(path: string, current: PathStat, wanted: Metadata): void {
   const { owner, modifiedMs = null, createdMs } = wanted;
-  const currentMode = now.mode | now.specialBits;
-  const mode = (wanted.mode ?? now.mode) | (wanted.specialBits ?? now.specialBits);
+  const currentMode = current.mode | current.specialBits;
+  const mode = (wanted.mode ?? current.mode) | (wanted.specialBits ?? current.specialBits);
   const attributes = missingAttributes(path, wanted.attributes ?? {});
-  const hasAttributes = Object.keys(attributes).length > 0;
-  if (hasAttributes) {
+  const needsAttributes = Object.keys(attributes).length > 0;
+  if (needsAttributes) {
+    // Writing attributes needs write permission. The mode is set back below.
     chmodSync(toFsPath(path), currentMode | 0o200);
     writeAttributes(path, attributes);
   }
-  if (modifiedMs !== null && Math.abs(modifiedMs - now.modifiedMs) >= 0.001) {
-    // macOS moves the creation time back to any earlier modification time.
+  if (modifiedMs !== null && Math.abs(modifiedMs - current.modifiedMs) >= 0.001) {
+    // On macOS this sets the creation time, which moves back to any earlier modification time.
     if (createdMs && process.platform === 'darwin') setTime(path, createdMs);
     setTime(path, modifiedMs);
   }
-  if (hasAttributes || mode !== currentMode) chmodSync(toFsPath(path), mode);
-  if (owner !== undefined && (owner.uid !== now.owner.uid || owner.gid !== now.owner.gid)) setOwner(path, owner);
+  if (needsAttributes || mode !== currentMode) chmodSync(toFsPath(path), mode);
+  if (owner !== undefined && (owner.uid !== current.owner.uid || owner.gid !== current.owner.gid))
+    setOwner(path, owner);
 }
 
-/** The owner and attributes of these files, the later ones first in rank. Files that are gone are left out. */
+/** The owner and attributes to inherit from these files. Later files take precedence, and missing ones are skipped. */
 export function inheritedMetadata(sources: readonly string[]): Metadata {
   let inherited: Metadata = {};
   for (const source of sources) {
@@ -46,7 +48,7 @@ function setTime(path: string, ms: number): void {
   utimesSync(toFsPath(path), toFileTime(ms), toFileTime(ms));
 }
 
-/** Only root may change the owner. Others may at least choose among their groups. */
+/** Only root may change the owner. Other users may still choose among their groups, so the second try (-1) sets only the group. */
 function setOwner(path: string, { uid, gid }: Owner): void {
   for (const user of [uid, -1]) {
     try {

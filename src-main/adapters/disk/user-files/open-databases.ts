@@ -1,15 +1,18 @@
-/** SQLite keeps a database's latest changes beside it while it is open, and after a crash. The files then only make sense together. */
+/**
+ * Detects SQLite databases that are open, or were when their program crashed. SQLite then keeps the latest changes in companion files,
+ * and replacing or deleting only one of the files would corrupt the database.
+ */
 import { existsSync } from 'node:fs';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { readHead } from '../../../os/own-layout.ts';
 
 const companions = ['-wal', '-shm', '-journal'];
 
-/** Whether `path` is such a database, or one of its companions. */
+/** Whether `path` is an open database, or one of its companion files. */
 export function isOpenDatabase(path: string): boolean {
-  const suffix = companions.find((each) => path.endsWith(each));
+  const suffix = companions.find((companion) => path.endsWith(companion));
   if (suffix !== undefined) return hasSqliteHeader(path.slice(0, -suffix.length));
-  return companions.some((each) => existsSync(toFsPath(path + each))) && hasSqliteHeader(path);
+  return companions.some((companion) => existsSync(toFsPath(path + companion))) && hasSqliteHeader(path);
 }
 
 function hasSqliteHeader(path: string): boolean {

@@ -19,7 +19,7 @@ const pathsPerRequest = 256;
 export const copyWithNode: CopyFile = (from, to) =>
   copyFile(toFsPath(from), toFsPath(to), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
 
-/** Runs the operations on users' files in the file worker. */
+/** Implements the `UserFiles` port by sending its blocking work, in batches, to the file worker's threads. */
 export class ThreadedUserFiles implements UserFiles {
   readonly #pool: FileWorkerPool;
   readonly #flush: BulkFlush;
@@ -32,26 +32,28 @@ export class ThreadedUserFiles implements UserFiles {
   }
 
   inspect(paths: readonly string[]): ReturnType<UserFiles['inspect']> {
-    return inRequests(paths, (some) => this.#pool.run({ type: 'inspect', paths: some }));
+    return inRequests(paths, (batch) => this.#pool.run({ type: 'inspect', paths: batch }));
   }
 
   areOpenDatabases(paths: readonly string[]): Promise<readonly boolean[]> {
-    return inRequests(paths, (some) => this.#pool.run({ type: 'find-databases', paths: some }));
+    return inRequests(paths, (batch) => this.#pool.run({ type: 'find-databases', paths: batch }));
   }
 
   async hash(files: Parameters<UserFiles['hash']>[0]): Promise<readonly (ContentHash | null)[]> {
     const small = files.filter(({ bytes }) => bytes <= pieceBytes);
-    const ofSmall = (await inRequests(small, (some) => this.#pool.run({ type: 'hash-files', files: some }))).values();
+    const smallHashes = (
+      await inRequests(small, (batch) => this.#pool.run({ type: 'hash-files', files: batch }))
+    ).values();
     const hashes: (ContentHash | null)[] = [];
     for (const { path, bytes } of files) {
-      if (bytes <= pieceBytes) hashes.push(ofSmall.next().value ?? null);
+      if (bytes <= pieceBytes) hashes.push(smallHashes.next().value ?? null);
       else hashes.push(await hashOfFile(path, bytes, this.#pool).catch(() => null));
     }
     return hashes;
   }
 
   perform(operations: readonly FileOperation[]): Promise<readonly OperationResult[]> {
-    return inRequests(operations, (some) => this.#pool.run({ type: 'perform', operations: some }));
+    return inRequests(operations, (batch) => this.#pool.run({ type: 'perform', operations: batch }));
   }
 
   async copy(from: string, to: string): Promise<OperationResult> {
@@ -65,29 +67,30 @@ export class ThreadedUserFiles implements UserFiles {
   }
 
   async sync({ files = [], folders = [] }: Parameters<UserFiles['sync']>[0]): Promise<void> {
-    const [onDisk] = [...folders, ...files.slice(0, 1).map(dirname)];
-    if (onDisk === undefined) return;
+    // Any one folder identifies the disk, which may be cheaper to flush as a whole.
+    const [folderOnDisk] = [...folders, ...files.slice(0, 1).map(dirname)];
+    if (folderOnDisk === undefined) return;
     try {
-      const isBulk = this.#flush.isWorthTrying(onDisk, files.length + folders.length);
-      if (isBulk && (await this.#flush.tryFlush(onDisk).catch(() => false))) return;
+      const isBulk = this.#flush.isWorthTrying(folderOnDisk, files.length + folders.length);
+      if (isBulk && (await this.#flush.tryFlush(folderOnDisk).catch(() => false))) return;
       await Promise.all([
-        ...[...inBatches(files, pathsPerRequest)].map((some) =>
-          this.#pool.run({ type: 'sync', files: some, folders: [] }),
+        ...[...inBatches(files, pathsPerRequest)].map((batch) =>
+          this.#pool.run({ type: 'sync', files: batch, folders: [] }),
         ),
         folders.length === 0 ? null : this.#pool.run({ type: 'sync', files: [], folders }),
       ]);
     } catch (error) {
-      throw new FailureError(placingFailure(error, files[0] ?? onDisk), { cause: error });
+      throw new FailureError(placingFailure(error, files[0] ?? folderOnDisk), { cause: error });
     }
   }
 }
 
-/** One request at a time, which keeps the order. */
+/** Splits the items into requests, and sends one at a time so that they are carried out in order. */
 async function inRequests<Item, Value>(
   items: readonly Item[],
-  request: (some: readonly Item[]) => Promise<readonly Value[]>,
+  request: (batch: readonly Item[]) => Promise<readonly Value[]>,
 ): Promise<Value[]> {
   const values: Value[] = [];
-  for (const some of inBatches(items, pathsPerRequest)) values.push(...(await request(some)));
+  for (const batch of inBatches(items, pathsPerRequest)) values.push(...(await request(batch)));
   return values;
 }

@@ -1,4 +1,7 @@
-/** Deletes the inputs that tasks have deleted, where that cannot cost the only copy. */
+/**
+ * The last phase of `applyChanges`: deletes from the user's folder the inputs that tasks have deleted on their workers. An input stays
+ * if it may be the only copy of its content; `deletion-fates.ts` decides that.
+ */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { KeepReason } from '../../../core/delivery/file-fate.ts';
 import type { LineOf } from '../../../formats/change-log.ts';
@@ -8,7 +11,7 @@ import type { ChangeRun } from './change-run.ts';
 import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
 import { respellAll } from './spellings.ts';
-import { type LeavingFolder, removeSystemFiles } from './remove-system-files.ts';
+import { type RemovedFolder, removeSystemFiles } from './remove-system-files.ts';
 import type { Found } from '../history/read-paths.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
@@ -19,46 +22,52 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
       level.map(({ file }) => file.path),
       (name) => [vacated.get(name)?.file.given ?? null],
     );
+
     const steps: Step[] = [];
     const respellings: LineOf<'respelled'>[] = [];
-    const folders: LeavingFolder[] = [];
-    for (const [each, fate] of await fatesOfVacated(run, level, policy)) {
-      const { file, deletion, respelled } = each;
-      if (fate.action === 'delete' && file.given.type === 'folder')
-        folders.push({ name: file.path, renamedTo: file.renamedTo, line: applyLine(deletion.task) });
-      if (fate.action === 'delete') steps.push(stepTo(file.path, asFound(run, file), null, applyLine(deletion.task)));
-      else if (fate.action === 'keep') leave(run, each, fate.reason);
-      else if (fate.action === 'rename' && respelled !== undefined)
-        respellings.push({ kind: 'respelled', path: file.path, to: respelled });
+    const folders: RemovedFolder[] = [];
+    for (const [vacatedFile, fate] of await fatesOfVacated(run, level, policy)) {
+      const { file, deletion, newSpelling } = vacatedFile;
+      if (fate.action === 'delete') {
+        const line = applyLine(deletion.task);
+        if (file.given.type === 'folder') folders.push({ name: file.path, renamedTo: file.renamedTo, line });
+        steps.push(stepTo(file.path, foundWithOriginalTime(run, file), null, line));
+      } else if (fate.action === 'keep') {
+        reportKept(run, vacatedFile, fate.reason);
+      } else if (fate.action === 'rename' && newSpelling !== undefined) {
+        respellings.push({ kind: 'respelled', path: file.path, to: newSpelling });
+      }
     }
+
     await respell(run, respellings);
     await removeSystemFiles(run, folders);
-    await run.take(steps);
+    await run.takeSteps(steps);
   }
 }
 
-/** Emptying a folder has changed its time, so undo needs the one that it was sent with. */
-function asFound(run: ChangeRun, { path, given }: VacatedFile['file']): Found {
-  const { stat, version } = run.at(path);
+/** Emptying a folder changes its modification time. The log gets the time that the folder was sent with, so that undo restores that. */
+function foundWithOriginalTime(run: ChangeRun, { path, given }: VacatedFile['file']): Found {
+  const { stat, version } = run.found(path);
   if (version?.type !== 'folder' || given.type !== 'folder') return { stat, version };
   return { stat, version: { ...version, modifiedMs: given.modifiedMs } };
 }
 
-/** They are logged even if writing a result has changed the spelling already, so that undo changes it back. */
+/** Changes the letter case of names. Each change is logged even if writing a result has already made it, so that undo reverts it. */
 async function respell(run: ChangeRun, lines: readonly LineOf<'respelled'>[]): Promise<void> {
-  if (run.isPreview || (await succeeds(run.log.add(lines, { sync: true }))))
-    await respellAll(
-      run,
-      lines.map(({ path, to }) => ({ from: path, to })),
-    );
-  else for (const { path } of lines) run.report.leave(path, 'no-room');
+  const mayProceed = run.isPreview || (await succeeds(run.log.add(lines, { sync: true })));
+  if (!mayProceed) {
+    for (const { path } of lines) run.report.leave(path, 'no-room');
+    return;
+  }
+  const changes = lines.map(({ path, to }) => ({ from: path, to }));
+  await respellAll(run, changes);
 }
 
-function leave(run: ChangeRun, { file, missing }: VacatedFile, reason: KeepReason): void {
+function reportKept(run: ChangeRun, { file, missingResults }: VacatedFile, reason: KeepReason): void {
   const { path, outsideFolder = '' } = file;
-  const isOtherTasks = run.history.paths.get(path)?.results.some((version) => run.has(path, version));
-  if (reason === 'changed' && isOtherTasks) run.report.leave(path, 'conflict');
-  else if (reason === 'results-missing') run.report.leave(path, reason, missing);
+  const isResultOfOtherTask = run.history.paths.get(path)?.results.some((version) => run.hasVersion(path, version));
+  if (reason === 'changed' && isResultOfOtherTask) run.report.leave(path, 'conflict');
+  else if (reason === 'results-missing') run.report.leave(path, reason, missingResults);
   else if (reason === 'moved-outside') run.report.leave(path, reason, [outsideFolder]);
   else run.report.leave(path, reason);
 }

@@ -11,13 +11,13 @@ export interface DoneChange {
 export interface LeftPath {
   readonly name: string;
   readonly reason: LeftReason;
-  /** The paths that the reason is about. */
+  /** Other paths that explain the reason, such as the results that are missing. */
   readonly causes?: readonly string[];
 }
 
 const causesMax = 5;
 
-/** What a run of `apply` or `undo` has done, and what it has left as it is. */
+/** The changes that a run of `apply` or `undo` has made, and the paths that it has left unchanged, each with the reason. */
 export class ChangeReport {
   readonly done: DoneChange[] = [];
   readonly left: LeftPath[] = [];
@@ -40,11 +40,12 @@ export class ChangeReport {
     }
   }
 
+  /** Records that a path is left unchanged. */
   leave(name: string, reason: LeftReason, causes?: readonly string[]): void {
     this.left.push({ name, reason, ...(causes && { causes: causes.slice(0, causesMax) }) });
   }
 
-  /** Forgets why these paths were left, because they are tried in another way. */
+  /** Removes these paths from `left`. */
   forget(names: ReadonlySet<string>): void {
     const others = this.left.filter(({ name }) => !names.has(name));
     this.left.length = 0;

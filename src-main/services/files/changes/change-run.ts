@@ -1,4 +1,7 @@
-/** One run of `apply` or `undo`, or its preview: looks at paths, hands steps to the writer, and reports what became of them. */
+/**
+ * The state that the phases of one `apply` or `undo` share. A phase reads paths, decides on steps and hands them to this class, which
+ * passes them to the `FolderWriter` and keeps the report and the history up to date. In a preview the steps are only simulated.
+ */
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -16,19 +19,22 @@ import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
 import type { Outcome, RenameStep, Step } from '../writer/steps.ts';
 import { ChangeReport } from './change-report.ts';
 
-/** A path that changes under Skein's hands this often is left to the user. */
+/** If a path still changes between being read and being written after this many passes, it is reported as changed. */
 const passesMax = 4;
+
+/** Matches a name that leads out of the job's folder: it begins with `..` or with a drive letter. */
+const outsideFolderPattern = /^(\.\.(\/|$)|\w:)/;
 
 export interface ChangeRunOptions {
   readonly store: ContentStore;
-  /** The locks by path that delivery takes too. */
+  /** Locks paths, so that delivery does not write them at the same time. */
   readonly mutex: KeyedMutex;
   /** Nothing is written, and a file with a known size and time is not read. */
   readonly isPreview: boolean;
 }
 
 /** The versions that a path is likely to have. */
-type Likely = (name: string) => readonly (Version | null)[];
+type LikelyVersions = (name: string) => readonly (Version | null)[];
 
 export class ChangeRun {
   readonly report = new ChangeReport();
@@ -41,9 +47,10 @@ export class ChangeRun {
   readonly #found = new Map<string, Found>();
   /** The paths whose hash was taken from their size and time. */
   readonly #assumed = new Set<string>();
-  /** What the steps of a preview would have made of their paths. */
+  /** The versions that the simulated steps of a preview have given their paths. */
   readonly #previewed = new Map<string, Version | null>();
-  #hasMetChange = false;
+  /** Whether a step of the current pass found its path changed since it was read. */
+  #needsAnotherPass = false;
 
   constructor(log: ChangeLog, history: FolderHistory, { store, mutex, isPreview }: ChangeRunOptions) {
     this.log = log;
@@ -54,54 +61,62 @@ export class ChangeRun {
     this.#mutex = mutex;
   }
 
-  /** Runs `pass`, and again if a path was not as expected, so that its fate is decided anew. */
+  /** Cleans up after a crash, and runs `pass`. Repeats it if a path changed in the meantime, so that the path's fate is decided anew. */
   async untilSettled(pass: () => Promise<void>): Promise<void> {
-    if (!this.isPreview) await this.#locked([...this.history.paths.keys()], (names) => this.writer.recover(names));
-    for (let passes = 0; passes === 0 || (this.#hasMetChange && passes < passesMax); passes++) {
-      this.#hasMetChange = false;
+    if (!this.isPreview) await this.#withLocks([...this.history.paths.keys()], (names) => this.writer.recover(names));
+    for (let passes = 0; passes < passesMax; passes++) {
+      this.#needsAnotherPass = false;
       this.report.left.length = 0;
       await pass();
+      if (!this.#needsAnotherPass) return;
     }
   }
 
   /**
-   * Looks at these paths, for `at`. A preview takes a file with the size and time of a `likely` version for that version. With
-   * `isOnlyMoved` a real run does so too for a large file, since a mistake then loses nothing.
+   * Reads the current versions of these paths, for `found` and `hasVersion`. To save hashing, a preview assumes that a file with the size
+   * and time of a `likely` version is that version. With `mayAssumeLargeFiles` a real run assumes the same for large files: the caller will at
+   * most rename them, so a mistake loses nothing.
    */
-  async read(names: Iterable<string>, likely: Likely = () => [], { isOnlyMoved = false } = {}): Promise<void> {
-    const all = [...new Set(names)].filter((name) => !this.#previewed.has(name));
-    const indirect = await this.#behindLinks(all);
-    const direct = all.filter((name) => !indirect.has(name));
+  async read(
+    names: Iterable<string>,
+    likely: LikelyVersions = () => [],
+    { mayAssumeLargeFiles = false } = {},
+  ): Promise<void> {
+    const wanted = [...new Set(names)].filter((name) => !this.#previewed.has(name));
+    const behindLinks = await this.#namesBehindLinks(wanted);
+    const direct = wanted.filter((name) => !behindLinks.has(name));
     const knownHash = (stat: PathStat, index: number): ContentHash | undefined => {
       const name = direct[index] ?? '';
-      const mayAssume = this.isPreview || (isOnlyMoved && stat.bytes > pieceBytes);
-      const known = this.#hashIfUnchanged(name, stat);
-      const assumed = known === undefined && mayAssume ? likelyHash(stat, likely(name)) : undefined;
-      if (assumed === undefined) this.#assumed.delete(name);
+      const mayAssume = this.isPreview || (mayAssumeLargeFiles && stat.bytes > pieceBytes);
+      const unchangedHash = this.#hashIfUnchanged(name, stat);
+      const assumedHash = unchangedHash === undefined && mayAssume ? likelyHash(stat, likely(name)) : undefined;
+      if (assumedHash === undefined) this.#assumed.delete(name);
       else this.#assumed.add(name);
-      return known ?? assumed;
+      return unchangedHash ?? assumedHash;
     };
     const found = await readPaths(this.store.userFiles, direct.map(this.log.pathOf), knownHash);
     for (const [index, name] of direct.entries()) this.#found.set(name, found[index] ?? unreadable);
-    for (const name of indirect) this.#found.set(name, unreadable);
+    for (const name of behindLinks) this.#found.set(name, unreadable);
   }
 
-  /** What `read` has last found. A path behind a link counts as unreadable. */
-  at(name: string): Found {
+  /** What the latest `read` found at a path. A path that has not been read, or lies behind a link, counts as unreadable. */
+  found(name: string): Found {
     const previewed = this.#previewed.get(name);
     return previewed === undefined ? (this.#found.get(name) ?? unreadable) : { stat: null, version: previewed };
   }
 
-  has(name: string, version: Version | null): boolean {
-    return isAt(this.at(name), version);
+  /** Whether the latest `read` found this version at a path. Null asks whether the path is free. */
+  hasVersion(name: string, version: Version | null): boolean {
+    return isAt(this.found(name), version);
   }
 
-  /** Those of these paths at which nothing is. */
+  /** The names at which nothing exists. Unlike `read`, this hashes no files. */
   async missingAmong(names: readonly string[]): Promise<readonly string[]> {
     const stats = await this.store.userFiles.inspect(names.map(this.log.pathOf));
-    return names.filter(
-      (name, index) => (this.#previewed.has(name) ? this.#previewed.get(name) : stats[index]) === null,
-    );
+    return names.filter((name, index) => {
+      const current = this.#previewed.has(name) ? this.#previewed.get(name) : stats[index];
+      return current === null;
+    });
   }
 
   /** The names in a folder, without those that a preview has deleted. Null if it cannot be read. */
@@ -110,37 +125,40 @@ export class ChangeRun {
     return entries?.filter((entry) => this.#previewed.get(`${name}/${entry}`) !== null) ?? null;
   }
 
-  /** Takes the steps in order, and creates the folders that they need. Returns those that were taken. */
-  async take(steps: readonly Step[]): Promise<ReadonlySet<Step>> {
+  /** Takes the steps in order, and creates the folders that they need. Returns the steps that succeeded. */
+  async takeSteps(steps: readonly Step[]): Promise<ReadonlySet<Step>> {
     if (steps.length === 0) return new Set();
-    if (this.isPreview) return this.#record(await this.writer.preview(steps));
+    if (this.isPreview) return this.#recordOutcomes(await this.writer.preview(steps));
     await this.#restoreParents(steps);
-    return this.#record(await this.#locked(steps.flatMap(namesOf), () => this.writer.run(steps)));
+    const outcomes = await this.#withLocks(steps.flatMap(namesOf), () => this.writer.run(steps));
+    return this.#recordOutcomes(outcomes);
   }
 
-  /** See `FolderWriter.rotate`. */
+  /** Renames files that take each other's names. See `FolderWriter.rotate`. */
   async rotate(cycles: readonly (readonly RenameStep[])[]): Promise<void> {
     const steps = cycles.flat();
     const outcomes = this.isPreview
       ? await this.writer.preview(steps)
-      : await this.#locked(steps.flatMap(namesOf), () => this.writer.rotate(cycles));
-    const taken = [...this.#record(outcomes)];
-    // A later step has recorded as vacated the name that an earlier one takes.
-    for (const step of taken) if (step.type === 'rename') this.#arrive(step, step.lines.slice(1));
+      : await this.#withLocks(steps.flatMap(namesOf), () => this.writer.rotate(cycles));
+    const taken = [...this.#recordOutcomes(outcomes)];
+    // In a cycle, a later step has just recorded an earlier step's target as vacated. So every arrival is recorded again.
+    for (const step of taken) if (step.type === 'rename') this.#recordArrival(step, step.lines.slice(1));
   }
 
-  #locked<Value>(names: readonly string[], work: (names: readonly string[]) => Promise<Value>): Promise<Value> {
+  #withLocks<Value>(names: readonly string[], work: (names: readonly string[]) => Promise<Value>): Promise<Value> {
     const keys = names.map((name) => this.log.pathOf(name).toLowerCase());
     return this.#mutex.runAll(keys, () => work(names));
   }
 
+  /** The hash from an earlier `read`, if the file cannot have changed since. */
   #hashIfUnchanged(name: string, now: PathStat): ContentHash | undefined {
     const { stat, version } = this.#found.get(name) ?? unreadable;
     const isSame = stat && !stat.isRacy && hasSameStat(stat, now) && !this.#assumed.has(name);
     return isSame && version?.type === 'file' ? version.hash : undefined;
   }
 
-  async #behindLinks(names: readonly string[]): Promise<ReadonlySet<string>> {
+  /** The names with a parent that is not a real folder. A link there could lead out of the job's folder. */
+  async #namesBehindLinks(names: readonly string[]): Promise<ReadonlySet<string>> {
     const parents = [...parentsOf(names)];
     const stats = await this.store.userFiles.inspect(parents.map(this.log.pathOf));
     const blocked = new Set(parents.filter((_, index) => stats[index] !== null && stats[index]?.type !== 'folder'));
@@ -148,48 +166,54 @@ export class ChangeRun {
     return new Set(names.filter((name) => [...parentsOf([name])].some((parent) => blocked.has(parent))));
   }
 
-  /** The user may have removed a folder that the job left empty. The job's own folder, and any outside it, are never created. */
+  /**
+   * Creates missing parents, since the user may have removed a folder that the job left empty. Never creates the job's
+   * folder or any outside it.
+   */
   async #restoreParents(steps: readonly Step[]): Promise<void> {
     const created = new Set(steps.flatMap((step) => (step.type === 'create' ? step.name : [])));
     const targets = [...created, ...steps.flatMap((step) => (step.type === 'rename' ? step.newName : []))];
-    const parents = [...parentsOf(targets)].filter((name) => !created.has(name) && !/^(\.\.(\/|$)|\w:)/.test(name));
+    const parents = [...parentsOf(targets)].filter((name) => !created.has(name) && !outsideFolderPattern.test(name));
     const to: Version = { type: 'folder', mode: 0o777 };
     const missing = (await this.missingAmong(parents)).toSorted();
     await this.writer.run(missing.map((name) => ({ type: 'create', name, to, content: { type: 'copy' }, lines: [] })));
   }
 
-  #record(outcomes: Outcomes): ReadonlySet<Step> {
+  #recordOutcomes(outcomes: Outcomes): ReadonlySet<Step> {
     const taken = new Set<Step>();
     for (const [step, outcome] of outcomes) {
       if (outcome.type === 'done') {
         taken.add(step);
-        this.#reach(step);
+        this.#recordTaken(step);
         this.report.addDone(step);
-      } else this.#leave(step, outcome);
+      } else {
+        this.#recordSkipped(step, outcome);
+      }
     }
     return taken;
   }
 
-  #reach(step: Step): void {
-    if (step.type === 'rename') this.#arrive(step, []);
+  #recordTaken(step: Step): void {
+    if (step.type === 'rename') this.#recordArrival(step, []);
     for (const line of step.lines) this.history.add(line);
     if (!this.isPreview || step.type === 'respell') return;
     this.#previewed.set(step.name, 'to' in step ? step.to : null);
   }
 
-  #arrive(step: RenameStep, lines: readonly ChangeLine[]): void {
+  #recordArrival(step: RenameStep, lines: readonly ChangeLine[]): void {
     for (const line of lines) this.history.add(line);
     if (this.isPreview) this.#previewed.set(step.newName, step.expected.version);
   }
 
-  #leave(step: Step, { type }: Exclude<Outcome, { type: 'done' }>): void {
-    this.#hasMetChange ||= type === 'changed';
+  #recordSkipped(step: Step, { type }: Exclude<Outcome, { type: 'done' }>): void {
+    this.#needsAnotherPass ||= type === 'changed';
     const { note } = this.history.paths.get(step.name) ?? {};
-    const isUnkept = (note === 'rerun' || note === 'no-room') && step.lines.some(({ kind }) => kind === 'undone');
+    const hadNoCopy = note === 'rerun' || note === 'no-room';
+    const isUndoStep = step.lines.some(({ kind }) => kind === 'undone');
     const reasons: Record<typeof type, LeftReason> = {
       changed: 'changed',
       'no-room': 'no-room',
-      expired: isUnkept ? 'not-kept' : 'expired',
+      expired: hadNoCopy && isUndoStep ? 'not-kept' : 'expired',
       failed: 'unwritable',
     };
     this.report.leave(step.name, reasons[type], step.type === 'rename' ? [step.newName] : undefined);

@@ -1,5 +1,8 @@
-/** Decides whether the inputs that tasks have deleted or moved may leave their paths here. */
-import { type Fate, fateOf } from '../../../core/delivery/file-fate.ts';
+/**
+ * Decides whether an input that a task has deleted or moved on its worker may also be removed from the user's folder. This module gathers
+ * the facts, and `core/delivery/file-fate.ts` has the rules.
+ */
+import { type Fate, fateOf, type FileFacts } from '../../../core/delivery/file-fate.ts';
 import type { LineOf, Version } from '../../../formats/change-log.ts';
 import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { describeText } from '../history/versions.ts';
@@ -7,56 +10,67 @@ import { foldName } from '../manifests/portable-paths.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
 import type { ChangeRun } from './change-run.ts';
 import { Spellings } from './spellings.ts';
-import { isDispensable } from './remove-system-files.ts';
+import { hasOnlySystemFiles } from './remove-system-files.ts';
 
 export type Deletion = LineOf<'deleted'>;
 
-/** An input that its task no longer had at its path. */
+/** An input that was no longer at its path when its task ended. */
 export interface VacatedFile {
   readonly file: Deletion['files'][number];
   readonly deletion: Deletion;
-  /** The task's results that are not here. */
-  readonly missing: readonly string[];
-  /** The spelling that the task gave the name instead. */
-  readonly respelled: string | undefined;
+  /** The task's results that are not in the user's folder. */
+  readonly missingResults: readonly string[];
+  /** Set if the task returned the same name in another letter case. */
+  readonly newSpelling: string | undefined;
+  /** See `twinsIn`. */
   readonly isTwin: boolean;
 }
 
 export interface DeletionPolicy {
   readonly hasJobSucceeded: boolean;
-  /** The user has asked for it with `skein apply`, after the summary has named what is doubtful. */
+  /** The user has run `skein apply`, and so has confirmed the doubtful deletions that the job's summary listed. */
   readonly isConfirmed: boolean;
 }
 
-/** By path. The results that are `arriving` count as being here. */
+/** Collects the facts about the inputs that `filesOf` selects, by path. A result that `isArriving` counts as present. */
 export async function vacatedFiles(
   run: ChangeRun,
   filesOf: (deletion: Deletion) => Deletion['files'],
-  arriving: (deletion: Deletion, path: string) => boolean = () => false,
+  isArriving: (deletion: Deletion, path: string) => boolean = () => false,
 ): Promise<ReadonlyMap<string, VacatedFile>> {
   const deletions = [...run.history.deletions.values()].filter((deletion) => filesOf(deletion).length > 0);
   await readResults(run, deletions);
   const twins = twinsIn(run.history);
-  const merged = new Map<string, Promise<boolean>>();
+  const mergedFileChecks = new Map<string, Promise<boolean>>();
   const vacated = new Map<string, VacatedFile>();
   for (const deletion of deletions) {
-    const missing = [...deletion.withheld];
-    for (const { path, version } of deletion.results)
-      if (!arriving(deletion, path) && !(await isHere(run, path, version, merged))) missing.push(path);
+    const missingResults = [...deletion.withheld];
+    for (const { path, version } of deletion.results) {
+      if (isArriving(deletion, path)) continue;
+      if (!(await isResultPresent(run, path, version, mergedFileChecks))) missingResults.push(path);
+    }
+
     const names = deletion.results.map(({ path }) => path);
     const spellings = new Map([...names, ...parentsOf(names)].map((name) => [foldName(name), name]));
     for (const file of filesOf(deletion)) {
-      // If several tasks deleted a file, the results of each must be here.
-      if (vacated.get(file.path)?.missing.length) continue;
+      // If several tasks deleted a file, the results of each must be present. So the first task that lacks some decides.
+      const earlier = vacated.get(file.path);
+      if (earlier !== undefined && earlier.missingResults.length > 0) continue;
       const spelling = spellings.get(foldName(file.path));
-      const respelled = spelling === file.path ? undefined : spelling;
-      vacated.set(file.path, { file, deletion, missing, respelled, isTwin: twins.has(file.path) });
+      const newSpelling = spelling === file.path ? undefined : spelling;
+      vacated.set(file.path, { file, deletion, missingResults, newSpelling, isTwin: twins.has(file.path) });
     }
   }
   return vacated;
 }
 
-/** The paths of the files must have been read. */
+/** Whether a path, which must have been read, is free, has the version that a task was given, or has something else. */
+export function compareWithGiven(run: ChangeRun, name: string, given: Version): FileFacts['here'] {
+  if (run.hasVersion(name, null)) return 'nothing';
+  return run.hasVersion(name, given) ? 'given' : 'other';
+}
+
+/** Applies the rules for deletions to each file. The caller must have read the files' paths with `run.read`. */
 export async function fatesOfVacated(
   run: ChangeRun,
   files: readonly VacatedFile[],
@@ -66,21 +80,22 @@ export async function fatesOfVacated(
   const spellings = new Spellings(run);
   const fates = new Map<VacatedFile, Fate>();
   for (const [index, vacated] of files.entries()) {
-    const { file, deletion, missing, respelled, isTwin } = vacated;
-    const { stat, version } = run.at(file.path);
+    const { file, deletion, missingResults, newSpelling, isTwin } = vacated;
+    const { stat, version } = run.found(file.path);
     const fate = fateOf({
       returned: 'deleted',
-      here: run.has(file.path, null) ? 'nothing' : run.has(file.path, file.given) ? 'given' : 'other',
+      here: compareWithGiven(run, file.path, file.given),
       hasTaskFailed: deletion.hasFailed,
       isFromHere: file.isFromHere && stat !== undefined,
-      isRespelled: respelled !== undefined && version !== null && !(await spellings.areDistinct(file.path, respelled)),
-      lacksResults: missing.length > 0,
+      isRespelled:
+        newSpelling !== undefined && version !== null && !(await spellings.areDistinct(file.path, newSpelling)),
+      lacksResults: missingResults.length > 0,
       isOpenDatabase: areOpen[index] === true,
       isStillNeeded: file.isShared && !hasJobSucceeded,
       isTwin,
       mayHaveLeft: file.outsideFolder !== undefined,
       isConfirmed,
-      isFolderInUse: version?.type === 'folder' && !(await isDispensable(run, file.path)),
+      isFolderInUse: version?.type === 'folder' && !(await hasOnlySystemFiles(run, file.path)),
     });
     fates.set(vacated, fate);
   }
@@ -97,45 +112,55 @@ async function readResults(run: ChangeRun, deletions: readonly Deletion[]): Prom
   const likely = (name: string) => [versions.get(name) ?? null];
   const written = [...versions.keys()].filter((name) => !moved.has(name));
   await run.read(written, likely);
-  await run.read(moved, likely, { isOnlyMoved: true });
+  await run.read(moved, likely, { mayAssumeLargeFiles: true });
 }
 
-/** Lines that were appended or merged are part of a file that has no known version. */
-function isHere(
+/**
+ * Whether a task's result is in the user's folder. A result that was appended or merged has no version of its own, so the file is checked
+ * for the job's lines instead. `mergedFileChecks` caches those checks by name.
+ */
+function isResultPresent(
   run: ChangeRun,
   name: string,
   version: Version | undefined,
-  merged: Map<string, Promise<boolean>>,
+  mergedFileChecks: Map<string, Promise<boolean>>,
 ): Promise<boolean> | boolean {
   const history = run.history.paths.get(name);
   const isMerged = version === undefined || (history?.isApplied === true && run.history.edits.has(name));
-  if (history === undefined || !isMerged) return version !== undefined && run.has(name, version);
-  const hasLines = merged.get(name) ?? hasJobsLines(run, name, history);
-  merged.set(name, hasLines);
+  if (history === undefined || !isMerged) return version !== undefined && run.hasVersion(name, version);
+  const hasLines = mergedFileChecks.get(name) ?? hasJobsLines(run, name, history);
+  mergedFileChecks.set(name, hasLines);
   return hasLines;
 }
 
-/** Others may have appended more since. */
+/** Whether the file contains all the text that the job added. Other programs may have appended more since. */
 async function hasJobsLines(run: ChangeRun, name: string, { results, appends }: PathHistory): Promise<boolean> {
-  if (appends.size === 0) return run.has(name, results.at(-1) ?? null);
-  for (const [at, { bytes, digest }] of appends) {
-    const text = await describeText({ path: run.log.pathOf(name), at, bytes }).catch(() => null);
+  if (appends.size === 0) return run.hasVersion(name, results.at(-1) ?? null);
+  for (const [offset, { bytes, digest }] of appends) {
+    const text = await describeText({ path: run.log.pathOf(name), at: offset, bytes }).catch(() => null);
     if (text?.digest !== digest) return false;
   }
   return true;
 }
 
-/** Files with the same content that different tasks have deleted without making anything of them. Each may have relied on another's. */
+/**
+ * Finds twins: files with the same content that were deleted by different tasks, none of which returned a result. Each task may have
+ * removed its file as a duplicate of the other's, so deleting both could lose the content.
+ */
 function twinsIn({ deletions }: FolderHistory): ReadonlySet<string> {
   const deleted: { task: number; path: string; hash: string }[] = [];
-  for (const { task, files, results } of deletions.values())
-    for (const { path, given, isShared } of results.length === 0 ? files : [])
+  for (const { task, files, results } of deletions.values()) {
+    if (results.length > 0) continue;
+    for (const { path, given, isShared } of files)
       if (isShared && given.type === 'file' && given.bytes > 0) deleted.push({ task, path, hash: given.hash });
+  }
+
   const twins = new Set<string>();
   for (const group of Map.groupBy(deleted, ({ hash }) => hash).values()) {
     const tasks = new Set(group.map(({ task }) => task));
     const paths = new Set(group.map(({ path }) => path));
-    if (tasks.size > 1 && paths.size > 1) for (const path of paths) twins.add(path);
+    if (tasks.size === 1 || paths.size === 1) continue;
+    for (const path of paths) twins.add(path);
   }
   return twins;
 }

@@ -1,4 +1,4 @@
-/** Finds the job that `skein undo` takes back if it is given none. */
+/** Chooses the job to undo when the user runs `skein undo` without naming one. */
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { ChangeLog } from '../history/change-log.ts';
@@ -11,31 +11,43 @@ import { locateFolder } from './recognise-folder.ts';
 import { undoChanges } from './undo-changes.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 
-/** The job whose undo was interrupted, or else the one that has last changed the real path `cwd`. Null if there is none. */
+interface Candidate {
+  readonly job: JobId;
+  readonly isInterrupted: boolean;
+  readonly changedAt: number;
+}
+
+/** The job whose undo was interrupted, or else the job that last changed the real path `cwd`. Null if there is none. */
 export async function latestChangeIn(cwd: string, undo: UndoStore, store: ContentStore): Promise<JobId | null> {
-  let latest: { job: JobId; isInterrupted: boolean; at: number } | null = null;
+  let latest: Candidate | null = null;
   for (const { job, log, writtenAt } of await undo.list()) {
     const history = await FolderHistory.of(log);
     if (history.undo === 'ended' || changedPaths(history).length === 0) continue;
     const isInterrupted = history.undo === 'started';
-    const at = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
-    const isLater = latest === null || (isInterrupted === latest.isInterrupted ? at >= latest.at : isInterrupted);
-    const located = isLater ? await locateFolder(log, history, store, { cwd, isUnnamed: true }) : null;
+    const changedAt = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
+    const candidate = { job, isInterrupted, changedAt };
+    if (latest !== null && !takesPrecedence(candidate, latest)) continue;
+
+    const located = await locateFolder(log, history, store, { cwd, isUnnamed: true });
     if (located === null || !concerns(cwd, located, history)) continue;
-    if (history.undo !== 'unfinished' || (await canUndoMore(located, history, store)))
-      latest = { job, isInterrupted, at };
+    if (history.undo !== 'unfinished' || (await canUndoMore(located, history, store))) latest = candidate;
   }
   return latest?.job ?? null;
 }
 
-/** What an undo had to leave may have become possible, as when a later job has been undone. */
+function takesPrecedence(candidate: Candidate, other: Candidate): boolean {
+  if (candidate.isInterrupted !== other.isInterrupted) return candidate.isInterrupted;
+  return candidate.changedAt >= other.changedAt;
+}
+
+/** Whether files that an earlier undo had to leave can be restored now, for example because a later job has been undone since. */
 async function canUndoMore(log: ChangeLog, history: FolderHistory, store: ContentStore): Promise<boolean> {
   const preview = new ChangeRun(log, history, { store, mutex: new KeyedMutex(), isPreview: true });
   await undoChanges(preview);
   return preview.report.done.length > 0;
 }
 
-/** A job may have returned only files that were there already. */
+/** The paths that the job really changed. A result that equals the file which was already there does not count. */
 function changedPaths({ paths, respellings }: FolderHistory): readonly string[] {
   const changed = [...paths].filter(
     ([, { original, results, appends }]) =>

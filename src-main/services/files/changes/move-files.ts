@@ -1,4 +1,7 @@
-/** Renames files in an order in which none is in another's way. */
+/**
+ * Renames a set of files for `apply` and `undo`. One move's target may be another's source, so they are first sorted
+ * into chains and cycles.
+ */
 import type { Version } from '../../../formats/change-log.ts';
 import type { RenameStep, Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
@@ -7,9 +10,9 @@ import { type LineMaker, stepTo } from './change-steps.ts';
 export interface FileMove {
   readonly from: string;
   readonly to: string;
-  /** What changes on the way. */
+  /** The permissions and time that the file gets. Absent fields stay as they are. */
   readonly metadata: { readonly mode?: number; readonly modifiedMs?: number };
-  /** Whether what is at `to` may be removed, unless it moves away itself. */
+  /** Whether a file at `to` may be deleted to make way. Irrelevant if that file is itself moved away. */
   readonly mayReplace: boolean;
   readonly line: LineMaker;
 }
@@ -21,44 +24,51 @@ interface MoveOrder {
   readonly cycles: readonly (readonly FileMove[])[];
 }
 
-/** No two moves may have the same source or target. Leaves out those whose target stays taken. */
+/** No two moves may share a source or a target. A chain is dropped if its final target is occupied and may not be replaced. */
 export function orderMoves(run: ChangeRun, moves: readonly FileMove[]): MoveOrder {
   const bySource = new Map(moves.map((move) => [move.from, move]));
   const byTarget = new Map(moves.map((move) => [move.to, move]));
   const unordered = new Set(moves);
   const chained: FileMove[] = [];
-  for (const last of moves.filter(({ to }) => !bySource.has(to))) {
-    const isPossible = last.mayReplace || run.has(last.to, null);
+  const chainEnds = moves.filter(({ to }) => !bySource.has(to));
+  for (const last of chainEnds) {
+    const isPossible = last.mayReplace || run.hasVersion(last.to, null);
     for (let move: FileMove | undefined = last; move !== undefined; move = byTarget.get(move.from)) {
       unordered.delete(move);
       if (isPossible) chained.push(move);
     }
   }
+
+  // Every move that belongs to no chain is part of a cycle.
   const cycles: FileMove[][] = [];
   for (const first of unordered) {
     const cycle: FileMove[] = [];
-    for (let move: FileMove | undefined = first; move && unordered.delete(move); move = bySource.get(move.to))
+    let move: FileMove | undefined = first;
+    while (move !== undefined && unordered.has(move)) {
+      unordered.delete(move);
       cycle.push(move);
+      move = bySource.get(move.to);
+    }
     cycles.push(cycle);
   }
   return { chained, cycles };
 }
 
-/** Their sources and targets must have been read. */
+/** Carries out the moves. The caller must have read their sources and targets with `run.read`. */
 export async function moveFiles(run: ChangeRun, { chained, cycles }: MoveOrder): Promise<void> {
   const vacated = new Set(chained.map(({ from }) => from));
   const steps = chained.flatMap((move): Step[] => {
-    const isTaken = !vacated.has(move.to) && !run.has(move.to, null);
+    const isOccupied = !vacated.has(move.to) && !run.hasVersion(move.to, null);
     const rename = renameStep(run, move);
-    return isTaken ? [stepTo(move.to, run.at(move.to), null, move.line), rename] : [rename];
+    return isOccupied ? [stepTo(move.to, run.found(move.to), null, move.line), rename] : [rename];
   });
   const rotations = cycles.map((cycle) => cycle.map((move) => renameStep(run, move)));
-  await run.take(steps);
+  await run.takeSteps(steps);
   await run.rotate(rotations);
 }
 
 function renameStep(run: ChangeRun, { from, to, metadata, line }: FileMove): RenameStep {
-  const expected = run.at(from);
+  const expected = run.found(from);
   const before = expected.version;
   const after: Version | null = before?.type === 'file' ? { ...before, ...metadata } : before;
   const lines = [line(from, before, null, to), line(to, null, after)];

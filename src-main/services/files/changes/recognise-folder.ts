@@ -1,12 +1,13 @@
 /**
- * Tells whether a folder is the one that a job has changed. It may have been renamed, or another may be in its place. Device and inode
- * numbers alone cannot tell, since they change when a card is mounted again or a backup is restored.
+ * Finds the folder that a job changed, before `undo` or `apply` touches it. The folder may have been renamed, or replaced by another.
+ * Device and inode numbers are not enough, since they change when a card is mounted again or a backup is restored. So the folder's files
+ * serve as evidence too: *witnesses* are files that the job changed, and *landmarks* are neighbouring files that it left alone.
  */
 import { dirname, isAbsolute, posix } from 'node:path';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { FileVersion, LineOf, Version } from '../../../formats/change-log.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import type { UserFiles } from '../../../ports/user-files.ts';
+import type { PathStat, UserFiles } from '../../../ports/user-files.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
@@ -20,82 +21,87 @@ const witnessesMax = 64;
 /** A FAT disk rounds times to this. */
 const timeToleranceMs = 2_000;
 
-interface Whereabouts {
+interface LocationHints {
   /** The real path of the folder that the user is in. */
   readonly cwd?: string | undefined;
   /** The mount point of the disk that the job's folder was on. */
   readonly mount?: string | undefined;
-  /** The user has not named the job, and so has not said that this is its folder. */
+  /** `skein undo` was run without a job, so the user has not implied that `cwd` is this job's folder. More evidence is needed. */
   readonly isUnnamed?: boolean;
 }
 
-/** A file that the job has left in its folder, or that its undo has. */
+/** A file that should be in the job's folder, with one of these versions. */
 interface Witness {
   readonly name: string;
   readonly versions: readonly FileVersion[];
-  /** Lines follow the version. */
+  /** The job appended to the file, so the file only has to begin with one of the versions. */
   readonly isAppended: boolean;
 }
 
 /**
- * Returns the log for the place where the job's folder is now: where it was, or else `cwd` or a folder above that. Null if it is in
- * none of them.
+ * Returns the change log, bound to the path where the job's folder is now: its recorded path, or else `cwd` or a folder above `cwd`.
+ * Null if none of them is the job's folder.
  */
 export async function locateFolder(
   log: ChangeLog,
   history: FolderHistory,
   { userFiles }: ContentStore,
-  whereabouts: Whereabouts = {},
+  hints: LocationHints = {},
 ): Promise<ChangeLog | null> {
   const recorded = log.at(history.folder?.path ?? log.folder);
   const [stat] = await userFiles.inspect([recorded.folder]);
   const createdMs = history.folder?.createdMs;
-  const isThere = stat?.type === 'folder';
-  if (isThere && createdMs && stat.createdMs === createdMs) return recorded;
-  // On one disk a renamed folder keeps both its creation time and its inode number, however much the user has changed in it.
-  const above = foldersAbove(whereabouts.cwd);
+  const recordedExists = stat?.type === 'folder';
+  if (recordedExists && createdMs && stat.createdMs === createdMs) return recorded;
+
+  // A folder that is renamed on its disk keeps its creation time and inode number, however much the user changes in it.
+  const above = foldersAbove(hints.cwd);
   const statsAbove = await userFiles.inspect(above);
-  const renamed = above.find(
-    (_, at) => createdMs && statsAbove[at]?.createdMs === createdMs && statsAbove[at].inode === history.folder?.inode,
-  );
+  const isSameFolder = (other: PathStat | null | undefined): boolean =>
+    Boolean(createdMs) && other?.createdMs === createdMs && other?.inode === history.folder?.inode;
+  const renamed = above.find((_, index) => isSameFolder(statsAbove[index]));
   if (renamed !== undefined) return log.at(renamed);
 
   const witnesses = witnessesOf(history);
   const { landmarks } = history;
   const isMost = (count: number, all: readonly unknown[]): boolean => count > all.length / 2;
-  // Other folders have files of the same content too, such as a licence. But a renamed folder has kept their times.
-  const isRenamed = async (candidate: ChangeLog): Promise<boolean> => {
+  // Unrelated folders may have files with the same content, such as a licence, so the files' times must match too.
+  const hasJobsFiles = async (candidate: ChangeLog): Promise<boolean> => {
     const witnessCount = await countWitnesses(candidate, witnesses, userFiles, { needsTime: true });
     const landmarkCount = await countLandmarks(candidate, landmarks, userFiles);
     const hasAllLandmarks = landmarks.length > 0 && landmarkCount === landmarks.length;
-    if (witnesses.length > 0 ? !isMost(witnessCount, witnesses) : !hasAllLandmarks) return false;
-    if (whereabouts.isUnnamed !== true || candidate.folder === recorded.folder) return true;
-    // A single file may have been copied to any folder.
+    const hasEvidence = witnesses.length > 0 ? isMost(witnessCount, witnesses) : hasAllLandmarks;
+    if (!hasEvidence) return false;
+    if (hints.isUnnamed !== true || candidate.folder === recorded.folder) return true;
+    // One matching file is too little evidence, because it may have been copied to any folder.
     const [found] = await userFiles.inspect([candidate.folder]);
     return witnessCount + landmarkCount > 1 || !createdMs || found?.createdMs === createdMs;
   };
-  const others = [log.folder, ...above].filter((folder) => folder !== '');
-  for (const folder of new Set([...(isThere ? [recorded.folder] : []), ...others]))
-    if (await isRenamed(log.at(folder))) return log.at(folder);
-  if (!isThere) return null;
+  const candidates = recordedExists ? [recorded.folder] : [];
+  candidates.push(...[log.folder, ...above].filter((folder) => folder !== ''));
+  for (const folder of new Set(candidates)) if (await hasJobsFiles(log.at(folder))) return log.at(folder);
+  if (!recordedExists) return null;
 
-  // Where the disk shows that this is a newer folder, it has to be a backup of the job's.
+  // If the creation time shows that the recorded path has another folder now, most files must match, as they do in a restored backup.
   const isEnough = (count: number, all: readonly unknown[]): boolean => (createdMs ? isMost(count, all) : count > 0);
   if (isEnough(await countWitnesses(recorded, witnesses, userFiles, { needsTime: false }), witnesses)) return recorded;
   if (isEnough(await countLandmarks(recorded, landmarks, userFiles), landmarks)) return recorded;
   if (await hasNothingToUndo(recorded, history, userFiles)) return recorded;
   if (witnesses.length + landmarks.length > 0) return null;
 
-  // The job has left nothing to go by. Even if the folder is a newer one, a user who is in it knows which they mean.
-  const { mount } = whereabouts;
+  // There is no evidence either way. A folder with another creation time is accepted only if the user is working in it.
+  const { mount } = hints;
   const isUnplugged = mount !== undefined && !(await isMountPoint(mount).catch(() => false));
-  return !isUnplugged && (!createdMs || above.includes(recorded.folder)) ? recorded : null;
+  if (isUnplugged) return null;
+  return !createdMs || above.includes(recorded.folder) ? recorded : null;
 }
 
-/** Whether the job has only created files, and its inputs are here. The user may have deleted those files. */
+/** Whether the job only created files, and some of its inputs are in this folder. The user may simply have deleted the results. */
 async function hasNothingToUndo(log: ChangeLog, history: FolderHistory, files: UserFiles): Promise<boolean> {
   const { paths, edits, deletions, sources } = history;
-  if (edits.size + deletions.size > 0 || [...paths.values()].some(({ original }) => original !== null)) return false;
+  const hasOnlyCreated =
+    edits.size + deletions.size === 0 && [...paths.values()].every(({ original }) => original === null);
+  if (!hasOnlyCreated) return false;
   const inputs = [...sources.values()].flat().filter(isInside).slice(0, witnessesMax);
   return (await files.inspect(inputs.map(log.pathOf))).some(Boolean);
 }
@@ -107,11 +113,11 @@ function foldersAbove(cwd: string | undefined): readonly string[] {
   return cwd === dirname(cwd) ? [cwd] : [cwd, ...foldersAbove(dirname(cwd))];
 }
 
-/** Empty files prove nothing. */
+/** Empty files are no witnesses, since any folder may have them. */
 function witnessesOf({ paths, deletions, undo }: FolderHistory): readonly Witness[] {
   const witnesses: Witness[] = [];
-  const add = (name: string, all: readonly (Version | null)[], isAppended = false): void => {
-    const versions = all.flatMap((version) => (version?.type === 'file' && version.bytes > 0 ? version : []));
+  const add = (name: string, candidates: readonly (Version | null)[], isAppended = false): void => {
+    const versions = candidates.flatMap((version) => (version?.type === 'file' && version.bytes > 0 ? version : []));
     if (versions.length > 0 && isInside(name)) witnesses.push({ name, versions, isAppended });
   };
   for (const [name, { original, results, appends, isUndone }] of paths) {
@@ -137,11 +143,13 @@ async function countWitnesses(
     if (stat?.type !== 'file') continue;
     const isMatch = async ({ bytes, hash, modifiedMs }: FileVersion): Promise<boolean> => {
       if (isAppended ? stat.bytes < bytes : stat.bytes !== bytes) return false;
-      const hasTime = isAppended || Math.abs(stat.modifiedMs - (modifiedMs ?? stat.modifiedMs)) <= timeToleranceMs;
-      if (needsTime && !hasTime) return false;
-      // Reading a whole library would take too long.
-      if (hasTime && bytes > pieceBytes) return true;
-      return (await files.hash([{ path: log.pathOf(name), bytes }]))[0] === hash;
+      const isTimeEqual = Math.abs(stat.modifiedMs - (modifiedMs ?? stat.modifiedMs)) <= timeToleranceMs;
+      const hasMatchingTime = isAppended || isTimeEqual;
+      if (needsTime && !hasMatchingTime) return false;
+      // Large files are judged by size and time, because hashing a whole media library would take too long.
+      if (hasMatchingTime && bytes > pieceBytes) return true;
+      const [actualHash] = await files.hash([{ path: log.pathOf(name), bytes }]);
+      return actualHash === hash;
     };
     if ((await Promise.all(versions.map(isMatch))).includes(true)) count++;
   }
@@ -157,7 +165,7 @@ async function countLandmarks(
   return landmarks.filter(({ bytes }, index) => stats[index]?.type === 'file' && stats[index].bytes === bytes).length;
 }
 
-/** A job that deletes files may leave none of its own. So before it does, some of their neighbours are logged. */
+/** Logs some neighbours of the files that are about to be deleted. A job that only deletes leaves no witnesses to identify its folder. */
 export async function recordLandmarks({ log, history, store, isPreview }: ChangeRun): Promise<void> {
   if (isPreview || history.deletions.size === 0 || history.landmarks.length > 0) return;
   const deleted = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
@@ -175,5 +183,6 @@ export async function recordLandmarks({ log, history, store, isPreview }: Change
     });
     files.push(...neighbours.slice(0, landmarksPerFolderMax));
   }
-  if (files.length > 0 && (await succeeds(log.add([{ kind: 'landmarks', files }])))) history.landmarks = files;
+  if (files.length === 0) return;
+  if (await succeeds(log.add([{ kind: 'landmarks', files }]))) history.landmarks = files;
 }

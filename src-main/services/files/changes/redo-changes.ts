@@ -1,4 +1,7 @@
-/** Makes the changes again that the user has undone. Deletions, moves and edits have their own conditions. */
+/**
+ * The part of `skein apply` that writes a job's results again after `skein undo`. Edits, moves and deletions are redone by their own
+ * phases of `applyChanges`, which check their conditions anew.
+ */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import { hasSameMetadata, isSameVersion } from '../history/versions.ts';
@@ -7,42 +10,47 @@ import type { ChangeRun } from './change-run.ts';
 import { applyLine, stepTo } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 
-/** Returns the steps that it has taken. */
+/** Redoes the selected paths, and returns the steps that were taken. */
 export async function redoChanges(run: ChangeRun, isSelected: (name: string) => boolean): Promise<readonly Step[]> {
   const { paths, edits } = run.history;
-  // A crash may have interrupted an earlier redo.
+  // Paths that are logged as redone are included, because a crash may have come between the log line and the change.
   const undone = [...paths]
     .filter(([name, path]) => (path.isUndone || path.isRedone) && isSelected(name))
     .filter(([name, { isApplied, results }]) => results.at(-1) && !(isApplied && edits.has(name)))
     .sort(([one], [other]) => compareText(one, other));
-  const read = () =>
+  const readUndone = () =>
     run.read(
       undone.map(([name]) => name),
       (name) => [paths.get(name)?.original ?? null, paths.get(name)?.results.at(-1) ?? null],
     );
-  await read();
-  const asides = undone.flatMap(([name, path]) => settingAside(run, name, path) ?? []);
+  await readUndone();
+  const setAsideMoves = undone.flatMap(([name, path]) => setAsideMoveOf(run, name, path) ?? []);
   const results = new Map(undone.map(([name, path]) => [name, path.results.at(-1) ?? null]));
-  await moveFiles(run, orderMoves(run, asides));
-  if (asides.length > 0) await read();
+  await moveFiles(run, orderMoves(run, setAsideMoves));
+  if (setAsideMoves.length > 0) await readUndone();
 
   const moveSources = run.history.moveSources();
   const steps: Step[] = [];
   for (const [name, { task, original, movedTo, isUndone }] of undone) {
-    const now = run.at(name);
+    const current = run.found(name);
     const result = results.get(name) ?? null;
-    const lacksMetadata = isUndone && isSameVersion(original, result) && !hasSameMetadata(now.version, result);
-    if (run.has(name, result) && !lacksMetadata) continue;
-    if (run.has(name, original) || (movedTo !== undefined && run.has(name, null)))
-      steps.push(stepTo(name, now, result, applyLine(task, 'redone'), moveSources.get(name)));
+    const lacksMetadata = isUndone && isSameVersion(original, result) && !hasSameMetadata(current.version, result);
+    if (run.hasVersion(name, result) && !lacksMetadata) continue;
+    const wasSetAside = movedTo !== undefined && run.hasVersion(name, null);
+    if (run.hasVersion(name, original) || wasSetAside)
+      steps.push(stepTo(name, current, result, applyLine(task, 'redone'), moveSources.get(name)));
     else if (isUndone) run.report.leave(name, 'changed');
   }
+
+  // Folders come first, since files may go into them.
   const isFolder = (step: Step): boolean => 'to' in step && step.to.type === 'folder';
-  return [...(await run.take(steps.filter(isFolder))), ...(await run.take(steps.filter((step) => !isFolder(step))))];
+  const folderSteps = await run.takeSteps(steps.filter(isFolder));
+  const otherSteps = await run.takeSteps(steps.filter((step) => !isFolder(step)));
+  return [...folderSteps, ...otherSteps];
 }
 
-/** An earlier result makes way again. */
-function settingAside(run: ChangeRun, name: string, { task, original, movedTo, note }: PathHistory): FileMove | null {
-  if (movedTo === undefined || note === 'applied' || !run.has(name, original)) return null;
+/** If delivery had renamed an earlier result to make way, and undo has renamed it back, returns the move that sets it aside again. */
+function setAsideMoveOf(run: ChangeRun, name: string, { task, original, movedTo, note }: PathHistory): FileMove | null {
+  if (movedTo === undefined || note === 'applied' || !run.hasVersion(name, original)) return null;
   return { from: name, to: movedTo, metadata: {}, mayReplace: false, line: applyLine(task, 'redone') };
 }

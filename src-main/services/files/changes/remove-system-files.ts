@@ -1,37 +1,42 @@
-/** The system's own files belong to their folder: they follow it when it is renamed, and go when it is deleted. */
+/**
+ * Handles the files that Finder and Explorer put into folders, such as `.DS_Store`. They must not keep `apply` or `undo` from deleting
+ * a folder, so they follow it when it is renamed, and are deleted with it otherwise.
+ */
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 import type { ChangeRun } from './change-run.ts';
 import { type LineMaker, stepTo } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 
-export interface LeavingFolder {
+/** A folder that is about to be deleted. With `renamedTo`, its content has moved to that folder. */
+export interface RemovedFolder {
   readonly name: string;
   readonly renamedTo?: string | undefined;
   readonly line: LineMaker;
 }
 
-/** Whether a folder has nothing but such files, and what has been deleted. */
-export async function isDispensable(run: ChangeRun, folder: string): Promise<boolean> {
+export async function hasOnlySystemFiles(run: ChangeRun, folder: string): Promise<boolean> {
   return (await run.entriesOf(folder))?.every(isSystemFile) === true;
 }
 
-/** Takes them out of folders that are about to be deleted. */
-export async function removeSystemFiles(run: ChangeRun, folders: readonly LeavingFolder[]): Promise<void> {
+/** Moves or deletes the system files in these folders. */
+export async function removeSystemFiles(run: ChangeRun, folders: readonly RemovedFolder[]): Promise<void> {
   const files: { name: string; target: string | undefined; line: LineMaker }[] = [];
-  for (const { name, renamedTo, line } of folders)
-    for (const entry of (await run.entriesOf(name))?.filter(isSystemFile) ?? [])
+  for (const { name, renamedTo, line } of folders) {
+    const entries = (await run.entriesOf(name)) ?? [];
+    for (const entry of entries.filter(isSystemFile))
       files.push({ name: `${name}/${entry}`, target: renamedTo && `${renamedTo}/${entry}`, line });
+  }
   if (files.length === 0) return;
   await run.read(files.flatMap(({ name, target }) => (target === undefined ? [name] : [name, target])));
 
   const moves: FileMove[] = [];
   const deletions = [];
   for (const { name, target, line } of files) {
-    if (run.at(name).stat?.type !== 'file') continue;
-    if (target !== undefined && run.has(target, null))
+    if (run.found(name).stat?.type !== 'file') continue;
+    if (target !== undefined && run.hasVersion(target, null))
       moves.push({ from: name, to: target, metadata: {}, mayReplace: false, line });
-    else deletions.push(stepTo(name, run.at(name), null, line));
+    else deletions.push(stepTo(name, run.found(name), null, line));
   }
   await moveFiles(run, orderMoves(run, moves));
-  await run.take(deletions);
+  await run.takeSteps(deletions);
 }

@@ -1,11 +1,19 @@
-/** Names that differ only in letter case. File numbers cannot tell on every disk whether they are one entry, but a folder's list can. */
+/**
+ * Handles renames that change only the letter case of a name, its *spelling*. On some disks inode numbers cannot show whether two
+ * spellings are one file, so the folder's listing is used instead.
+ */
 import { posix } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { readdir } from '../paths/read-only-fs.ts';
 import type { RenameStep } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 
-/** Reads each folder once. */
+interface Respelling {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Looks up how names are spelled on the disk. Lists each folder only once. */
 export class Spellings {
   readonly #run: ChangeRun;
   readonly #lists = new Map<string, ReadonlySet<string>>();
@@ -14,7 +22,7 @@ export class Spellings {
     this.#run = run;
   }
 
-  /** Whether its folder has an entry with exactly this spelling. */
+  /** Whether the parent folder lists the name with exactly this spelling. */
   async isListed(name: string): Promise<boolean> {
     const folder = posix.dirname(name);
     const list =
@@ -26,33 +34,32 @@ export class Spellings {
   /** Whether two spellings of a path lead to different entries. */
   async areDistinct(one: string, other: string): Promise<boolean> {
     const otherParts = other.split('/');
-    const depth = one.split('/').findIndex((part, at) => part !== otherParts[at]) + 1;
-    const firstDifference = (name: string): string => name.split('/').slice(0, depth).join('/');
-    if ((await this.isListed(firstDifference(one))) && (await this.isListed(firstDifference(other)))) return true;
-    const [stat] = await this.#run.store.userFiles.inspect([this.#run.log.pathOf(firstDifference(other))]);
+    const depth = one.split('/').findIndex((part, index) => part !== otherParts[index]) + 1;
+    const upToDifference = (name: string): string => name.split('/').slice(0, depth).join('/');
+    if ((await this.isListed(upToDifference(one))) && (await this.isListed(upToDifference(other)))) return true;
+    // On a disk that ignores letter case, the other spelling would be found although it is not listed.
+    const [stat] = await this.#run.store.userFiles.inspect([this.#run.log.pathOf(upToDifference(other))]);
     return stat === null;
   }
 }
 
 /** Gives entries their new spellings, unless they have those already. */
-export async function respellAll(
-  run: ChangeRun,
-  changes: readonly { readonly from: string; readonly to: string }[],
-): Promise<void> {
+export async function respellAll(run: ChangeRun, changes: readonly Respelling[]): Promise<void> {
   const spellings = new Spellings(run);
-  const open: (typeof changes)[number][] = [];
+  const pending: Respelling[] = [];
   for (const { from, to } of changes)
-    if ((await spellings.isListed(from)) && !(await spellings.isListed(to))) open.push({ from, to });
-  await run.read(open.map(({ from }) => from));
-  const isFolder = ({ from }: { from: string }): boolean => run.at(from).stat?.type === 'folder';
-  // Linux takes both names for the same file and does nothing, so files go by way of a temporary name.
-  const files = open.filter((change) => !isFolder(change) && run.at(change.from).stat);
+    if ((await spellings.isListed(from)) && !(await spellings.isListed(to))) pending.push({ from, to });
+  await run.read(pending.map(({ from }) => from));
+
+  const isFolder = ({ from }: Respelling): boolean => run.found(from).stat?.type === 'folder';
+  // Linux ignores a rename between two names of the same file, so files are renamed through a temporary name.
+  const files = pending.filter((change) => !isFolder(change) && run.found(change.from).stat);
   await run.rotate(
     files.map(({ from, to }): RenameStep[] => [
-      { type: 'rename', name: from, newName: to, expected: run.at(from), metadata: {}, lines: [] },
+      { type: 'rename', name: from, newName: to, expected: run.found(from), metadata: {}, lines: [] },
     ]),
   );
-  await run.take(
-    open.filter(isFolder).map(({ from, to }) => ({ type: 'respell', name: from, newName: to, lines: [] })),
+  await run.takeSteps(
+    pending.filter(isFolder).map(({ from, to }) => ({ type: 'respell', name: from, newName: to, lines: [] })),
   );
 }

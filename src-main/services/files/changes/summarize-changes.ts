@@ -1,4 +1,4 @@
-/** Sums up what a job has done to its folder, and what it has not. */
+/** Turns a job's history and the report of `applyChanges` into the notices of the job's summary, such as "deleted" or "not written". */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { ChangeNotice } from '../../../formats/change-log.ts';
 import { isInGitFolder } from '../paths/relative-paths.ts';
@@ -13,22 +13,24 @@ import { coveringPatterns } from '../../../../shared/domain/covering-patterns.ts
 
 const namesMax = 5;
 
+/** A list with one notice about these paths, or an empty list if there are no paths. */
 export const noticesOf = (
   kind: ChangeNotice['kind'],
-  all: Iterable<string>,
-  more: Partial<ChangeNotice> = {},
+  paths: Iterable<string>,
+  details: Partial<ChangeNotice> = {},
 ): ChangeNotice[] => {
-  const names = [...new Set(all)].sort(compareText);
-  return names.length === 0 ? [] : [{ kind, names: names.slice(0, namesMax), count: names.length, ...more }];
+  const names = [...new Set(paths)].sort(compareText);
+  return names.length === 0 ? [] : [{ kind, names: names.slice(0, namesMax), count: names.length, ...details }];
 };
 
-/** What the user should know after `applyChanges`, or after a preview of it. A conflict ends when its attempt has been retried. */
+/** The notices after `applyChanges`, or after a preview of it. Collisions of attempts that have since been retried are left out. */
 export function summarize(
   { history, report, isPreview }: ChangeRun,
   isRetried: (attempt: string) => boolean,
 ): ChangeNotice[] {
   const pathsWhere = (test: (path: PathHistory) => boolean): string[] =>
     [...history.paths].flatMap(([name, path]) => (test(path) ? name : []));
+
   const vacated = [...history.deletions.values()].flatMap(({ files }) => files);
   const deletions = new Map(vacated.map((file) => [file.path, file]));
   const deleted = report.done.filter(({ name, action }) => {
@@ -37,65 +39,60 @@ export function summarize(
   });
   const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
+
   const collisions = history.collisions.filter(({ attempt }) => !isRetried(attempt));
   const conflicts = new Set(collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
-  const same = collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
+  const identical = collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
+
   const moveTargets = new Set(movesIn(history).map(({ to }) => to));
   const kindOfLeft = ({ name, reason }: LeftPath): ChangeNotice['kind'] => {
     if (deletions.has(name)) return 'not-deleted';
     return moveTargets.has(name) && reason !== 'changed' ? 'not-written' : 'not-edited';
   };
-  const left = Map.groupBy(
-    report.left.filter(({ name, reason }) => reason !== 'conflict' || !conflicts.has(name)),
+  const isListedAsConflict = ({ name, reason }: LeftPath): boolean => reason === 'conflict' && conflicts.has(name);
+  const leftGroups = Map.groupBy(
+    report.left.filter((path) => !isListedAsConflict(path)),
     (path) => `${kindOfLeft(path)} ${path.reason}`,
   );
+  const leftNotices = [...leftGroups.values()].flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const { reason, causes = [] } = first;
+    return noticesOf(kindOfLeft(first), namesOf(group), { reason, causes: [...causes] });
+  });
+
+  const unseen = pathsWhere(({ note }) => note === 'unseen');
   return [
     ...noticesOf('conflict', conflicts),
-    ...noticesOf('same', same),
-    ...noticesOf(
-      'unseen',
-      pathsWhere(({ note }) => note === 'unseen'),
-    ),
-    ...noticesOf(
-      'to-edit',
-      edited.map(({ name }) => name),
-    ),
+    ...noticesOf('same', identical),
+    ...noticesOf('unseen', unseen),
+    ...noticesOf('to-edit', namesOf(edited)),
     ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
     ...noticesOf('renamed', [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()]),
-    ...noticesOf(
-      isPreview ? 'to-delete' : 'deleted',
-      deleted.map(({ name }) => name),
-    ),
-    ...[...left.values()].flatMap((group) => {
-      const [first] = group;
-      if (first === undefined) return [];
-      const { reason, causes = [] } = first;
-      return noticesOf(
-        kindOfLeft(first),
-        group.map(({ name }) => name),
-        { reason, causes: [...causes] },
-      );
-    }),
+    ...noticesOf(isPreview ? 'to-delete' : 'deleted', namesOf(deleted)),
+    ...leftNotices,
     ...noticesOf('header', pathsWhere(hasRepeatedHeader)),
     ...ignoredNotices(history),
     ...noticesOf('unnamed', history.withheld.unnamed),
   ];
 }
 
-/** `--output` is relative to the folder in which the command runs. */
+const namesOf = (items: readonly { readonly name: string }[]): string[] => items.map(({ name }) => name);
+
+/** The notice about ignored files that were not returned. Its `--output` patterns are relative to the folder in which the command ran. */
 function ignoredNotices({ withheld, workdir }: FolderHistory): ChangeNotice[] {
   const names = [...withheld.ignored].filter((name) => !isInGitFolder(name)).sort(compareText);
   const patterns = coveringPatterns(names).map((pattern) => posix.relative(`/${workdir}`, `/${pattern}`) || '.');
   return noticesOf('ignored', names, { patterns });
 }
 
-/** Whether other content has taken the place of a file of the user's. */
+/** Whether the job replaced an existing file with different content. */
 function isReplaced({ original, results, movedTo }: PathHistory): boolean {
   const result = results.at(-1) ?? null;
   return original !== null && result !== null && movedTo === undefined && !isSameVersion(original, result);
 }
 
-/** Whether all tasks began their different lines in a new file with the same one. */
+/** Whether tasks appended different texts to a new file that all begin with the same line, probably a table's header. */
 function hasRepeatedHeader({ appends }: PathHistory): boolean {
   const texts = [...appends.values()];
   return (

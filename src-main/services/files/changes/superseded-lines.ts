@@ -1,4 +1,4 @@
-/** When `--new-only` runs a task again, the rows that it appended last time give way to its new ones. */
+/** When `--new-only` runs a task again, this removes the lines that its earlier run appended, so that the file has only the new ones. */
 import type { AddedText } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -8,67 +8,85 @@ import type { ChangeRun } from './change-run.ts';
 import { type LineMaker, stepTo } from './change-steps.ts';
 import { isJobsVersion } from './undo-changes.ts';
 
-/** A larger file is no table that people keep by appending, and would take too much memory. */
+/** Files are read into memory whole, so larger ones are left alone. Tables that grow by appending are rarely that large. */
 const fileBytesMax = 256 * 1_024 ** 2;
 
-/** Removes each of these texts once from the part of its file that the job has not written. Returns the files that had any. */
+/** Removes one occurrence of each text from the part of its file that precedes this job's lines. Returns the files that changed. */
 export async function removeSupersededLines(run: ChangeRun, texts: AppendedTexts): Promise<readonly string[]> {
   const changed: string[] = [];
   await run.untilSettled(async () => {
-    for (const [name, old] of Map.groupBy(texts, ({ path }) => path))
-      if (await removeFrom(run, name, old)) changed.push(name);
+    for (const [name, oldTexts] of Map.groupBy(texts, ({ path }) => path))
+      if (await removeFrom(run, name, oldTexts)) changed.push(name);
   });
   return changed;
 }
 
 async function removeFrom(run: ChangeRun, name: string, texts: readonly AddedText[]): Promise<boolean> {
   const history = run.history.paths.get(name);
-  const [start] = history?.appends.keys() ?? [];
-  if (history === undefined || start === undefined) return false;
+  const [firstAppendOffset] = history?.appends.keys() ?? [];
+  if (history === undefined || firstAppendOffset === undefined) return false;
   await run.read([name]);
-  const now = run.at(name);
-  if (now.version?.type !== 'file' || now.version.bytes > fileBytesMax) return false;
+  const current = run.found(name);
+  if (current.version?.type !== 'file' || current.version.bytes > fileBytesMax) return false;
   const path = run.log.pathOf(name);
-  const kept = rangesWithout(await readFile(toFsPath(path)), start, texts).map((range) => ({ path, ...range }));
-  if (kept.length === 1) return false;
+  const content = await readFile(toFsPath(path));
+  const remaining = rangesWithout(content, firstAppendOffset, texts).map((range) => ({ path, ...range }));
+  const hasFoundText = remaining.length > 1;
+  if (!hasFoundText) return false;
+
   const { copies } = run.writer;
   const { original, task, results } = history;
   const continues = await isJobsVersion(run, name, history);
-  // Undo can no longer get the original by cutting off the end.
+  // Undo normally restores the original by cutting off the appended lines. Once earlier lines are removed, it needs a copy.
   const needsOriginal = continues && original?.type === 'file' && results.length === 0;
-  if (needsOriginal && (await copies.compose([{ path, at: 0, bytes: original.bytes }], original.mode)) === null)
-    return false;
-  const to = await copies.compose(kept, now.version.mode);
+  if (needsOriginal) {
+    const copy = await copies.compose([{ path, at: 0, bytes: original.bytes }], original.mode);
+    if (copy === null) return false;
+  }
+
+  const shortened = await copies.compose(remaining, current.version.mode);
+  if (shortened === null) return false;
   const line: LineMaker = (_, before, after) => ({ kind: 'placed', task, path: name, before, after, continues });
-  return to !== null && (await run.take([stepTo(name, now, to, line)])).size > 0;
+  const taken = await run.takeSteps([stepTo(name, current, shortened, line)]);
+  return taken.size > 0;
 }
 
 /** The parts of `file` that remain if each text is cut out where it first begins a line before `end`. */
 function rangesWithout(file: Buffer, end: number, texts: readonly AddedText[]): { at: number; bytes: number }[] {
   const byHead = Map.groupBy(texts, ({ head }) => head);
   const ranges: { at: number; bytes: number }[] = [];
-  let from = 0;
-  for (let at = 0; at < end;) {
-    const next = endOfLine(file, at);
-    const candidates = byHead.get(digestOfText(file.subarray(at, next))) ?? [];
+  let rangeStart = 0;
+  let offset = 0;
+  while (offset < end) {
+    const lineEnd = endOfLine(file, offset);
+    const candidates = byHead.get(digestOfText(file.subarray(offset, lineEnd))) ?? [];
     const index = candidates.findIndex(
-      ({ bytes, digest }) => at + bytes <= end && digestOfText(file.subarray(at, at + bytes)) === digest,
+      ({ bytes, digest }) => offset + bytes <= end && digestOfText(file.subarray(offset, offset + bytes)) === digest,
     );
     const [found] = index < 0 ? [] : candidates.splice(index, 1);
-    if (found !== undefined) ranges.push({ at: from, bytes: at - from });
-    at = found === undefined ? next : (from = at + found.bytes);
+    if (found === undefined) {
+      offset = lineEnd;
+      continue;
+    }
+    ranges.push({ at: rangeStart, bytes: offset - rangeStart });
+    offset += found.bytes;
+    rangeStart = offset;
   }
-  return [...ranges, { at: from, bytes: file.length - from }];
+  return [...ranges, { at: rangeStart, bytes: file.length - rangeStart }];
 }
 
-/** The digests by which `AddedText.head` would name the lines of a file. Null for a file that is too large. */
+/** The digest of each line of a file, for comparison with `AddedText.head`. Null if the file is too large. */
 export async function digestsOfLines(path: string): Promise<ReadonlySet<string> | null> {
   if ((await stat(toFsPath(path))).size > fileBytesMax) return null;
   const file = await readFile(toFsPath(path));
   const digests = new Set<string>();
-  for (let at = 0; at < file.length; at = endOfLine(file, at))
-    digests.add(digestOfText(file.subarray(at, endOfLine(file, at))));
+  for (let offset = 0; offset < file.length; offset = endOfLine(file, offset))
+    digests.add(digestOfText(file.subarray(offset, endOfLine(file, offset))));
   return digests;
 }
 
-const endOfLine = (file: Buffer, at: number): number => file.indexOf(newline, at) + 1 || file.length;
+/** The offset after the line that contains `offset`, including its line break. */
+function endOfLine(file: Buffer, offset: number): number {
+  const lineBreak = file.indexOf(newline, offset);
+  return lineBreak < 0 ? file.length : lineBreak + 1;
+}

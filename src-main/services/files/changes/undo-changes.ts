@@ -1,4 +1,7 @@
-/** Puts a folder back as it was before a job. Each step looks at what is there, so repeating it after a crash finishes the work. */
+/**
+ * The work of `skein undo`: restores a folder to its state before a job, and leaves alone any file that the user has changed since.
+ * Every step is decided from what is on the disk now, so running it again after a crash finishes the work.
+ */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import { succeeds } from '../../common/succeeds.ts';
@@ -6,21 +9,22 @@ import type { PathHistory } from '../history/folder-history.ts';
 import { describeText, hasSameMetadata, isSameVersion } from '../history/versions.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
-import { byDepth, closeFolders, stepTo, undoLine } from './change-steps.ts';
+import { byDepth, finishFolders, stepTo, undoLine } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
-import { withSources } from './only-copies.ts';
+import { safeRemovals } from './only-copies.ts';
 import { respellAll } from './spellings.ts';
 import { areSameFiles } from '../history/same-files.ts';
 import { foldName } from '../manifests/portable-paths.ts';
-import { isDispensable, removeSystemFiles } from './remove-system-files.ts';
+import { hasOnlySystemFiles, removeSystemFiles } from './remove-system-files.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 export async function undoChanges(run: ChangeRun): Promise<void> {
-  const logState = (state: LineOf<'undo'>['state']) =>
-    run.isPreview || succeeds(run.log.add([{ kind: 'undo', state }]));
+  const logState = async (state: LineOf<'undo'>['state']): Promise<void> => {
+    if (!run.isPreview) await succeeds(run.log.add([{ kind: 'undo', state }]));
+  };
   await logState('started');
   await run.untilSettled(() => undoOnce(run));
-  // Finder and Explorer rewrite their files all the time.
+  // Finder and Explorer rewrite their own files all the time, so those are not worth reporting.
   run.report.forget(new Set(run.report.left.map(({ name }) => name).filter(isSystemFile)));
   await logState(run.report.left.length > 0 ? 'unfinished' : 'ended');
 }
@@ -31,43 +35,43 @@ async function undoOnce(run: ChangeRun): Promise<void> {
   const paths = [...run.history.paths]
     .filter(([name]) => !mergedNames.has(name))
     .sort(([one], [other]) => compareText(one, other));
-  const isFolderPath = ({ original }: PathHistory): boolean => original?.type === 'folder';
-  const folders = await run.take(
-    await stepsBack(
-      run,
-      paths.filter(([, path]) => isFolderPath(path)),
-    ),
-  );
-  const stuck = await moveBack(run, paths);
 
-  const steps = await stepsBack(
-    run,
-    paths.filter(([name, path]) => !isFolderPath(path) && !stuck.has(name)),
-  );
-  await run.take(steps.filter(({ type }) => type !== 'delete'));
+  // Folders are restored first, since files may have to go back into them.
+  const wasFolder = ({ original }: PathHistory): boolean => original?.type === 'folder';
+  const folderPaths = paths.filter(([, path]) => wasFolder(path));
+  const restoredFolders = await run.takeSteps(await restoringSteps(run, folderPaths));
+  const settled = await moveBack(run, paths);
+
+  const otherPaths = paths.filter(([name, path]) => !wasFolder(path) && !settled.has(name));
+  const steps = await restoringSteps(run, otherPaths);
+  await run.takeSteps(steps.filter(({ type }) => type !== 'delete'));
   const respelled = [...run.history.respellings].reverse().map(([name, spelling]) => ({ from: spelling, to: name }));
   await respellAll(run, [...respelled, ...merged]);
 
+  // Results are removed last, when it is known whether the files that they were made from are back.
   const removals = steps.filter((step) => step.type === 'delete');
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
   const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
-  await run.take(await withSources(run, removedFiles));
-  for (const level of byDepth(removedFolders, ({ name }) => name)) {
-    const areDispensable = await Promise.all(level.map(({ name }) => isDispensable(run, name)));
-    const dispensable = level.filter((_, at) => areDispensable[at]);
-    await removeSystemFiles(
-      run,
-      dispensable.map(({ name }) => ({ name, line: undoLine })),
-    );
-    await run.take(dispensable);
-  }
-  await closeFolders(run, folders);
+  await run.takeSteps(await safeRemovals(run, removedFiles));
+  await removeEmptyFolders(run, removedFolders);
+  await finishFolders(run, restoredFolders);
   for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
 }
 
+/** Takes those of the steps whose folders are empty, apart from system files. */
+async function removeEmptyFolders(run: ChangeRun, removals: readonly Step[]): Promise<void> {
+  for (const level of byDepth(removals, ({ name }) => name)) {
+    const areEmpty = await Promise.all(level.map(({ name }) => hasOnlySystemFiles(run, name)));
+    const steps = level.filter((_, index) => areEmpty[index]);
+    const folders = steps.map(({ name }) => ({ name, line: undoLine }));
+    await removeSystemFiles(run, folders);
+    await run.takeSteps(steps);
+  }
+}
+
 /**
- * The renames of letter case, where the folder has since moved to a disk that ignores it. Both names lead to one entry there, so
- * removing the job's would remove the user's.
+ * Finds renames that changed only letter case, if the folder has since moved to a disk that ignores case. Both names lead to one file
+ * there, so deleting the job's name would delete the user's file. Such a file only gets its old spelling back.
  */
 async function mergedSpellings(run: ChangeRun): Promise<readonly { from: string; to: string }[]> {
   const { paths } = run.history;
@@ -77,66 +81,76 @@ async function mergedSpellings(run: ChangeRun): Promise<readonly { from: string;
     const to = names.find((name) => paths.get(name)?.original !== null);
     if (from !== undefined && to !== undefined) pairs.push({ from, to });
   }
-  const areOne = await areSameFiles(
+  const areSameFile = await areSameFiles(
     run.store.userFiles,
     pairs.map(({ from, to }) => [run.log.pathOf(from), run.log.pathOf(to)]),
   );
-  const merged = pairs.filter((_, index) => areOne[index]);
+  const merged = pairs.filter((_, index) => areSameFile[index]);
   await run.read(
     merged.map(({ to }) => to),
-    versionsIn(run),
-    { isOnlyMoved: true },
+    loggedVersions(run),
+    { mayAssumeLargeFiles: true },
   );
-  return merged.filter(({ to }) => run.has(to, paths.get(to)?.original ?? null));
+  return merged.filter(({ to }) => run.hasVersion(to, paths.get(to)?.original ?? null));
 }
 
-type Paths = readonly (readonly [string, PathHistory])[];
+type PathEntries = readonly (readonly [string, PathHistory])[];
 
-const versionsIn =
+/** Returns a function that lists all versions which the history knows of a path. */
+const loggedVersions =
   ({ history }: ChangeRun) =>
   (name: string): readonly (Version | null)[] => {
     const { original = null, results = [] } = history.paths.get(name) ?? {};
     return [original, ...results];
   };
 
-/** The steps for those paths that are as the job has left them. */
-async function stepsBack(run: ChangeRun, paths: Paths): Promise<readonly Step[]> {
+/** The steps that restore the originals of these paths. A path that has changed since the job is reported instead. */
+async function restoringSteps(run: ChangeRun, paths: PathEntries): Promise<readonly Step[]> {
   await run.read(
     paths.map(([name]) => name),
-    versionsIn(run),
+    loggedVersions(run),
   );
   const moveSources = run.history.moveSources();
   const steps: Step[] = [];
   for (const [name, path] of paths) {
     const { original, movedTo } = path;
-    if (run.has(name, original) && !hasJobsMetadata(run.at(name).version, path)) continue;
-    const wasVacated = (movedTo !== undefined || moveSources.has(name)) && run.has(name, null);
-    // A file that was only appended to begins with its original.
+    if (run.hasVersion(name, original) && !hasJobsMetadata(run.found(name).version, path)) continue;
+    const wasVacated = (movedTo !== undefined || moveSources.has(name)) && run.hasVersion(name, null);
+    // The file is its own fallback: if the job only appended to it, it still begins with the original.
     if (wasVacated || (await isJobsVersion(run, name, path)))
-      steps.push(stepTo(name, run.at(name), original, undoLine, name));
+      steps.push(stepTo(name, run.found(name), original, undoLine, name));
     else run.report.leave(name, 'changed');
   }
   return steps;
 }
 
-/** Renames the files that the job has moved. Returns the paths that need no further step, or can get none. */
-async function moveBack(run: ChangeRun, paths: Paths): Promise<ReadonlySet<string>> {
-  const moved = paths.flatMap(([name, path]) => (path.movedTo === undefined ? [] : { name, path, at: path.movedTo }));
-  const ends = moved.flatMap(({ name, at }) => [name, at]);
-  await run.read(ends, versionsIn(run), { isOnlyMoved: true });
-  const away = moved.filter(({ name, path }) => !run.has(name, path.original));
-  const movable = away.filter(({ path, at }) => run.has(at, path.original));
-  const holdsMovedFile = new Set(movable.map(({ at }) => at));
-  // What a move replaces must be known for certain.
-  await run.read(movable.flatMap(({ name }) => (holdsMovedFile.has(name) ? [] : name)));
+/** Renames moved files back to their old names. Returns the paths that are restored, or for which undo must take no other step. */
+async function moveBack(run: ChangeRun, paths: PathEntries): Promise<ReadonlySet<string>> {
+  const moved = paths.flatMap(([name, path]) =>
+    path.movedTo === undefined ? [] : { name, path, newName: path.movedTo },
+  );
+  const bothNames = moved.flatMap(({ name, newName }) => [name, newName]);
+  await run.read(bothNames, loggedVersions(run), { mayAssumeLargeFiles: true });
+  const unrestored = moved.filter(({ name, path }) => !run.hasVersion(name, path.original));
+  const movable = unrestored.filter(({ path, newName }) => run.hasVersion(newName, path.original));
+  const beingVacated = new Set(movable.map(({ newName }) => newName));
+  // A file that a move would replace is read again and hashed, because a wrong assumption would lose it.
+  await run.read(movable.map(({ name }) => name).filter((name) => !beingVacated.has(name)));
+
   const moves: FileMove[] = [];
-  for (const { name, path, at } of movable) {
-    const mayReplace = !holdsMovedFile.has(name) && (await isJobsVersion(run, name, path));
-    moves.push({ from: at, to: name, metadata: metadataBack(run, at, path), mayReplace, line: undoLine });
+  for (const { name, path, newName } of movable) {
+    const mayReplace = !beingVacated.has(name) && (await isJobsVersion(run, name, path));
+    moves.push({
+      from: newName,
+      to: name,
+      metadata: metadataToRestore(run, newName, path),
+      mayReplace,
+      line: undoLine,
+    });
   }
   await moveFiles(run, orderMoves(run, moves));
 
-  await run.read(ends, versionsIn(run), { isOnlyMoved: true });
+  await run.read(bothNames, loggedVersions(run), { mayAssumeLargeFiles: true });
   const settled = new Set<string>();
   const reported = new Set(run.report.left.map(({ name }) => name));
   const leave = (name: string, reason: LeftReason, cause?: string): void => {
@@ -144,38 +158,37 @@ async function moveBack(run: ChangeRun, paths: Paths): Promise<ReadonlySet<strin
     reported.add(name);
     settled.add(name);
   };
-  for (const { name, path, at } of moved) {
-    if (run.has(name, path.original)) settled.add(name);
-    else if (run.has(at, path.original)) {
+  for (const { name, path, newName } of moved) {
+    if (run.hasVersion(name, path.original)) settled.add(name);
+    else if (run.hasVersion(newName, path.original)) {
       // The file is still under its new name, and there is no other copy of it.
-      leave(at, 'source-gone', name);
-      if (run.has(name, null)) settled.add(name);
+      leave(newName, 'source-gone', name);
+      if (run.hasVersion(name, null)) settled.add(name);
       else leave(name, 'changed');
     } else if (path.original?.type === 'file') {
       const [copy] = await run.writer.pathsOfCopies([{ name, version: path.original }]);
-      if (copy === undefined) leave(name, 'renamed', at);
+      if (copy === undefined) leave(name, 'renamed', newName);
     }
   }
   return settled;
 }
 
-/** Takes back the changes of the mode and the time that the job has made, and leaves the user's. */
-function metadataBack(run: ChangeRun, at: string, { original }: PathHistory): FileMove['metadata'] {
-  const now = run.at(at).version;
-  const arrived = run.history.paths.get(at)?.results.find((version) => isSameVersion(version, original));
-  if (now?.type !== 'file' || original?.type !== 'file' || arrived?.type !== 'file') return {};
+/** The original permissions and time of a moved file, each only if the job changed it and the user has not changed it since. */
+function metadataToRestore(run: ChangeRun, newName: string, { original }: PathHistory): FileMove['metadata'] {
+  const current = run.found(newName).version;
+  const arrived = run.history.paths.get(newName)?.results.find((version) => isSameVersion(version, original));
+  if (current?.type !== 'file' || original?.type !== 'file' || arrived?.type !== 'file') return {};
   const { mode, modifiedMs } = original;
-  const hasJobsTime = Math.abs((now.modifiedMs ?? 0) - (arrived.modifiedMs ?? 0)) < 1;
-  return {
-    ...(arrived.mode !== mode && now.mode === arrived.mode && { mode }),
-    ...(arrived.modifiedMs !== modifiedMs && modifiedMs !== null && hasJobsTime && { modifiedMs }),
-  };
+  const hasJobsTime = Math.abs((current.modifiedMs ?? 0) - (arrived.modifiedMs ?? 0)) < 1;
+  const restoresMode = arrived.mode !== mode && current.mode === arrived.mode;
+  const restoresTime = arrived.modifiedMs !== modifiedMs && modifiedMs !== null && hasJobsTime;
+  return { ...(restoresMode && { mode }), ...(restoresTime && { modifiedMs }) };
 }
 
-/** Whether the job changed only the permissions or the time, and they are still the job's. */
-function hasJobsMetadata(now: Version | null, { original, results }: PathHistory): boolean {
-  const isJobs = results.some((result) => isSameVersion(result, original) && hasSameMetadata(now, result));
-  return isJobs && !hasSameMetadata(now, original);
+/** Whether the job changed only a path's permissions or time, and the path still has the values that the job set. */
+function hasJobsMetadata(current: Version | null, { original, results }: PathHistory): boolean {
+  const matchesResult = results.some((result) => isSameVersion(result, original) && hasSameMetadata(current, result));
+  return matchesResult && !hasSameMetadata(current, original);
 }
 
 /** Whether a path is as the job has left it. A file that the job appended to must end with exactly its lines. */
@@ -184,20 +197,21 @@ export async function isJobsVersion(
   name: string,
   { original, results, appends }: PathHistory,
 ): Promise<boolean> {
-  if (results.some((version) => run.has(name, version))) return true;
+  if (results.some((version) => run.hasVersion(name, version))) return true;
   const path = run.log.pathOf(name);
-  const now = run.at(name).version;
+  const current = run.found(name).version;
   const base = results.at(-1) ?? original;
   let [end] = appends.keys();
-  if (now?.type !== 'file' || end === undefined) return false;
+  if (current?.type !== 'file' || end === undefined) return false;
   if (base?.type === 'file') {
     const [hash] = await run.store.userFiles.hash([{ path, bytes: end }]);
     if (base.bytes !== end || hash !== base.hash) return false;
   }
-  for (const [at, { bytes, digest }] of appends) {
-    const text = at === end ? await describeText({ path, at, bytes }).catch(() => null) : null;
+  for (const [offset, { bytes, digest }] of appends) {
+    if (offset !== end) return false;
+    const text = await describeText({ path, at: offset, bytes }).catch(() => null);
     if (text?.digest !== digest) return false;
     end += bytes;
   }
-  return end === now.bytes;
+  return end === current.bytes;
 }

@@ -7,10 +7,13 @@ import type { UserFiles } from '../../../ports/user-files.ts';
 import type { LineLog } from '../../../store/line-log.ts';
 import type { StoredRecord } from '../../../store/record.ts';
 
-/** The folder in the home for one job's copies, and the count of their size. */
+/** The folder in Skein's home that holds one job's copies for undo, and accounts for their size. */
 export interface CopiesFolder {
   readonly path: string;
-  /** Counts `bytes` of copies, of which `written` need disk space, and creates the folder. Returns false if there is no room. */
+  /**
+   * Adds `bytes` to the account and creates the folder. Only `written` of them need disk space: hard links need none.
+   * False if there is no room.
+   */
   reserve(bytes: number, written: number): Promise<boolean>;
   release(bytes: number): void;
 }
@@ -23,7 +26,10 @@ interface ChangeLogOptions {
   readonly parked: StoredRecord<ParkedFiles>;
 }
 
-/** One job's changes to its results folder. */
+/**
+ * The append-only log of the changes that one job has made to its results folder. `apply` and `undo` work from it, by way of
+ * `FolderHistory`. In the log and its users, a *name* is a path relative to that folder, with `/` as the separator.
+ */
 export class ChangeLog {
   /** The real path of the folder. */
   readonly folder: string;
@@ -31,6 +37,7 @@ export class ChangeLog {
   readonly parked: StoredRecord<ParkedFiles>;
   readonly #options: ChangeLogOptions;
   #hasHeader = false;
+  /** Whether the log file's entry in its own folder has been synced, without which a power cut could lose the whole file. */
   #isNameSynced = false;
 
   constructor(folder: string, options: ChangeLogOptions) {
@@ -40,7 +47,7 @@ export class ChangeLog {
     this.#options = options;
   }
 
-  /** Tells this log from all others of this machine. */
+  /** Unique among the logs of this machine. It begins with the job's number. */
   get id(): string {
     return basename(this.copies.path);
   }
@@ -49,7 +56,7 @@ export class ChangeLog {
     return jobId(Number.parseInt(this.id));
   }
 
-  /** The same log, for a folder that has moved. */
+  /** The same log, with its names resolved against another folder. Used when the job's folder has moved. */
   at(folder: string): ChangeLog {
     return new ChangeLog(folder, this.#options);
   }
@@ -62,19 +69,21 @@ export class ChangeLog {
   async add(lines: readonly ChangeLine[], { sync = false } = {}): Promise<void> {
     if (lines.length === 0) return;
     const { files, clock } = this.#options;
-    const all: ChangeLine[] = this.#hasHeader ? [] : [await this.#header()];
-    if (lines.some(({ kind }) => kind === 'placed' || kind === 'appended'))
-      all.push({ kind: 'time', at: clock.wall() });
-    await this.#options.lines.append([...all, ...lines].map((line) => JSON.stringify(line)).join('\n'), sync);
+    const preamble: ChangeLine[] = this.#hasHeader ? [] : [await this.#header()];
+    const changesFolder = lines.some(({ kind }) => kind === 'placed' || kind === 'appended');
+    if (changesFolder) preamble.push({ kind: 'time', at: clock.wall() });
+    const text = [...preamble, ...lines].map((line) => JSON.stringify(line)).join('\n');
+    await this.#options.lines.append(text, sync);
     this.#hasHeader = true;
     if (sync && !this.#isNameSynced) await files.sync({ folders: [dirname(this.copies.path)] });
     this.#isNameSynced ||= sync;
   }
 
-  /** Skips a line that a crash has cut short. */
+  /** Yields the lines in order. Invalid ones, such as a line that a crash has cut short, are skipped. */
   async *read(): AsyncGenerator<ChangeLine, undefined> {
     for await (const { line } of this.#options.lines.lines()) {
-      const { data } = line.length === 0 ? {} : changeLineSchema.safeParse(parseJson(line.toString('utf8')));
+      if (line.length === 0) continue;
+      const { data } = changeLineSchema.safeParse(parseJson(line.toString('utf8')));
       if (data !== undefined) yield data;
     }
   }

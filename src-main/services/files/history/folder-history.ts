@@ -1,24 +1,25 @@
-/** Folds a job's change log into what it says about each path. */
+/** Replays a job's change log into the state that `apply`, `undo` and the job's summary work from: above all, each path's versions. */
 import type { AddedText, ChangeLine, LineOf, Version } from '../../../formats/change-log.ts';
 import type { ChangeLog } from './change-log.ts';
 import { isSameVersion } from './versions.ts';
 
 export interface PathHistory {
+  /** The first task that changed the path. */
   readonly task: number;
-  /** What was there before the job. */
+  /** The version before the job; null if the path was free. */
   readonly original: Version | null;
   readonly note?: LineOf<'placed'>['note'];
   /** Where the job has moved the original. */
   movedTo?: string | undefined;
-  /** What the job has put there, the latest last. A crash may have kept that from being written. */
+  /** The versions that the job has put there, oldest first. The log is written ahead, so after a crash the last may never have arrived. */
   readonly results: (Version | null)[];
-  /** What it has appended since, by offset. */
+  /** The texts that the job has appended to the latest version, by offset. */
   readonly appends: Map<number, AddedText>;
-  /** The original has lines that the job had appended before it replaced the file. */
+  /** `original` contains lines that this job appended before it replaced the file, so undo cannot fully restore the path. */
   hasEarlierLines?: boolean;
   isUndone: boolean;
   isRedone: boolean;
-  /** An edit or deletion that was held back has been carried out. */
+  /** `apply` has carried out a postponed edit, move or deletion of the path. */
   isApplied: boolean;
 }
 
@@ -26,14 +27,18 @@ export class FolderHistory {
   readonly paths = new Map<string, PathHistory>();
   /** The edits that were saved beside each path, by task. */
   readonly edits = new Map<string, Map<number, LineOf<'edited'>>>();
+  /** The inputs that each task deleted or moved, by task. */
   readonly deletions = new Map<number, LineOf<'deleted'>>();
   /** The tasks whose moves have been carried out, or whose results were written instead. */
   readonly arrived = new Set<number>();
+  /** The inputs that each task's results were made from. The key `undefined` stands for every task. */
   readonly sources = new Map<number | undefined, readonly string[]>();
+  /** The new spelling of each name whose letter case the job changed. */
   readonly respellings = new Map<string, string>();
   readonly collisions: LineOf<'collided'>[] = [];
+  /** Files that tasks wrote but did not return, because they are ignored or no `--output` pattern matches them. */
   readonly withheld = { ignored: new Set<string>(), unnamed: new Set<string>() };
-  /** Where the folder last was. */
+  /** The latest record of the folder's path and identity. */
   folder: LineOf<'folder'> | undefined;
   landmarks: LineOf<'landmarks'>['files'] = [];
   /** The subfolder in which the job's command ran. */
@@ -63,13 +68,13 @@ export class FolderHistory {
   add(line: ChangeLine): void {
     switch (line.kind) {
       case 'placed':
-        return this.#placed(line);
+        return this.#addPlaced(line);
       case 'appended':
-        return this.#appended(line);
+        return this.#addAppended(line);
       case 'undone':
-        return this.#undone(line);
+        return this.#addUndone(line);
       case 'edited':
-        return this.#edited(line);
+        return this.#addEdited(line);
       case 'deleted':
         this.deletions.set(line.task, line);
         this.arrived.delete(line.task);
@@ -114,15 +119,15 @@ export class FolderHistory {
     }
   }
 
-  #placed(line: LineOf<'placed'>): void {
-    const known = this.paths.get(line.path);
-    // If the user has edited the file between two tasks, undo goes back to that edit.
+  #addPlaced(line: LineOf<'placed'>): void {
+    const earlier = this.paths.get(line.path);
+    const startsFrom = (version: Version | null): boolean => isSameVersion(version, line.before);
+    // If the user has edited the file between two tasks, its history starts anew, so that undo goes back to that edit.
     const continues =
-      known !== undefined &&
-      (line.continues === true ||
-        [known.original, ...known.results].some((version) => isSameVersion(version, line.before)));
-    const path = continues ? known : this.#begin(line, line.before, line.note);
-    if (!continues && known !== undefined && known.appends.size > 0) path.hasEarlierLines = true;
+      earlier !== undefined &&
+      (line.continues === true || startsFrom(earlier.original) || earlier.results.some(startsFrom));
+    const path = continues ? earlier : this.#startPath(line, line.before, line.note);
+    if (!continues && earlier !== undefined && earlier.appends.size > 0) path.hasEarlierLines = true;
     if (isSameVersion(line.before, path.original)) path.movedTo = line.movedTo;
     path.results.push(line.after);
     path.appends.clear();
@@ -132,19 +137,19 @@ export class FolderHistory {
     this.undo = 'none';
   }
 
-  #edited(line: LineOf<'edited'>): void {
+  #addEdited(line: LineOf<'edited'>): void {
     const byTask = this.edits.get(line.path) ?? new Map<number, LineOf<'edited'>>();
     this.edits.set(line.path, byTask.set(line.task, line));
   }
 
-  #appended(line: LineOf<'appended'>): void {
-    const path = this.paths.get(line.path) ?? this.#begin(line, line.before ?? null);
+  #addAppended(line: LineOf<'appended'>): void {
+    const path = this.paths.get(line.path) ?? this.#startPath(line, line.before ?? null);
     path.appends.set(line.offset, line.text);
     path.isUndone = false;
     this.undo = 'none';
   }
 
-  #undone(line: LineOf<'undone'>): void {
+  #addUndone(line: LineOf<'undone'>): void {
     // Release 0.7 logged neither the start of an undo nor its end.
     if (this.undo === 'none') this.undo = 'ended';
     const path = this.paths.get(line.path);
@@ -154,7 +159,7 @@ export class FolderHistory {
     path.isUndone = true;
   }
 
-  #begin({ task, path }: LineOf<'placed' | 'appended'>, original: Version | null, note?: PathHistory['note']) {
+  #startPath({ task, path }: LineOf<'placed' | 'appended'>, original: Version | null, note?: PathHistory['note']) {
     const history: PathHistory = {
       task,
       original,
@@ -170,6 +175,7 @@ export class FolderHistory {
   }
 }
 
+/** Whether a line announces a step of the writer, and so can be cancelled by a later `skipped` line. */
 export const describesStep = (line: ChangeLine): line is LineOf<'placed' | 'appended' | 'undone'> =>
   line.kind === 'placed' || line.kind === 'appended' || line.kind === 'undone';
 
@@ -179,8 +185,9 @@ async function effectiveLines(log: ChangeLog): Promise<readonly ChangeLine[]> {
   const indexesByPath = new Map<string, number[]>();
   for await (const line of log.read()) {
     if (line.kind === 'skipped') {
-      const [skipped] = indexesByPath.get(line.path)?.splice(-1 - (line.later ?? 0), 1) ?? [];
-      if (skipped !== undefined) lines[skipped] = null;
+      const positionFromEnd = 1 + (line.later ?? 0);
+      const [skippedIndex] = indexesByPath.get(line.path)?.splice(-positionFromEnd, 1) ?? [];
+      if (skippedIndex !== undefined) lines[skippedIndex] = null;
     } else if (describesStep(line)) {
       const indexes = indexesByPath.get(line.path) ?? [];
       indexesByPath.set(line.path, indexes);

@@ -1,23 +1,24 @@
-/** Finds out which version each of many paths has. */
+/** Reads the current version of many paths at once: their stats and, for files, their hashes. */
 import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { Version } from '../../../formats/change-log.ts';
 import type { PathStat, UserFiles } from '../../../ports/user-files.ts';
 import { isSameVersion } from './versions.ts';
 
-/** A path as it was found. */
+/** The state of a path when it was read. */
 export interface Found {
   /** Null if nothing is there, and undefined if the path cannot be read. */
   readonly stat: PathStat | null | undefined;
   readonly version: Version | null;
 }
 
+/** Whether the path was readable and had the `wanted` version. Null asks whether it was free. */
 export const isAt = ({ stat, version }: Found, wanted: Version | null): boolean =>
   stat !== undefined && isSameVersion(version, wanted);
 
 export const unreadable: Found = { stat: undefined, version: null };
 
-/** `knownHash` may spare a file from being read. */
+/** A file is hashed unless `knownHash` returns its hash. */
 export async function readPaths(
   files: UserFiles,
   paths: readonly string[],
@@ -25,12 +26,12 @@ export async function readPaths(
 ): Promise<readonly Found[]> {
   const stats = await files.inspect(paths);
   const hashes = stats.map((stat, index) => (stat?.type === 'file' ? knownHash(stat, index) : undefined));
-  const unknown = paths.flatMap((path, index) => {
+  const unhashed = paths.flatMap((path, index) => {
     const stat = stats[index];
     return stat?.type === 'file' && hashes[index] === undefined ? { path, bytes: stat.bytes, index } : [];
   });
-  const read = await files.hash(unknown);
-  for (const [at, { index }] of unknown.entries()) hashes[index] = read[at] ?? undefined;
+  const computed = await files.hash(unhashed);
+  for (const [position, { index }] of unhashed.entries()) hashes[index] = computed[position] ?? undefined;
   return stats.map((stat, index) => foundOf(stat, hashes[index]));
 }
 
@@ -39,13 +40,13 @@ export function foundOf(stat: PathStat | null | undefined, hash: ContentHash | u
   if (!stat) return { stat, version: null };
   const { mode, owner, bytes, modifiedMs, createdMs, specialBits, attributes } = stat;
   if (stat.target !== undefined) return { stat, version: { type: 'link', target: stat.target } };
-  // A socket or a pipe counts as a folder, because it is never opened or replaced either.
+  // Sockets, pipes and devices are described as folders, so that no caller tries to read them or to replace them with a file.
   if (stat.type !== 'file') return { stat, version: { type: 'folder', mode, owner, specialBits, attributes } };
   if (hash === undefined) return unreadable;
   return { stat, version: { type: 'file', hash, bytes, mode, modifiedMs, owner, createdMs } };
 }
 
-/** The hash of those `likely` versions that have the file's size and time, unless they differ among themselves. */
+/** Guesses a file's hash from the `likely` versions that have its size and time. Undefined if there is none, or if they disagree. */
 export function likelyHash(stat: PathStat, likely: readonly (Version | null)[]): ContentHash | undefined {
   const hashes = new Set<ContentHash>();
   for (const version of likely)

@@ -5,8 +5,8 @@ import type { UserFiles } from '../../../ports/user-files.ts';
 import { readdir } from '../paths/read-only-fs.ts';
 
 /**
- * Whether two spellings of a path lead to one entry, as on a disk that ignores letter case. Any system may have such a disk. Some give
- * each spelling its own inode number, so the folder's list decides.
+ * For each pair of spellings of a path, whether both lead to the same file, as they do on a disk that ignores letter case. Any system may
+ * have such a disk. Some of these disks give each spelling its own inode number, so the folder's listing decides instead.
  */
 export async function areSameFiles(
   files: UserFiles,
@@ -29,7 +29,8 @@ export async function areSameFiles(
   for (const [index, paths] of pairs.entries()) {
     const one = stats[2 * index];
     const other = stats[2 * index + 1];
-    answers.push(Boolean(one && other && hasSameSizeAndTime(one, other)) && !(await areBothListed(...paths)));
+    const lookAlike = Boolean(one && other && hasSameSizeAndTime(one, other));
+    answers.push(lookAlike && !(await areBothListed(...paths)));
   }
   return answers;
 }

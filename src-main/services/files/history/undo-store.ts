@@ -1,4 +1,7 @@
-/** The folder with the change logs of this machine's jobs and their copies. It is not part of the blob store, so no other machine can ask for it. */
+/**
+ * Manages the folder in Skein's home that holds each job's change log and the copies of the files that the job replaced or deleted. It
+ * limits their size and age. The copies are not in the blob store, so no other machine can request them.
+ */
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
@@ -15,12 +18,12 @@ import { runIdOf } from '../ledger/runs.ts';
 import { ChangeLog } from './change-log.ts';
 
 export const undoDays = 7;
-const keptMs = undoDays * 24 * 3_600_000;
-const sweepMs = 3_600_000;
+const retentionMs = undoDays * 24 * 3_600_000;
+const sweepIntervalMs = 3_600_000;
 const copiesSuffix = '.copies';
 const isLogName = (name: string): boolean => /^\d+-[0-9a-f]+$/.test(name);
 
-/** A log that is on disk. Its folder is not known until it has been read. */
+/** A log on disk. Its `folder` is empty, since the path is recorded inside the log: see `locateFolder`. */
 export interface StoredLog {
   readonly job: JobId;
   readonly log: ChangeLog;
@@ -41,7 +44,7 @@ export interface UndoStoreOptions {
 export class UndoStore {
   readonly #options: UndoStoreOptions;
   readonly #folder: string;
-  /** The size of each log's copies. */
+  /** The size of each log's copies, by the log's name. */
   readonly #sizes = new Map<string, number>();
   #bytes = 0;
   #measured: Promise<void> | null = null;
@@ -56,7 +59,7 @@ export class UndoStore {
     return this.#bytes;
   }
 
-  /** The log of a job whose results go to the real path `folder`. Nothing is written until it gets a line. */
+  /** The log of a job whose results go to the real path `folder`. Its file is created with the first line. */
   logOf(job: JobId, manifest: ContentHash, folder: string): ChangeLog {
     return this.#open(`${job}-${runIdOf(manifest)}`, folder);
   }
@@ -64,7 +67,8 @@ export class UndoStore {
   /** The latest log of each job number. */
   async list(): Promise<readonly StoredLog[]> {
     const latest = new Map<JobId, StoredLog>();
-    for (const { name, usedAt } of await this.#oldestFirst((await listOwn(this.#folder)).filter(isLogName))) {
+    const names = (await listOwn(this.#folder)).filter(isLogName);
+    for (const { name, usedAt } of await this.#oldestFirst(names)) {
       const log = this.#open(name, '');
       latest.set(log.job, { job: log.job, log, writtenAt: usedAt });
     }
@@ -83,28 +87,32 @@ export class UndoStore {
   }
 
   /**
-   * Deletes the copies that are a week old, and the oldest ones if they alone exceed the limit. A log that has lost copies stays for
-   * another week, to name them.
+   * Deletes copies that are a week old, and the oldest ones while the copies alone exceed the limit. A log whose copies were deleted stays
+   * for another week, so that undo can say which files it cannot restore.
    */
   async tidy(): Promise<void> {
     const { clock, limitBytes } = this.#options;
     await this.#measure();
     await this.evict(this.#bytes - limitBytes());
-    if (Math.abs(clock.wall() - this.#sweptAt) < sweepMs) return;
+
+    if (Math.abs(clock.wall() - this.#sweptAt) < sweepIntervalMs) return;
     this.#sweptAt = clock.wall();
     const logs = (await listOwn(this.#folder)).filter(isLogName);
     for (const { name, usedAt } of await this.#oldestFirst([...new Set([...logs, ...this.#sizes.keys()])])) {
-      if (clock.wall() - usedAt < keptMs) return;
-      await (this.#sizes.has(name) ? this.#expire(name) : removeFile(join(this.#folder, name)));
+      if (clock.wall() - usedAt < retentionMs) return;
+      if (this.#sizes.has(name)) await this.#expire(name);
+      else await removeFile(join(this.#folder, name));
     }
   }
 
   /** Deletes the copies of whole jobs, oldest first, until `bytes` are freed. Returns the bytes freed. */
   async evict(bytes: number): Promise<number> {
+    if (bytes <= 0) return 0;
     const before = this.#bytes;
-    for (const { name } of bytes > 0 ? await this.#oldestFirst([...this.#sizes.keys()]) : [])
-      if (before - this.#bytes < bytes) await this.#expire(name);
-    return before - this.#bytes;
+    const freed = (): number => before - this.#bytes;
+    for (const { name } of await this.#oldestFirst([...this.#sizes.keys()]))
+      if (freed() < bytes) await this.#expire(name);
+    return freed();
   }
 
   #open(name: string, folder: string): ChangeLog {
@@ -117,26 +125,26 @@ export class UndoStore {
       copies: {
         path: join(this.#folder, name + copiesSuffix),
         reserve: (bytes, written) => this.#reserve(name, bytes, written),
-        // Until the copies are measured, none is counted.
-        release: (bytes) => void this.#measured?.then(() => this.#count(name, -bytes)),
+        // If the copies have not been measured yet, there is nothing to subtract from.
+        release: (bytes) => void this.#measured?.then(() => this.#addBytes(name, -bytes)),
       },
     });
   }
 
-  /** A new copy never displaces an older one, which may be all that is left of a file. */
+  /** Refuses instead of evicting older copies, because an older copy may be all that is left of a file. */
   async #reserve(name: string, bytes: number, written: number): Promise<boolean> {
     const { limitBytes, makeRoom } = this.#options;
     await this.#measure();
     if (this.#bytes + bytes > limitBytes()) return false;
-    this.#count(name, bytes);
+    this.#addBytes(name, bytes);
     const hasRoom =
       (await makeRoom(written).catch(() => false)) &&
       (await succeeds(mkdir(join(this.#folder, name + copiesSuffix), { recursive: true, mode: 0o700 })));
-    if (!hasRoom) this.#count(name, -bytes);
+    if (!hasRoom) this.#addBytes(name, -bytes);
     return hasRoom;
   }
 
-  #count(name: string, bytes: number): void {
+  #addBytes(name: string, bytes: number): void {
     this.#sizes.set(name, (this.#sizes.get(name) ?? 0) + bytes);
     this.#bytes += bytes;
   }
@@ -152,27 +160,29 @@ export class UndoStore {
     );
   }
 
+  /** Adds up the sizes of the copies on disk. Does so only on the first call. */
   #measure(): Promise<void> {
     const measure = async (): Promise<void> => {
       for (const name of await listOwn(this.#folder)) {
         if (!name.endsWith(copiesSuffix)) continue;
         const { founds } = await this.#options.store.statReader.list(join(this.#folder, name), Number.MAX_SAFE_INTEGER);
-        this.#count(
-          name.slice(0, -copiesSuffix.length),
-          founds.reduce((sum, found) => sum + (found?.bytes ?? 0), 0),
-        );
+        const bytes = founds.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0);
+        this.#addBytes(name.slice(0, -copiesSuffix.length), bytes);
       }
     };
-    return (this.#measured ??= measure().catch((error: unknown) =>
+    this.#measured ??= measure().catch((error: unknown) =>
       this.#options.logger.warn('could not measure the copies for undo', { reason: String(error) }),
-    ));
+    );
+    return this.#measured;
   }
 
   async #oldestFirst(names: readonly string[]): Promise<{ readonly name: string; readonly usedAt: number }[]> {
-    // Copies are made before their log's first line.
+    // A log may not exist yet although its copies do, since those are made first. The time of their folder counts then.
     const paths = names.flatMap((name) => [name, name + copiesSuffix]).map((name) => join(this.#folder, name));
     const stats = paths.length === 0 ? [] : await this.#options.store.statReader.stat(paths);
-    const usedAt = (at: number): number => (stats[2 * at] ?? stats[2 * at + 1])?.modifiedMs ?? Infinity;
-    return names.map((name, at) => ({ name, usedAt: usedAt(at) })).sort((one, other) => one.usedAt - other.usedAt);
+    const usedAt = (index: number): number => (stats[2 * index] ?? stats[2 * index + 1])?.modifiedMs ?? Infinity;
+    return names
+      .map((name, index) => ({ name, usedAt: usedAt(index) }))
+      .sort((one, other) => one.usedAt - other.usedAt);
   }
 }

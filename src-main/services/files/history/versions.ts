@@ -5,12 +5,16 @@ import type { AddedText, Version } from '../../../formats/change-log.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { createReadStream } from '../paths/read-only-fs.ts';
 
-export const isSameVersion = (one: Version | null, other: Version | null): boolean => {
-  if (one?.type === 'file') return other?.type === 'file' && one.hash === other.hash;
-  return one?.type === 'link' ? other?.type === 'link' && one.target === other.target : one?.type === other?.type;
-};
+const digestBytes = 12;
 
-/** A file needs a hash of its own, not that of a blob which it shares. */
+/** Whether two versions have the same type and content. Permissions and times are ignored, and all folders are equal. */
+export function isSameVersion(one: Version | null, other: Version | null): boolean {
+  if (one?.type === 'file') return other?.type === 'file' && one.hash === other.hash;
+  if (one?.type === 'link') return other?.type === 'link' && one.target === other.target;
+  return one?.type === other?.type;
+}
+
+/** The version of a staged entry. A small file must already have its own hash instead of its shared blob's: see `ownHashes`. */
 export function entryVersion(entry: StagedEntry): Version {
   if (entry.type === 'link') return { type: 'link', target: entry.target };
   if (entry.type === 'folder') return { type: 'folder', mode: entry.mode, modifiedMs: entry.modifiedMs };
@@ -27,29 +31,30 @@ export async function* readRange({ path, at, bytes }: ByteRange): AsyncGenerator
   if (bytes > 0) yield* createReadStream(toFsPath(path), { start: at, end: at + bytes - 1 }) as AsyncIterable<Buffer>;
 }
 
-export const digestOfText = (text: Uint8Array): string => hash('sha256', text, 'buffer').toString('base64url', 0, 12);
+const shortDigest = (digest: Buffer): string => digest.toString('base64url', 0, digestBytes);
 
-/** Describes text that was appended. `isLines` if it is whole lines of text, as opposed to binary data or part of a line. */
+export const digestOfText = (text: Uint8Array): string => shortDigest(hash('sha256', text, 'buffer'));
+
+/** Computes the digests of an appended text and of its first line. `isLines` is false for binary data or an unfinished last line. */
 export async function describeText(range: ByteRange): Promise<AddedText & { readonly isLines: boolean }> {
   const whole = createHash('sha256');
   const head = createHash('sha256');
   let isInHead = true;
   let isBinary = false;
-  let last = 0;
+  let lastByte = 0;
   for await (const chunk of readRange(range)) {
     whole.update(chunk);
-    const end = chunk.indexOf(newline);
-    if (isInHead) head.update(end < 0 ? chunk : chunk.subarray(0, end + 1));
-    isInHead &&= end < 0;
+    const lineBreak = chunk.indexOf(newline);
+    if (isInHead) head.update(lineBreak < 0 ? chunk : chunk.subarray(0, lineBreak + 1));
+    isInHead &&= lineBreak < 0;
     isBinary ||= chunk.includes(0);
-    last = chunk.at(-1) ?? 0;
+    lastByte = chunk.at(-1) ?? 0;
   }
-  const short = (digest: Buffer): string => digest.toString('base64url', 0, 12);
   return {
     bytes: range.bytes,
-    digest: short(whole.digest()),
-    head: short(head.digest()),
-    isLines: !isBinary && last === newline,
+    digest: shortDigest(whole.digest()),
+    head: shortDigest(head.digest()),
+    isLines: !isBinary && lastByte === newline,
   };
 }
 
@@ -58,7 +63,7 @@ export const newline = 10;
 export const modeOf = (version: Version | null): number | undefined =>
   version?.type === 'link' ? undefined : version?.mode;
 
-/** Whether two versions also have the same permissions and, if they are files, the same time. Setting a time rounds it. */
+/** Whether two versions have the same permissions and, if they are files, the same time. Setting a time rounds it, so 1 ms is tolerated. */
 export function hasSameMetadata(one: Version | null, other: Version | null): boolean {
   if (one?.type !== 'file' || other?.type !== 'file') return modeOf(one) === modeOf(other);
   const isTimeUnknown = one.modifiedMs === null || other.modifiedMs === null;

@@ -1,4 +1,7 @@
-/** The state of the steps that are carried out together, as they pass through the writer's phases. */
+/**
+ * `PendingStep`, the state of a step while its batch passes through the phases of `FolderWriter`, and the helpers that
+ * the phases share.
+ */
 import { dirname, join } from 'node:path';
 import type { FileVersion } from '../../../formats/change-log.ts';
 import type { Expected, FileOperation, UserFiles } from '../../../ports/user-files.ts';
@@ -11,7 +14,7 @@ import type { Origin, Outcome, Step } from './steps.ts';
 /** A file that has, or begins with, the version to be written. */
 export interface SourceFile {
   readonly path: string;
-  /** `original` is a copy that is the user's file itself, kept by a hard link. */
+  /** `original` is the user's former file itself, preserved by a hard link. `in-folder` is a file in the job's folder. */
   readonly kind: 'original' | 'copy' | 'in-folder';
   readonly bytes: number;
 }
@@ -20,22 +23,23 @@ export interface PendingStep {
   readonly step: Step;
   readonly path: string;
   readonly temporary: string;
-  /** Undefined for the steps that expect no particular file. */
+  /** Undefined for steps that expect no particular file. */
   expected: Expected | undefined;
   source?: SourceFile;
-  /** The path of its content's `origin`, if that file is still there. */
+  /** The path of the user's file that the new one was renamed from, if that file is still unchanged. See `Content`. */
   originPath?: string;
-  /** The copy that was made of the old version. */
+  /** The copy for undo that was made of the old version. */
   copy?: { readonly path: string; readonly bytes: number };
+  /** The step goes ahead although its old version could not be kept. */
   lacksCopy?: boolean;
   /** Set once the step has been taken or given up. */
   outcome?: Outcome | undefined;
 }
 
-/** JSON keeps apart the bytes of names that are not UTF-8. */
+/** A hash that is unique to a job and a name. JSON escapes the raw bytes of names that are not UTF-8, so those stay distinct. */
 export const hashOfName = (log: ChangeLog, name: string): string => shortHash(JSON.stringify([log.id, name]));
 
-/** It is always the same, so that what a crash leaves behind can be found. */
+/** The temporary path beside a file. It depends only on the job and the name, so that leftovers can be found after a crash. */
 export const temporaryFor = (log: ChangeLog, name: string): string =>
   join(dirname(log.pathOf(name)), `.skein-${hashOfName(log, name)}.tmp`);
 
@@ -52,17 +56,19 @@ export const pendingStep = (log: ChangeLog, step: Step): PendingStep => ({
 export const originOf = ({ step }: PendingStep): Origin | undefined =>
   'content' in step && step.content.type === 'blob' ? step.content.origin : undefined;
 
-export const stillOpen = (batch: readonly PendingStep[]): readonly PendingStep[] =>
+/** The steps that have been neither taken nor given up. */
+export const withoutOutcome = (batch: readonly PendingStep[]): readonly PendingStep[] =>
   batch.filter(({ outcome }) => outcome === undefined);
 
-/** A file that was appended to is cut back in place, so that it stays the same file under all its names. */
+/** Whether the step undoes an append by truncating the file. That keeps it the same file, also under its other hard links. */
 export const isCutInPlace = ({ source, path }: PendingStep): boolean => source?.path === path;
 
+/** Whether the file already has the right content, so that the step only has to set its permissions and time. */
 export function changesOnlyMetadata({ step, expected }: PendingStep): boolean {
   if (step.type !== 'replace' || !isSameVersion(step.expected.version, step.to)) return false;
-  // Only its owner can set the mode and time of a file, but others can write it anew.
-  const user = process.getuid?.() ?? 0;
-  return step.content.type !== 'blob' || user === 0 || expected?.owner.uid === user;
+  // Only root and a file's owner can set its mode and time. Other users have to write a result as a new file.
+  const uid = process.getuid?.() ?? 0;
+  return step.content.type !== 'blob' || uid === 0 || expected?.owner.uid === uid;
 }
 
 /** The file that a step writes; null if it writes none. */
@@ -72,7 +78,7 @@ export function newFileOf(pending: PendingStep): FileVersion | null {
   return step.to.type === 'file' && !changesOnlyMetadata(pending) ? step.to : null;
 }
 
-/** The file whose content a step takes out of the folder; null if there is none. */
+/** The file that a step deletes or overwrites, and that undo needs a copy of; null if there is none. */
 export function lostFileOf({ step }: PendingStep): FileVersion | null {
   if (step.type !== 'replace' && step.type !== 'delete') return null;
   const { version } = step.expected;

@@ -1,6 +1,6 @@
 /**
- * The copies of the versions that a job has taken out of its folder. Where the disk allows, a copy is a hard link: that takes no time
- * and no space, and undo can give back the file itself, with its tags, rights and dates.
+ * Keeps copies of the files that a job replaces or deletes, so that undo can restore them. Where the disk allows, a copy is a hard link.
+ * That takes no time or extra space, and undo can give back the file itself, with its tags, permissions and dates.
  */
 import { randomUUID } from 'node:crypto';
 import { open } from 'node:fs/promises';
@@ -37,7 +37,10 @@ export class Copies {
     this.#files = store.userFiles;
   }
 
-  /** The paths that a copy may have, best first. Files with the same content have their own copies, since their tags may differ. */
+  /**
+   * The paths at which a copy of this version may be, best first. Files with equal content have separate copies, since
+   * their tags may differ.
+   */
   candidatesFor(name: string, version: FileVersion): readonly Omit<SourceFile, 'bytes'>[] {
     return [
       { kind: 'original', path: this.#pathOfOriginal(name, version) },
@@ -46,20 +49,25 @@ export class Copies {
     ];
   }
 
-  /** Keeps the files that these steps would remove, and syncs them. Returns the steps for which that has failed. */
+  /** Makes synced copies of the files that these steps would replace or delete. Returns the steps for which that failed. */
   async keepOldFiles(steps: readonly PendingStep[]): Promise<readonly PendingStep[]> {
-    const all = await this.#oldFilesOf(steps);
-    if (all.length === 0) return [];
-    await this.#discardAt(all.flatMap(({ pending, version }) => this.#ownPaths(pending.step.name, version)));
-    const admitted = await this.#reserve(all);
+    const oldFiles = await this.#oldFilesOf(steps);
+    if (oldFiles.length === 0) return [];
+    await this.#discardAt(oldFiles.flatMap(({ pending, version }) => this.#copyPathsOf(pending.step.name, version)));
+
+    const admitted = await this.#reserve(oldFiles);
     await this.#link(admitted.filter(({ mayLink }) => mayLink));
     const copied = await this.#copy(admitted.filter(({ pending }) => pending.copy === undefined));
     const isSynced = await succeeds(this.#files.sync({ files: copied, folders: [this.#folder.path] }));
+
     for (const { pending, version } of admitted) if (pending.copy === undefined) this.#folder.release(version.bytes);
-    return all.map(({ pending }) => pending).filter(({ copy }) => copy === undefined || !isSynced);
+    return oldFiles.map(({ pending }) => pending).filter(({ copy }) => copy === undefined || !isSynced);
   }
 
-  /** Keeps results that are in the blob store, as far as there is room. */
+  /**
+   * Copies postponed edits from the blob store, as far as there is room, so that `apply` does not depend on the files
+   * beside the inputs.
+   */
   async keepResults(results: readonly { readonly file: StagedFile; readonly version: FileVersion }[]): Promise<void> {
     const byPath = new Map(results.map(({ file, version }) => [this.#pathOfContent(version), file]));
     const present = await this.#files.inspect([...byPath.keys()]);
@@ -68,27 +76,27 @@ export class Copies {
       const files = group.map(([path, { at, bytes }]) => ({ at, bytes, to: path, temporary: path }));
       const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
       if (!(await this.#folder.reserve(bytes, bytes))) continue;
-      if (!(await this.#store.extract(hash, files)).ok)
-        await this.discard(files.map(({ to, bytes }) => ({ path: to, bytes })));
+      const extracted = await this.#store.extract(hash, files);
+      if (!extracted.ok) await this.discard(files.map(({ to, bytes }) => ({ path: to, bytes })));
     }
   }
 
-  /** Makes a copy from parts of files, and returns its version; null if there is no room. */
+  /** Concatenates ranges of files into a new copy, and returns its version; null if there is no room or writing fails. */
   async compose(parts: readonly ByteRange[], mode: number): Promise<FileVersion | null> {
     const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
     if (!(await this.#folder.reserve(bytes, bytes))) return null;
-    const joined = join(this.#folder.path, randomUUID());
+    const temporary = join(this.#folder.path, randomUUID());
     try {
-      await concatenate(parts, joined);
-      const hash = await this.#store.hashOf(joined, bytes);
+      await concatenate(parts, temporary);
+      const hash = await this.#store.hashOf(temporary, bytes);
       const version: FileVersion = { type: 'file', hash, bytes, mode, modifiedMs: null };
       const [earlier] = await this.#files.inspect([this.#pathOfContent(version)]);
-      await renameFile(joined, this.#pathOfContent(version));
+      await renameFile(temporary, this.#pathOfContent(version));
       this.#folder.release(earlier?.bytes ?? 0);
       return version;
     } catch {
       this.#folder.release(bytes);
-      await succeeds(removeFile(joined));
+      await succeeds(removeFile(temporary));
       return null;
     }
   }
@@ -108,24 +116,25 @@ export class Copies {
     });
   }
 
-  /** Removes the copies that an interrupted or earlier run has made of files that are still in the folder. */
+  /** Removes any copies that an earlier or interrupted run has left at these paths. */
   async #discardAt(paths: readonly string[]): Promise<void> {
     const stats = await this.#files.inspect(paths);
     await this.discard(paths.flatMap((path, index) => (stats[index] ? { path, bytes: stats[index].bytes } : [])));
   }
 
   /** Returns the files for which there is room. */
-  async #reserve(all: readonly OldFile[]): Promise<readonly OldFile[]> {
+  async #reserve(oldFiles: readonly OldFile[]): Promise<readonly OldFile[]> {
     const sizeOf = (files: readonly OldFile[]): number => files.reduce((sum, { version }) => sum + version.bytes, 0);
     const needsSpace = ({ mayLink, pending }: OldFile): boolean => !mayLink || pending.expected?.hardLinks !== 1;
     const reserve = (files: readonly OldFile[]): Promise<boolean> =>
       this.#folder.reserve(sizeOf(files), sizeOf(files.filter(needsSpace)));
-    if (await reserve(all)) return all;
+    if (await reserve(oldFiles)) return oldFiles;
     const admitted: OldFile[] = [];
-    for (const file of all) if (await reserve([file])) admitted.push(file);
+    for (const file of oldFiles) if (await reserve([file])) admitted.push(file);
     return admitted;
   }
 
+  /** Makes copies by hard link. A link changes the file's ctime, so the step's expectation is updated. */
   async #link(files: readonly OldFile[]): Promise<void> {
     const links = files.flatMap(({ pending, version }) => {
       const { step, path: source, expected } = pending;
@@ -143,25 +152,29 @@ export class Copies {
     }
   }
 
-  /** A file that changes meanwhile is noticed before it is replaced. Returns the paths of the copies. */
+  /** Copies files, and returns the copies' paths. If a file changes meanwhile, the check before it is replaced notices that. */
   async #copy(files: readonly OldFile[]): Promise<readonly string[]> {
     const paths: string[] = [];
     for (const { pending, version } of files) {
       const path = this.#pathOfCopy(pending.step.name, version);
       const copied = await this.#files.copy(pending.path, path);
+      if (copied.type !== 'done') {
+        await this.#files.perform([{ type: 'discard', path }]);
+        if (copied.type === 'failed' && copied.failure.code === 'not-found') pending.outcome = { type: 'changed' };
+        continue;
+      }
+
       const metadata = { mode: 0o600, specialBits: 0 };
-      const [finished] = await this.#files.perform([
-        copied.type === 'done' ? { type: 'finish', path, like: [pending.path], metadata } : { type: 'discard', path },
-      ]);
-      if (copied.type === 'done' && finished?.type === 'done') {
+      const [finished] = await this.#files.perform([{ type: 'finish', path, like: [pending.path], metadata }]);
+      if (finished?.type === 'done') {
         pending.copy = { path, bytes: version.bytes };
         paths.push(path);
-      } else if (copied.type === 'failed' && copied.failure.code === 'not-found') pending.outcome = { type: 'changed' };
+      }
     }
     return paths;
   }
 
-  #ownPaths(name: string, version: FileVersion): readonly string[] {
+  #copyPathsOf(name: string, version: FileVersion): readonly string[] {
     return [this.#pathOfOriginal(name, version), this.#pathOfCopy(name, version)];
   }
 
@@ -173,7 +186,7 @@ export class Copies {
     return `${this.#pathOfContent(version)}-${hashOfName(this.#log, name)}`;
   }
 
-  /** For content that has never been a file in the folder. Release 0.7 named all its copies like this. */
+  /** The path for content that never was a file in the folder, such as a merged edit. Release 0.7 named all its copies like this. */
   #pathOfContent({ hash }: FileVersion): string {
     return join(this.#folder.path, hash);
   }

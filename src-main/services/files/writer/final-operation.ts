@@ -4,7 +4,7 @@ import type { FileOperation, Metadata } from '../../../ports/user-files.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import { changesOnlyMetadata, isCutInPlace, type PendingStep } from './batch.ts';
 
-/** The one operation with which a prepared step changes the folder. */
+/** Translates a prepared step into the single file operation that changes the user's folder. This is the last phase of `FolderWriter`. */
 export function finalOperation(pending: PendingStep, log: ChangeLog): FileOperation {
   const { step, path, temporary, expected, source } = pending;
   if (step.type === 'respell') return { type: 'respell', path, to: log.pathOf(step.newName) };
@@ -14,6 +14,7 @@ export function finalOperation(pending: PendingStep, log: ChangeLog): FileOperat
   }
   if (step.type === 'create')
     return step.to.type === 'folder' ? makeFolder(path, step.to) : { type: 'create', path, temporary };
+
   assert(expected !== undefined, 'the other steps expect a file');
   if (step.type === 'rename')
     return { type: 'rename', path, to: log.pathOf(step.newName), expected, metadata: step.metadata };
@@ -29,8 +30,8 @@ const modeAndTimeOf = (version: Version): Metadata =>
   version.type === 'link' ? {} : { mode: version.mode, modifiedMs: version.modifiedMs };
 
 /**
- * It stays writable, so that it can be filled. A new folder gets its group and access rules from its parent, as with `mkdir`, and
- * one that stands for an earlier folder gets those of that one.
+ * The folder is created writable, so that it can be filled. A new folder inherits its group and access rules from its parent, as with
+ * `mkdir`. A folder that is being restored has an `owner` in its version, and gets its former metadata back.
  */
 function makeFolder(path: string, version: Extract<Version, { type: 'folder' }>): FileOperation {
   const { owner, specialBits, attributes } = version;

@@ -1,7 +1,7 @@
 /**
- * The only code that changes a job's folder. Delivery, `apply` and `undo` decide on steps, and this carries them out in batches:
+ * The only code that changes a job's folder. Delivery, `apply` and `undo` decide on steps, and the writer carries them out in batches:
  *
- * 1. The old versions are kept, and the steps are logged.
+ * 1. The old versions are copied for undo, and the steps are logged.
  * 2. The new files are written under temporary names, and synced together.
  * 3. Each path is compared with what its step expects and changed, in one synchronous operation of the file worker.
  *
@@ -17,7 +17,15 @@ import type { ContentStore, PlacingOptions } from '../../../ports/content-store.
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import { describesStep } from '../history/folder-history.ts';
-import { lostFileOf, newFileOf, originOf, pendingStep, type PendingStep, stillOpen, temporaryFor } from './batch.ts';
+import {
+  lostFileOf,
+  newFileOf,
+  originOf,
+  pendingStep,
+  type PendingStep,
+  withoutOutcome,
+  temporaryFor,
+} from './batch.ts';
 import { Copies } from './copies.ts';
 import { finalOperation } from './final-operation.ts';
 import { findSources, type WantedFile } from './find-sources.ts';
@@ -32,7 +40,7 @@ const batchBytes = 64 * 1_024 ** 2;
 
 export type Outcomes = ReadonlyMap<Step, Outcome>;
 
-/** Callers keep other jobs away from the paths of their steps. */
+/** The caller must hold the locks on the steps' paths, so that no other job writes them meanwhile. */
 export class FolderWriter {
   readonly copies: Copies;
   readonly #log: ChangeLog;
@@ -47,15 +55,15 @@ export class FolderWriter {
   /** Takes the steps in order. See `PlacingOptions` for `kept`. Throws a FailureError if a changed folder cannot be synced. */
   async run(steps: readonly Step[], kept?: PlacingOptions['kept']): Promise<Outcomes> {
     const outcomes = new Map<Step, Outcome>();
-    const all = steps.map((step) => pendingStep(this.#log, step));
-    for (const batch of inBatches(all, batchBytes, weightOf)) {
+    const pendingSteps = steps.map((step) => pendingStep(this.#log, step));
+    for (const batch of inBatches(pendingSteps, batchBytes, weightOf)) {
       await this.#findSources(batch);
       await this.#findOrigins(batch);
       await this.#keepOldFiles(batch);
       const logged = await this.#logSteps(batch);
       await stageFiles(batch, this.#store, kept);
       await this.#commit(batch);
-      await this.#takeBack(batch, logged);
+      await this.#cleanUpUntaken(batch, logged);
       await this.#syncFolders(batch);
       await this.#discardRestoredCopies(batch);
       for (const { step, outcome = { type: 'changed' } as const } of batch) outcomes.set(step, outcome);
@@ -68,11 +76,11 @@ export class FolderWriter {
     return rotateFiles(cycles, this.#log, this.#store.userFiles);
   }
 
-  /** What `run` would answer if the folder did not change and the disks had room. */
+  /** The outcomes that `run` would return if the folder did not change and the disks had room. Writes nothing. */
   async preview(steps: readonly Step[]): Promise<Outcomes> {
-    const all = steps.map((step) => pendingStep(this.#log, step));
-    await this.#findSources(all, { trustsCopies: true });
-    return new Map(all.map(({ step, outcome }) => [step, outcome ?? { type: 'done' }]));
+    const pendingSteps = steps.map((step) => pendingStep(this.#log, step));
+    await this.#findSources(pendingSteps, { trustsCopies: true });
+    return new Map(pendingSteps.map(({ step, outcome }) => [step, outcome ?? { type: 'done' }]));
   }
 
   /** Puts back the files that a crash has left parked, and removes the temporary files for these names. */
@@ -88,6 +96,7 @@ export class FolderWriter {
     return sources.map((source) => source?.path);
   }
 
+  /** Finds the file that each restoring or appending step reads from. Gives up the steps that have none. */
   async #findSources(batch: readonly PendingStep[], { trustsCopies = false } = {}): Promise<void> {
     const restored: (WantedFile & { readonly pending: PendingStep })[] = [];
     for (const pending of batch) {
@@ -106,7 +115,7 @@ export class FolderWriter {
     }
   }
 
-  /** An earlier batch may have put another file in an origin's place. */
+  /** Finds the user's files that results were renamed from. Each is checked, since an earlier batch may have put another file there. */
   async #findOrigins(batch: readonly PendingStep[]): Promise<void> {
     const renamed = batch.flatMap((pending) => {
       const origin = originOf(pending);
@@ -124,21 +133,22 @@ export class FolderWriter {
   }
 
   async #keepOldFiles(batch: readonly PendingStep[]): Promise<void> {
-    for (const pending of stillOpen(await this.copies.keepOldFiles(stillOpen(batch)))) loseUndo(pending);
+    const withoutCopy = await this.copies.keepOldFiles(withoutOutcome(batch));
+    for (const pending of withoutOutcome(withoutCopy)) handleLostUndo(pending);
   }
 
   /** Returns the steps whose lines were written. */
   async #logSteps(batch: readonly PendingStep[]): Promise<readonly PendingStep[]> {
-    const steps = stillOpen(batch);
-    // If a power cut loses the line of a new file, undo merely leaves that file.
+    const steps = withoutOutcome(batch);
+    // Delivering new files needs no sync: if a power cut loses such a line, undo merely leaves that file in place.
     const sync = steps.some(({ step, copy }) => copy !== undefined || step.isUndoOptional !== true);
     if (await succeeds(this.#log.add(steps.flatMap(linesOf), { sync }))) return steps;
-    steps.forEach(loseUndo);
+    steps.forEach(handleLostUndo);
     return [];
   }
 
   async #commit(batch: readonly PendingStep[]): Promise<void> {
-    const steps = stillOpen(batch);
+    const steps = withoutOutcome(batch);
     const results = await this.#store.userFiles.perform(steps.map((pending) => finalOperation(pending, this.#log)));
     for (const [index, pending] of steps.entries()) {
       const result = results[index];
@@ -146,8 +156,8 @@ export class FolderWriter {
     }
   }
 
-  /** Removes the traces of the steps that were not taken. */
-  async #takeBack(batch: readonly PendingStep[], logged: readonly PendingStep[]): Promise<void> {
+  /** Removes the temporary files and copies of the steps that were not taken, and cancels their log lines. */
+  async #cleanUpUntaken(batch: readonly PendingStep[], logged: readonly PendingStep[]): Promise<void> {
     const untaken = batch.filter(isUntaken);
     await this.#store.userFiles.perform(untaken.map(({ temporary }) => ({ type: 'discard', path: temporary })));
     await this.copies.discard(untaken.flatMap(({ copy }) => copy ?? []));
@@ -165,19 +175,21 @@ export class FolderWriter {
     await this.#store.userFiles.sync({ folders: [...folders] });
   }
 
-  /** An original that is back in the folder would follow the user's next edits. It is kept anew if it is removed again. */
+  /** Drops the hard links to restored files, since the user's next edits would change them too. A later removal makes a new link. */
   async #discardRestoredCopies(batch: readonly PendingStep[]): Promise<void> {
     const restored = batch.filter(({ outcome }) => outcome?.type === 'done');
     await this.copies.discard(restored.flatMap(({ source }) => (source?.kind === 'original' ? source : [])));
   }
 }
 
+/** A step counts with its new file's size, but at least so much that `batchSteps` of them fill a batch. */
 const weightOf = (pending: PendingStep): number => Math.max(batchBytes / batchSteps, newFileOf(pending)?.bytes ?? 0);
 
-/** An append that has failed may have written a part of its lines. */
+/** A failed append counts as taken, because it may have written some of its lines. */
 const isUntaken = ({ step, outcome }: PendingStep): boolean =>
   outcome?.type !== 'done' && !(step.type === 'append' && outcome?.type === 'failed');
 
+/** The lines that cancel the log lines of untaken steps. Each says how many later lines about the same path remain valid. */
 function skippedLines(logged: readonly PendingStep[]): readonly ChangeLine[] {
   const skipped: ChangeLine[] = [];
   const takenLater = new Map<string, number>();
@@ -189,10 +201,12 @@ function skippedLines(logged: readonly PendingStep[]): readonly ChangeLine[] {
   return skipped;
 }
 
-function loseUndo(pending: PendingStep): void {
+/** Handles a step that could not be undone because its copy or log line is missing: it is given up, unless undo is optional for it. */
+function handleLostUndo(pending: PendingStep): void {
   if (pending.step.isUndoOptional === true) pending.lacksCopy = lostFileOf(pending) !== null;
   else pending.outcome = { type: 'no-room' };
 }
 
+/** A step's lines for the log, marked if there is no copy of the old version. */
 const linesOf = ({ step, lacksCopy }: PendingStep): readonly ChangeLine[] =>
   step.lines.map((line) => (lacksCopy === true && line.kind === 'placed' ? { ...line, note: 'no-room' } : line));

@@ -1,4 +1,4 @@
-/** Writes the new files and links of a batch under their temporary names, so that only renames remain. */
+/** The phase of `FolderWriter` that writes a batch's new files and links under their temporary names, so that only renames remain. */
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { FileVersion } from '../../../formats/change-log.ts';
@@ -12,7 +12,7 @@ import {
   originOf,
   type PendingStep,
   prepareEach,
-  stillOpen,
+  withoutOutcome,
 } from './batch.ts';
 
 const concurrentBlobs = 4;
@@ -23,17 +23,18 @@ export async function stageFiles(
   kept: PlacingOptions['kept'],
 ): Promise<void> {
   const files = store.userFiles;
-  const steps = stillOpen(batch).filter((pending) => newFileOf(pending) !== null && !isCutInPlace(pending));
+  const steps = withoutOutcome(batch).filter((pending) => newFileOf(pending) !== null && !isCutInPlace(pending));
   await extractBlobs(steps, store, kept);
   const linked = await linkOriginals(steps, files);
   const written = steps.filter((pending) => !linked.has(pending));
   for (const pending of written) await copySource(pending, files);
+
   // The files are synced while they are still private and writable.
-  await files.sync({ files: stillOpen(written).map(({ temporary }) => temporary) }).catch((error: unknown) => {
-    for (const pending of stillOpen(written)) pending.outcome = { type: 'failed', failure: toFailure(error) };
+  await files.sync({ files: withoutOutcome(written).map(({ temporary }) => temporary) }).catch((error: unknown) => {
+    for (const pending of withoutOutcome(written)) pending.outcome = { type: 'failed', failure: toFailure(error) };
   });
-  await prepareEach(files, stillOpen(steps), (pending) => finishing(pending, linked.has(pending)));
-  await makeLinks(stillOpen(batch), files);
+  await prepareEach(files, withoutOutcome(steps), (pending) => finishOperation(pending, linked.has(pending)));
+  await makeLinks(withoutOutcome(batch), files);
 }
 
 async function extractBlobs(
@@ -62,7 +63,7 @@ async function extractBlobs(
   );
 }
 
-/** Returns the steps that get the user's original file back. The others are on another disk by now, and get a copy of it. */
+/** Restores users' original files by hard link, and returns the steps for which that worked. The others, as on another disk, get a copy. */
 async function linkOriginals(steps: readonly PendingStep[], files: UserFiles): Promise<ReadonlySet<PendingStep>> {
   const originals = steps.flatMap((pending) => {
     const { source, temporary } = pending;
@@ -79,23 +80,29 @@ async function copySource(pending: PendingStep, files: UserFiles): Promise<void>
   if (source === undefined || version === null) return;
   const copied = await files.copy(source.path, path);
   if (copied.type !== 'done') pending.outcome = copied;
-  await prepareEach(files, stillOpen([pending]), () => ({ type: 'trim', path, bytes: version.bytes }));
+  await prepareEach(files, withoutOutcome([pending]), () => ({ type: 'trim', path, bytes: version.bytes }));
   if (source.kind !== 'in-folder' || pending.outcome !== undefined) return;
   // The user may have saved that file while it was copied.
   const [hash] = await files.hash([{ path, bytes: version.bytes }]);
   if (hash !== version.hash) pending.outcome = { type: 'changed' };
 }
 
-/** A file takes over the owner and the attributes of the one that it replaces. If it has been in the folder before, its own prevail. */
-function finishing(pending: PendingStep, isOriginal: boolean): FileOperation {
+/**
+ * The operation that sets a new file's metadata. The file inherits the owner and attributes of the file that it replaces. If it is being
+ * restored, its own former attributes take precedence. If it is a renamed input, it inherits only from that input.
+ */
+function finishOperation(pending: PendingStep, isOriginal: boolean): FileOperation {
   const { step, source, path, temporary, originPath } = pending;
   const { mode, modifiedMs, owner, createdMs }: Partial<FileVersion> = newFileOf(pending) ?? {};
   const metadata = { mode, modifiedMs, owner, createdMs };
   if (originOf(pending) !== undefined)
     return { type: 'finish', path: temporary, like: originPath === undefined ? [] : [originPath], metadata };
-  const own = source === undefined ? [] : [isOriginal ? temporary : source.path];
+
+  const sourcePath = isOriginal ? temporary : source?.path;
+  const restored = sourcePath === undefined ? [] : [sourcePath];
   const replaced = step.type === 'replace' ? [path] : [];
-  const like = owner === undefined ? [...own, ...replaced] : [...replaced, ...own];
+  // Only versions that were found in the folder have an owner. Later files in `like` take precedence.
+  const like = owner === undefined ? [...restored, ...replaced] : [...replaced, ...restored];
   return { type: 'finish', path: temporary, like, metadata };
 }
 

@@ -1,4 +1,4 @@
-/** Everything that a job can do to a user's folder. Each step says what it expects to find, and is not taken otherwise. */
+/** The steps that `FolderWriter` carries out: every kind of change to a user's folder. A step is taken only if it finds what it expects. */
 import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { ChangeLine, FileVersion, Version } from '../../../formats/change-log.ts';
@@ -8,12 +8,16 @@ import type { Found } from '../history/read-paths.ts';
 interface StepBase {
   /** The path within the job's folder. */
   readonly name: string;
-  /** They are logged before the step is taken. */
+  /** The lines that are added to the change log before the step is taken. */
   readonly lines: readonly ChangeLine[];
-  /** The step goes ahead even if the home has no room for its lines or its copy. Delivery is what frees space there. */
+  /**
+   * Take the step even if Skein's home has no room for its log lines or its copy. Delivery needs this, since it frees
+   * space in the home.
+   */
   readonly isUndoOptional?: boolean;
 }
 
+/** The user's file that a task renamed into a result. */
 export interface Origin {
   readonly name: string;
   readonly version: FileVersion;
@@ -21,9 +25,9 @@ export interface Origin {
 
 /** Where the bytes of a file come from. */
 export type Content =
-  /** `origin` is the user's file that it was before a rename. It gets the owner and tags of that, and not of one that it replaces. */
+  /** A result in the blob store. With `origin`, it gets the owner and tags of that file instead of those of the file that it replaces. */
   | { readonly type: 'blob'; readonly file: StagedFile; readonly origin?: Origin | undefined }
-  /** The job's copy of the version, or else the start of the file `fallback` in the folder. */
+  /** The undo store's copy of the version, or else the start of the file named `fallback` in the job's folder. */
   | { readonly type: 'copy'; readonly fallback?: string | undefined };
 
 /** Expects nothing at the path. */
@@ -39,11 +43,11 @@ export interface ReplaceStep extends StepBase {
   readonly expected: Found;
   readonly to: Version;
   readonly content: Content;
-  /** The same command would make the old version again, so that it needs no copy. */
+  /** The old version needs no copy, because running the same command again would reproduce it. */
   readonly isRepeatable?: boolean;
 }
 
-/** With `createMode` it expects nothing at the path, and otherwise a file, to which others may be appending too. */
+/** With `createMode` the path must be free. Otherwise it may have any file, since other programs may be appending to it too. */
 export interface AppendStep extends StepBase {
   readonly type: 'append';
   readonly part: StagedFile;
@@ -51,7 +55,7 @@ export interface AppendStep extends StepBase {
   readonly metadata: Metadata;
 }
 
-/** Expects nothing at `newName`. Its lines are that of the old name and that of the new one. */
+/** Expects nothing at `newName`. Its first log line is about the old name, and its second about the new one. */
 export interface RenameStep extends StepBase {
   readonly type: 'rename';
   readonly expected: Found;
@@ -75,7 +79,7 @@ export type Step = CreateStep | ReplaceStep | AppendStep | RenameStep | RespellS
 
 export type Outcome =
   | { readonly type: 'done'; readonly lacksCopy?: boolean }
-  /** The path was not as expected. Look at it, and decide again. */
+  /** The path was not as expected. The caller should read it again and decide anew. */
   | { readonly type: 'changed' }
   /** The old version could not be kept, or the step could not be logged. */
   | { readonly type: 'no-room' }

@@ -12,8 +12,14 @@ import type { Replica } from '../../replica/replica.ts';
 import type { Copy } from './copy-store.ts';
 import { idOf, taskOf, type KeptSet } from '../../../formats/kept-set.ts';
 
-/** A message is logged only when its last copy has arrived, which may take hours for a gigabyte. */
+/**
+ * How long a message's copy is kept before the log lists it. A message is logged only once its last copy has arrived,
+ * which may take hours.
+ */
 const unloggedMsMax = 24 * 3_600_000;
+
+/** The number of machines that keep results and checkpoints. */
+const replicasWanted = 3;
 
 export interface CopyRulesOptions {
   readonly self: NodeId;
@@ -28,11 +34,16 @@ export interface CopyRulesOptions {
   readonly workersFor: (job: Job) => readonly NodeId[];
 }
 
-/** All that differs between the kinds of sets: who may have them, how many copies they need, and for how long. */
+/**
+ * The replication policy of `Replicator`. A *set* is a group of blobs that exists nowhere else: a task's results, a checkpoint, the
+ * intermediate files of a workflow, or the body of a large queue message. For each kind, this class says which machines may have a copy,
+ * how many copies are needed, and for how long.
+ */
 export class CopyRules {
   readonly #options: CopyRulesOptions;
   /** When a message's copy expires unless the log lists the message. */
   readonly #expiries = new WeakMap<Copy, number>();
+  /** The tickets of the large messages in the queues; null when they have to be read again. */
   #tickets: ReadonlySet<string> | null = null;
 
   constructor(options: CopyRulesOptions) {
@@ -48,7 +59,7 @@ export class CopyRules {
     return this.#options.takesPart(node) && (job === null ? set.kind === 'message' : mayReadJob(job, node));
   }
 
-  /** Results must come from the task's worker, or match the hash in the log. Checkpoints have no hash there. */
+  /** Whether to accept a set from `node`. Results must come from the task's worker or match the hash in the log, which checkpoints lack. */
   mayOffer(set: KeptSet, node: NodeId): boolean {
     const { self, replica } = this.#options;
     if (!this.mayRead(set, node) || !this.mayRead(set, self)) return false;
@@ -58,11 +69,12 @@ export class CopyRules {
     if (job === null || task === null) return false;
     if (set.kind === 'checkpoint') return job.spec.state !== undefined;
     const isLogged = task.outputs?.manifest === set.list;
-    if (set.kind !== 'results') return isLogged || task.attempts.some((each) => each.node === node && isOpen(each));
+    if (set.kind !== 'results')
+      return isLogged || task.attempts.some((attempt) => attempt.node === node && isOpen(attempt));
     return set.submitter === job.submitter && (isLogged || findAttemptByKey(task, set.key)?.node === node);
   }
 
-  /** Results can stand in for their worker only once the log here shows that their attempt has ended. */
+  /** Whether a copy may be used in place of its worker's. For results, the local log must first show that their attempt has ended. */
   isDeliverable(set: KeptSet): boolean {
     if (set.kind !== 'results') return true;
     const task = this.#options.replica.state().tasks.task(set.key.job, set.key.index);
@@ -70,19 +82,22 @@ export class CopyRules {
     return set.isDeferred !== true && attempt !== undefined && !isOpen(attempt);
   }
 
-  /** The reachable machines that may take a copy. All holders use the same order, so that they repair to the same one. */
+  /**
+   * The reachable machines that may take a copy, best first. All holders use the same order, so that their repairs
+   * choose the same machine.
+   */
   candidates(set: KeptSet): NodeId[] {
     const { connected, replica, workersFor } = this.#options;
     const job = this.jobOf(set);
     const preferred = job === null ? (replica.status().config?.voters ?? []).map(({ node }) => node) : workersFor(job);
-    const spread = set.kind === 'message' ? set.ticket : `${job?.id}.${taskOf(set).index}`;
-    return sortByHashDistance(spread, { index: 0 }, connected())
+    const placementKey = set.kind === 'message' ? set.ticket : `${job?.id}.${taskOf(set).index}`;
+    return sortByHashDistance(placementKey, { index: 0 }, connected())
       .map(({ node }) => node)
       .filter((node) => this.mayRead(set, node) && (set.kind !== 'results' || node !== set.submitter))
       .sort((left, right) => Number(preferred.includes(right)) - Number(preferred.includes(left)));
   }
 
-  /** The copies without which a message is not confirmed: as many as form a majority of the voters. */
+  /** The number of copies that a message needs before it is confirmed: a majority of the voters, up to a limit. */
   get messageCopiesRequired(): number {
     const { config } = this.#options.replica.status();
     return Math.min(largeMessageCopiesMax, config === null ? 1 : quorumOf(config));
@@ -90,22 +105,25 @@ export class CopyRules {
 
   /** How many machines should keep the set, including this one. With 1, it never leaves this machine. */
   wanted(set: KeptSet): number {
-    // With a single voter, another machine has a copy of the log, so a body gets a second copy too.
+    // Even with a single voter another machine has a copy of the log, so a message's body gets a second copy too.
     if (set.kind === 'message') return Math.max(2, this.messageCopiesRequired);
     const job = this.jobOf(set);
-    // The log has no hashes of a long job's results, so its submitter could not verify a copy.
-    if (set.kind === 'results') return set.isDeferred === true || job === null || isLongJob(job) ? 1 : 3;
-    if (set.kind === 'checkpoint') return 3;
-    // The submitter has to be there for the next step anyway.
+    if (set.kind === 'results') {
+      // The log has no hashes of a long job's results, so its submitter could not verify a copy.
+      const isVerifiable = job !== null && !isLongJob(job);
+      return set.isDeferred !== true && isVerifiable ? replicasWanted : 1;
+    }
+    if (set.kind === 'checkpoint') return replicasWanted;
+    // Intermediate files on the submitter need no other copy, since the workflow's next step needs the submitter anyway.
     return job?.submitter === this.#options.self ? 1 : 2;
   }
 
-  /** Whether work would be lost if the set went away with this machine for good, or be held up by its absence. */
-  isNeeded({ set }: Copy, isForGood = false): boolean {
+  /** Whether work would be delayed while this machine is away with the set or, with `isPermanent`, lost if it never returned. */
+  isNeeded({ set }: Copy, isPermanent = false): boolean {
     if (set.kind === 'message') return this.#isLogged(set.ticket);
     const job = this.jobOf(set);
-    if (job === null) return set.kind === 'results' && isForGood;
-    if (isForGood) return job.submitter !== this.#options.self;
+    if (job === null) return set.kind === 'results' && isPermanent;
+    if (isPermanent) return job.submitter !== this.#options.self;
     if (set.kind === 'results') return set.isDeferred !== true;
     return set.kind === 'checkpoint' ? job.endedAt === null : this.wanted(set) > 1;
   }
@@ -115,6 +133,7 @@ export class CopyRules {
     return this.isNeeded(copy) && !(copy.set.kind === 'results' && this.#options.isHome(copy.set.key.job));
   }
 
+  /** Whether the copy can be deleted. */
   isObsolete(copy: Copy): boolean {
     const { clock, replica, isRemoved } = this.#options;
     const { set } = copy;
@@ -134,18 +153,21 @@ export class CopyRules {
   }
 
   /**
-   * Notes which messages have been logged: one may be done, or dropped as a duplicate, before `isObsolete` sees it.
-   * Returns whether the queues have changed.
+   * Follows the log, and marks the copies of messages as they are logged. Polling would miss a message that is consumed, or dropped as a
+   * duplicate, between two calls of `isObsolete`. Returns whether the queues have changed.
    */
   observe(event: NodeEvent, find: (id: string) => Copy | undefined): boolean {
+    if (event.type !== 'applied' && event.type !== 'state-replaced') return false;
     if (event.type === 'applied') {
       const command = event.result.type === 'messages-changed' ? event.request?.command : undefined;
-      for (const { large } of command?.type === 'messages-put' ? command.messages : []) {
-        const copy = large && find(idOf({ ...large, kind: 'message' }));
+      const messages = command?.type === 'messages-put' ? command.messages : [];
+      for (const { large } of messages) {
+        if (large === undefined) continue;
+        const copy = find(idOf({ ...large, kind: 'message' }));
         if (copy !== undefined) this.markLogged(copy);
       }
       if (!event.events.some(({ type }) => type === 'queue-changed')) return false;
-    } else if (event.type !== 'state-replaced') return false;
+    }
     this.#tickets = null;
     return true;
   }
@@ -156,6 +178,7 @@ export class CopyRules {
   }
 
   #isLogged(ticket: string): boolean {
-    return (this.#tickets ??= this.#options.replica.state().queues.tickets()).has(ticket);
+    this.#tickets ??= this.#options.replica.state().queues.tickets();
+    return this.#tickets.has(ticket);
   }
 }

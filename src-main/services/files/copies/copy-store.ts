@@ -12,7 +12,7 @@ import { readOutputList } from '../manifests/manifest-codec.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import { idOf, versionOf, type KeptSet } from '../../../formats/kept-set.ts';
 
-/** Small jobs can continue without their submitter whatever the budget. */
+/** The budget for inputs is never smaller, so that small jobs can always continue without their submitter. */
 const inputBudgetMin = 16 * 1_024 ** 2;
 
 const recordTypes = {
@@ -29,6 +29,7 @@ export interface Claim {
   release(): void;
 }
 
+/** This machine's copy of a set. See `CopyRules` for the kinds of sets. */
 export interface Copy {
   readonly set: KeptSet;
   readonly claim: Claim;
@@ -50,8 +51,8 @@ export interface CopyStoreOptions {
 const newAccount = () => ({ bytes: 0, blobs: new Map<ContentHash, { readonly bytes: number; claims: number }>() });
 
 /**
- * The copies on this machine: their records, pins and disk budget. It outlives the peer, so that a node that restarts
- * on a full disk does not make space by evicting what it has promised to keep. Methods throw on disk errors.
+ * The replicated sets and job inputs that this machine keeps for others: their records, pins and disk budget. It outlives the peer, so
+ * that a node which restarts on a full disk does not evict blobs that it has promised to keep. Methods throw on disk errors.
  */
 export class CopyStore {
   readonly #options: CopyStoreOptions;
@@ -68,8 +69,13 @@ export class CopyStore {
     this.watch(({ set }, change) => {
       if (set.kind === 'message') return;
       const sets = this.#byList.get(set.list) ?? new Set();
-      if (change > 0) this.#byList.set(set.list, sets.add(set));
-      else if (sets.delete(set) && sets.size === 0) this.#byList.delete(set.list);
+      if (change > 0) {
+        sets.add(set);
+        this.#byList.set(set.list, sets);
+      } else {
+        sets.delete(set);
+        if (sets.size === 0) this.#byList.delete(set.list);
+      }
     });
   }
 
@@ -100,14 +106,14 @@ export class CopyStore {
     return [...this.#copies.values()];
   }
 
-  /** Reports each copy that is here or is added (1), and each that is removed (-1). Returns a function that ends this. */
+  /** Calls `listener` with 1 for each present or added copy, and with -1 for each removed one. Returns a function that unsubscribes. */
   watch(listener: (copy: Copy, change: 1 | -1) => void): () => void {
     for (const copy of this.#copies.values()) listener(copy, 1);
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Records a set whose blobs are stored and pinned, unless a higher version is here. Returns the copy that is kept. */
+  /** Records a set whose blobs are stored and pinned, unless a higher version of it is stored. Returns the copy that is kept. */
   put(set: KeptSet): Promise<Copy> {
     const { store } = this.#options;
     const id = idOf(set);
@@ -135,21 +141,21 @@ export class CopyStore {
     });
   }
 
-  /** The list of a set of files must be in the store. */
+  /** The blobs of a set. For a set of files, the blob that lists them must already be in the store. */
   async blobsOf(set: KeptSet): Promise<readonly StoredFile[]> {
     if (set.kind === 'message') return [{ hash: set.hash, bytes: set.bytes, at: 0 }];
     return [{ hash: set.list, bytes: 0, at: 0 }, ...filesOf(await readOutputList(this.#options.store, set.list))];
   }
 
-  /** Inputs can be fetched again, so they get what the sets leave of a quarter of the space, or of the owner's limit. */
+  /** Inputs can be fetched again, so they get only what the sets leave of the budget: the owner's limit, or a quarter of the space. */
   get inputBudget(): number {
     const { availableBytes, keepBytes } = this.#options;
     return Math.max(inputBudgetMin, (keepBytes() ?? availableBytes() / 4) - this.#sets.bytes);
   }
 
   /** The bytes by which the claims exceed their budget. Sets may take half of the space. */
-  excess(of: 'sets' | 'inputs'): number {
-    return of === 'sets'
+  excess(account: 'sets' | 'inputs'): number {
+    return account === 'sets'
       ? this.#sets.bytes - this.#options.availableBytes() / 2
       : this.#inputs.bytes - this.inputBudget;
   }
@@ -163,10 +169,12 @@ export class CopyStore {
       for (const [hash, bytes] of sizes) {
         const blob = account.blobs.get(hash) ?? { bytes, claims: 0 };
         if (blob.claims === 0 || blob.claims + change === 0) account.bytes += change * blob.bytes;
-        if ((blob.claims += change) === 0) account.blobs.delete(hash);
+        blob.claims += change;
+        if (blob.claims === 0) account.blobs.delete(hash);
         else account.blobs.set(hash, blob);
       }
     };
+
     const pin = this.#options.store.hold();
     const release = (): void => {
       count(-1);
@@ -174,7 +182,8 @@ export class CopyStore {
       pin.release();
       this.#evictable.delete(claim);
     };
-    const claim = { hashes: [...sizes.keys()], bytes: [...sizes.values()].reduce((a, b) => a + b, 0), release };
+    const totalBytes = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
+    const claim = { hashes: [...sizes.keys()], bytes: totalBytes, release };
     pin.keep(claim.hashes);
     count(1);
     if (onEvicted !== undefined) this.#evictable.set(claim, onEvicted);
@@ -215,6 +224,7 @@ export class CopyStore {
     }
   }
 
+  /** A message's record does not store the size of its body, so that is read from the blob. */
   async #withSize(set: KeptSet): Promise<KeptSet> {
     if (set.kind !== 'message') return set;
     const path = await this.#options.store.pathOf(set.hash);

@@ -26,15 +26,15 @@ export async function fetchDeferredResults(
   const workers = delivery.stateOf(job)?.deferred?.workers ?? [];
   const answers = await Promise.all(
     workers.map(async (worker) => {
-      const hasThem = await resultForwarder.request(worker, job, signal).catch(() => null);
-      return { worker, hasThem, tasks: hasThem === true ? delivery.expect(job, worker) : 0 };
+      const hasResults = await resultForwarder.request(worker, job, signal).catch(() => null);
+      return { worker, hasResults, tasks: hasResults === true ? delivery.expect(job, worker) : 0 };
     }),
   );
-  const missing = answers.find(({ hasThem }) => hasThem !== true);
+  const missing = answers.find(({ hasResults }) => hasResults !== true);
   if (missing === undefined) return answers.reduce((sum, { tasks }) => sum + tasks, 0);
   const { name } = nodeRef(membership, missing.worker);
   const { failure } =
-    missing.hasThem === null && membership.isMember(missing.worker)
+    missing.hasResults === null && membership.isMember(missing.worker)
       ? fail('peer-unreachable', msg('results.holderUnreachable', { name }), msg('results.turnOnAndRetry', { name }))
       : fail('not-found', msg('results.expired', { name, days: deferredDays }), msg('results.runJobAgain', { job }));
   throw new FailureError(failure);

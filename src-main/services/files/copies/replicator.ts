@@ -18,15 +18,15 @@ import { DiskReservations } from '../transfer/disk-reservations.ts';
 import type { TransferPriority } from '../../../formats/transfer-priority.ts';
 import { CopyRules, type CopyRulesOptions } from './copy-rules.ts';
 import type { Claim, Copy, CopyStore } from './copy-store.ts';
-import { idOf, versionOf, type KeptSet } from '../../../formats/kept-set.ts';
+import { idOf, versionOf, type KeptFiles, type KeptSet } from '../../../formats/kept-set.ts';
 
 const sweepMs = { regular: 5_000, afterChange: 1_000 };
-/** A holder that is unreachable for longer than a restart or a dropped connection takes is replaced. */
+/** A holder that is unreachable for longer than this is replaced. It covers a restart or a dropped connection. */
 const absenceMsMax = 20_000;
 const repairRetry = { firstMs: 5_000, longestMs: 600_000 };
 const catchUpRetry = { firstMs: 100, longestMs: 1_000, triesMax: 10 };
 const stalledMsMax = 20_000;
-/** How long a request to hurry lasts. The machine repeats it for as long as its user waits. */
+/** How long a request to hurry is valid. A machine that is shutting down repeats it while its user waits. */
 const hurryMs = 5_000;
 const transfersMax = 4;
 const fetchedListsMax = 1_000;
@@ -49,7 +49,7 @@ export interface Transfer {
 }
 
 interface CopyFetch extends Transfer, Omit<BlobFetchOptions, 'priority'> {
-  /** The machine that the copy makes dispensable. If it is in a hurry, the transfer is urgent. */
+  /** The machine that can go offline once the copy is made. If it has asked to hurry, the transfer is urgent. */
   readonly owner: NodeId;
   readonly onEvicted?: () => void;
   /** The size of a copy that this one will replace. */
@@ -59,12 +59,13 @@ interface CopyFetch extends Transfer, Omit<BlobFetchOptions, 'priority'> {
 export const noSpaceForCopy = (): FailureError => failureError('disk-full', msg('status.noSpaceForInputs'));
 
 /**
- * Keeps blobs on several machines. Every copy that this machine takes passes through `fetch`, which applies the
- * priorities and the disk budget. Every holder of a set replaces holders that are gone, and passes it on before it goes.
+ * Replicates sets of blobs, such as results and checkpoints, so that work survives a machine going offline. `CopyRules` has the policy
+ * and `CopyStore` the local copies. Every holder of a set replaces holders that have disappeared, and hands the set over before it shuts
+ * down. All copies arrive through `fetch`, which applies the priorities and the disk budget.
  */
 export class Replicator {
   readonly rules: CopyRules;
-  /** A machine that is leaving the swarm takes no copies and lists none, so that two do not rely on each other. */
+  /** A machine that is leaving the swarm accepts no copies and lists none, so that two leaving machines do not rely on each other. */
   isLeaving = false;
   onHurry = (): void => undefined;
   readonly #options: ReplicatorOptions;
@@ -74,8 +75,12 @@ export class Replicator {
   readonly #stopping = new AbortController();
   readonly #hurriedAt = new Map<NodeId, number>();
   readonly #seenAt = new Map<NodeId, number>();
-  /** The lists that were recently fetched, each with its job, so that an interrupted copy can be offered again. */
+  /**
+   * The lists that were fetched recently, by `#fetchedListKey`. If a copy is interrupted, its list is here and may
+   * still be offered again.
+   */
   readonly #fetchedLists = new Set<string>();
+  /** When each copy may next be repaired. */
   #retries = new WeakMap<Copy, { readonly at: number; readonly failures: number }>();
   #unsubscribes: (() => void)[] = [];
   #isRepairing = false;
@@ -131,21 +136,24 @@ export class Replicator {
     return [...copy.holders];
   }
 
-  /** Fetches and pins files. What somebody is waiting for may exceed the budget. Throws a FailureError. */
+  /** Fetches and pins files. A transfer that a task or user is waiting for may exceed the budget. Throws a FailureError. */
   async fetch(files: readonly StoredFile[], options: CopyFetch): Promise<Claim> {
     const { copies, exchange } = this.#options;
     const { owner, onEvicted, replacesBytes = 0 } = options;
     const priority = (): TransferPriority => (this.isHurried(owner) ? 'urgent' : options.priority);
     const claim = copies.claim(files, onEvicted);
-    const download = (reserved: (bytes: number) => void) => {
-      const arrived = (bytes: number): void => [reserved, options.arrived].forEach((report) => report?.(bytes));
+    const download = (onReservedArrived: (bytes: number) => void) => {
+      const arrived = (bytes: number): void => {
+        onReservedArrived(bytes);
+        options.arrived?.(bytes);
+      };
       const lengths = new Map(files.map(({ hash, bytes }) => [hash, bytes]));
       return exchange.fetch(claim.hashes, { ...options, priority, lengths, arrived });
     };
     try {
       const isAwaited = options.priority === 'urgent' || options.priority === 'awaited';
       if (!isAwaited && copies.excess(onEvicted ? 'inputs' : 'sets') > replacesBytes) throw noSpaceForCopy();
-      // Copies that the link holds back must not make more urgent ones wait.
+      // The limit is per owner and priority, so that throttled background copies do not make urgent ones wait.
       const fetched = await this.#transfers.run(`${owner} ${priority()}`, () =>
         this.#reservations.use(files, download),
       );
@@ -166,7 +174,8 @@ export class Replicator {
     if (set.kind !== 'message') hold.keep([set.list]);
     if (set.kind !== 'message' && !(await store.has(set.list))) {
       unwrapResult(await exchange.fetch([set.list], { ...options, isLittle: true }));
-      const [oldest = ''] = this.#fetchedLists.add(`${this.rules.jobOf(set)?.id} ${set.list}`);
+      this.#fetchedLists.add(this.#fetchedListKey(set));
+      const [oldest = ''] = this.#fetchedLists;
       if (this.#fetchedLists.size > fetchedListsMax) this.#fetchedLists.delete(oldest);
     }
     const replacesBytes = copies.get(idOf(set))?.claim.bytes ?? 0;
@@ -176,7 +185,7 @@ export class Replicator {
     claim.release();
   }
 
-  /** Whether a private list of `owner` belongs to a set here that `reader` may read. */
+  /** Whether `list` belongs to a set here of a private job of `owner`, which `reader` may read. */
   shares(list: ContentHash, owner: NodeId, reader: NodeId): boolean {
     return this.#options.copies.withList(list).some((set) => {
       const job = this.rules.jobOf(set);
@@ -184,7 +193,7 @@ export class Replicator {
     });
   }
 
-  /** Asks the other machines to put first, for a few seconds, the copies that let this one go. */
+  /** Asks the other machines to give priority, for a few seconds, to the copies that this machine must hand over. */
   hurry(): void {
     void this.#options.rpc.askAll(requests.hurryCopies, this.#options.connected(), { ask: 'hurry' });
   }
@@ -194,26 +203,30 @@ export class Replicator {
   }
 
   /**
-   * Passes the sets on before this machine goes, and returns those that would be missed. For an absence, one reachable
-   * holder is enough. A machine that leaves the swarm replaces itself, and can also rely on holders that are offline.
+   * Hands the sets over before this machine goes offline, and returns the needed ones that no other machine has. For a temporary absence,
+   * one reachable holder is enough. A machine that leaves the swarm makes the full number of copies, and also counts offline holders.
    */
   async handOver(signal: AbortSignal): Promise<readonly Copy[]> {
     const { copies, connected, takesPart } = this.#options;
     const needed = () =>
       copies.all().filter((copy) => !this.rules.isObsolete(copy) && this.rules.isNeeded(copy, this.isLeaving));
     const movable = needed().filter(({ set }) => this.rules.wanted(set) > 1);
-    const others = ({ set }: Copy): number => (this.isLeaving ? this.rules.wanted(set) : 1);
-    await this.#repair(movable, others, { priority: 'urgent', signal });
-    const counts = this.isLeaving ? takesPart : (node: NodeId) => connected().includes(node);
-    return needed().filter(({ holders }) => ![...holders].some(counts));
+    const othersWanted = ({ set }: Copy): number => (this.isLeaving ? this.rules.wanted(set) : 1);
+    await this.#repair(movable, othersWanted, { priority: 'urgent', signal });
+    const countsAsHolder = this.isLeaving ? takesPart : (node: NodeId) => connected().includes(node);
+    return needed().filter(({ holders }) => ![...holders].some(countsAsHolder));
   }
 
+  /** Handles another machine's request to keep a copy of a set. Returns whether this machine keeps it. */
   async #accept(set: KeptSet, peer: NodeId, transfer: Transfer): Promise<boolean> {
     const { copies, store, clock } = this.#options;
-    // Only fresh results precede their log entry. A machine that hands over may have the only copy of that entry, too.
-    const hasCaughtUp = async () => transfer.priority === 'result' || this.rules.isDeliverable(set) || null;
+    // Only fresh results may arrive before their log entry. Otherwise wait for the entry: a machine that hands over may have the only
+    // copy of it, too.
+    const hasCaughtUp = async (): Promise<true | null> =>
+      transfer.priority === 'result' || this.rules.isDeliverable(set) ? true : null;
     if ((await withBackoff(clock, catchUpRetry, transfer.signal, hasCaughtUp)) === null) return false;
     if (this.isLeaving || !this.rules.mayOffer(set, peer)) return false;
+
     let copy = copies.get(idOf(set));
     using hold = store.hold();
     if (copy === undefined || versionOf(copy.set) < versionOf(set)) {
@@ -221,59 +234,58 @@ export class Replicator {
       await this.fetchSet(set, [peer], hold, transfer);
       copy = await copies.put(set);
       this.#postponeRepair(copy);
-      // Repairs and handovers only pass on logged messages. This one may have been taken while it travelled.
+      // Repairs and handovers pass on only logged messages. This one may have been consumed during the transfer, and is then obsolete.
       if (transfer.priority === 'copy' || transfer.priority === 'urgent') this.rules.markLogged(copy);
     }
     if (versionOf(copy.set) === versionOf(set)) copy.holders.add(peer);
     return !this.isLeaving;
   }
 
-  /** The hashes of private lists are in the log, so naming one that is here must not give anyone access to it. */
+  #fetchedListKey(set: KeptFiles): string {
+    return `${this.rules.jobOf(set)?.id} ${set.list}`;
+  }
+
+  /** Whether accepting a set would give `peer` access to another member's private list. Anyone can name its hash, which is in the log. */
   async #wouldExpose(set: KeptSet, peer: NodeId): Promise<boolean> {
-    if (set.kind === 'message' || this.#fetchedLists.has(`${this.rules.jobOf(set)?.id} ${set.list}`)) return false;
+    if (set.kind === 'message' || this.#fetchedLists.has(this.#fetchedListKey(set))) return false;
     const owner = await privateListOwner(this.#options.store, set.list);
     return owner !== null && owner !== peer && !this.shares(set.list, owner, peer);
   }
 
-  /** Offers a copy to one machine after the other, until `others` reachable ones keep it. */
-  async #replicate(copy: Copy, others: number, { priority, signal }: Transfer): Promise<void> {
+  /** Offers a copy to one machine after another, until `othersWanted` reachable machines keep it. */
+  async #replicate(copy: Copy, othersWanted: number, { priority, signal }: Transfer): Promise<void> {
     const { copies, logger } = this.#options;
     const { set, holders } = copy;
     const candidates = this.rules.candidates(set);
-    for (const node of candidates.filter((each) => !holders.has(each))) {
-      const isEnough = candidates.filter((each) => holders.has(each)).length >= others;
+    for (const node of candidates.filter((candidate) => !holders.has(candidate))) {
+      const isEnough = candidates.filter((candidate) => holders.has(candidate)).length >= othersWanted;
       if (isEnough || signal.aborted || copies.get(idOf(set)) !== copy) return;
+      const request = holdRequestFor(set, this.#options.replica.state().levels.level);
       const answer = await this.#options.rpc
-        .ask(
-          holdRequestFor(set, this.#options.replica.state().levels.level),
-          node,
-          { ask: 'hold', set, priority },
-          signal,
-        )
+        .ask(request, node, { ask: 'hold', set, priority }, signal)
         .catch((error: unknown) => logger.debug('a machine refused a copy of files', { node, reason: String(error) }));
       if (answer?.kept === true) holders.add(node);
     }
   }
 
-  /** Asks who keeps these sets, and makes the missing copies. */
-  async #repair(some: readonly Copy[], others: (copy: Copy) => number, transfer: Transfer): Promise<void> {
-    if (some.length === 0) return;
+  /** Asks the other machines which of these sets they keep, and makes the missing copies. */
+  async #repair(selected: readonly Copy[], othersWanted: (copy: Copy) => number, transfer: Transfer): Promise<void> {
+    if (selected.length === 0) return;
     const { rpc, connected } = this.#options;
-    // Of a machine that does not answer, such as a released version, only its earlier promises are known.
-    for (const [node, { versions }] of await rpc.askAll(requests.listCopies, connected(), {
-      ask: 'list',
-      prefix: '',
-    })) {
-      const theirs = new Map(versions);
-      for (const { set, holders } of some)
-        if ((theirs.get(idOf(set)) ?? -1) >= versionOf(set) && this.rules.mayRead(set, node)) holders.add(node);
+    // For a machine that does not answer, such as one on an older release, `holders` stays as it is.
+    const answers = await rpc.askAll(requests.listCopies, connected(), { ask: 'list', prefix: '' });
+    for (const [node, { versions }] of answers) {
+      const versionById = new Map(versions);
+      for (const { set, holders } of selected)
+        if ((versionById.get(idOf(set)) ?? -1) >= versionOf(set) && this.rules.mayRead(set, node)) holders.add(node);
         else holders.delete(node);
     }
-    const queue = some.values();
-    const lane = async (): Promise<void> => {
-      for (const copy of queue) await this.#replicate(copy, others(copy), transfer);
+
+    const queue = selected.values();
+    const replicateQueued = async (): Promise<void> => {
+      for (const copy of queue) await this.#replicate(copy, othersWanted(copy), transfer);
     };
-    await Promise.all(Array.from({ length: transfersMax }, lane));
+    await Promise.all(Array.from({ length: transfersMax }, replicateQueued));
   }
 
   #postponeRepair(copy: Copy): void {
@@ -281,37 +293,44 @@ export class Replicator {
     this.#retries.set(copy, { at: this.#options.clock.now() + backoffMs(repairRetry, failures), failures });
   }
 
+  /** Deletes obsolete copies, and repairs those with too few holders. */
   async #sweep(): Promise<void> {
     const { copies, replica } = this.#options;
     if (copies.all().length === 0) return;
     this.#timer.within(sweepMs.regular);
+
     const obsolete = copies.all().filter((copy) => this.rules.isObsolete(copy));
     // The local log may be older than a message's copy, so catch up first.
     const isCurrent = obsolete.some(({ set }) => set.kind === 'message') && (await replica.readIndex()).ok;
     for (const copy of obsolete)
       if (copy.set.kind !== 'message' || (isCurrent && this.rules.isObsolete(copy))) await copies.drop(copy);
+
     const due = this.#underReplicated();
     if (this.#isRepairing) return;
     this.#isRepairing = true;
     for (const copy of due) this.#postponeRepair(copy);
     const transfer = { priority: 'copy', signal: this.#stopping.signal } as const;
-    await this.#repair(due, ({ set }) => this.rules.wanted(set) - 1, transfer).finally(
-      () => (this.#isRepairing = false),
-    );
+    try {
+      await this.#repair(due, ({ set }) => this.rules.wanted(set) - 1, transfer);
+    } finally {
+      this.#isRepairing = false;
+    }
   }
 
   #underReplicated(): readonly Copy[] {
     const { copies, clock, connected, takesPart } = this.#options;
-    const before = [...this.#seenAt.keys()].join();
+    const previouslyPresent = [...this.#seenAt.keys()].join();
     for (const node of connected()) this.#seenAt.set(node, clock.now());
-    for (const [node, at] of this.#seenAt)
-      if (clock.now() - at > absenceMsMax || !takesPart(node)) this.#seenAt.delete(node);
+    for (const [node, seenAt] of this.#seenAt)
+      if (clock.now() - seenAt > absenceMsMax || !takesPart(node)) this.#seenAt.delete(node);
     const present = [...this.#seenAt.keys()];
-    if (present.join() !== before) this.#retries = new WeakMap();
+    // When machines come or go, a repair that failed may succeed, so the backoff starts anew.
+    if (present.join() !== previouslyPresent) this.#retries = new WeakMap();
+
     return copies.all().filter((copy) => {
       if (clock.now() < (this.#retries.get(copy)?.at ?? -Infinity) || !this.rules.isWorthRepair(copy)) return false;
-      const others = present.filter((node) => copy.holders.has(node)).length;
-      return others < Math.min(present.length, this.rules.wanted(copy.set) - 1);
+      const otherHolders = present.filter((node) => copy.holders.has(node)).length;
+      return otherHolders < Math.min(present.length, this.rules.wanted(copy.set) - 1);
     });
   }
 }

@@ -36,7 +36,7 @@ interface Options extends Pick<
  * no output pattern names them, and it has not requested them (deferred results).
  */
 export class ResultForwarder {
-  /** What waits here, and why the last offer to a returned submitter failed (empty if none did). */
+  /** The results that wait on this machine, and why the last attempt to deliver one failed (empty if it did not). */
   readonly waiting = { tasks: 0, bytes: 0, deferredBytes: 0, lastError: '' as Text };
   readonly #options: Options;
   readonly #timer: EarliestTimer;
@@ -99,7 +99,7 @@ export class ResultForwarder {
     return [...answers.values()].some(({ versions }) => versions.length > 0);
   }
 
-  /** Has the matching results forwarded like any others. Returns whether there are any. */
+  /** Makes the matching deferred results be forwarded like any others. Returns whether any results match. */
   async stopDeferring(matches: (set: KeptResults) => boolean): Promise<boolean> {
     const { copies } = this.#options;
     const sets = copies.all().flatMap(({ set }) => (set.kind === 'results' && matches(set) ? set : []));
@@ -112,18 +112,17 @@ export class ResultForwarder {
     const { copies, isHome, logger } = this.#options;
     return this.#flushing.run(async () => {
       const queue = copies.all().values();
-      const lane = async (): Promise<void> => {
+      const deliverQueued = async (): Promise<void> => {
         for (const copy of queue) {
           const { set } = copy;
-          if (set.kind === 'results' && set.isDeferred !== true && isHome(set.key.job) && (await this.#deliver(set)))
-            await copies
-              .drop(copy)
-              .catch((error: unknown) =>
-                logger.warn('could not delete the record of a copy', { reason: String(error) }),
-              );
+          if (set.kind !== 'results' || set.isDeferred === true || !isHome(set.key.job)) continue;
+          if (!(await this.#deliver(set))) continue;
+          await copies
+            .drop(copy)
+            .catch((error: unknown) => logger.warn('could not delete the record of a copy', { reason: String(error) }));
         }
       };
-      await Promise.all(Array.from({ length: concurrentResultUploadsMax }, lane));
+      await Promise.all(Array.from({ length: concurrentResultUploadsMax }, deliverQueued));
       if (this.waiting.tasks > 0) this.#timer.within(pollMs);
     });
   }

@@ -16,7 +16,17 @@ type Options = Pick<ReplicatorOptions, 'self' | 'store' | 'copies' | 'exchange' 
   readonly replicator: Replicator;
 };
 
-/** Files that a task leaves for other tasks: checkpoints, and the intermediate results of a workflow. */
+interface PutOptions extends Transfer {
+  readonly kind: 'checkpoint' | 'intermediate';
+  /** The run time that a checkpoint embodies. */
+  readonly workMs: number;
+  readonly hold: BlobPin;
+}
+
+/**
+ * Stores, finds and releases the replicated files that a task leaves for later tasks: checkpoints, and a workflow's
+ * intermediate results.
+ */
 export class TaskFiles {
   readonly #options: Options;
 
@@ -30,16 +40,11 @@ export class TaskFiles {
     options.rpc.serve(requests.releaseFiles, ({ jobs }, { peer }) => this.#releaseFor(peer, jobs).then(() => ({})));
   }
 
-  /** Keeps stored files here and elsewhere. Returns the hash of their list. Throws a FailureError on local disk errors. */
+  /** Replicates files that are in the blob store. Returns the hash of their list. Throws a FailureError on local disk errors. */
   async put(
     { key: { job, index }, spec, submitter }: AttemptWork,
     entries: readonly StagedEntry[],
-    {
-      kind,
-      workMs,
-      hold,
-      ...transfer
-    }: Transfer & { kind: 'checkpoint' | 'intermediate'; workMs: number; hold: BlobPin },
+    { kind, workMs, hold, ...transfer }: PutOptions,
   ): Promise<ContentHash> {
     const { store, clock, replicator } = this.#options;
     const owner = spec.private === true ? submitter : null;
@@ -56,9 +61,11 @@ export class TaskFiles {
     const { self, copies, connected, replicator, rpc } = this.#options;
     const id = checkpointId({ job, index });
     const answers = await rpc.askAll(requests.describeCheckpoint, connected(), { ask: 'checkpoint', job, index });
-    const found = [[self, { set: copies.get(id)?.set }] as const, ...answers].flatMap(([node, { set }]) =>
-      set?.kind === 'checkpoint' && idOf(set) === id && replicator.rules.mayRead(set, node) ? { node, ...set } : [],
-    );
+    const localAnswer = [self, { set: copies.get(id)?.set }] as const;
+    const found = [localAnswer, ...answers].flatMap(([node, { set }]) => {
+      const isValid = set?.kind === 'checkpoint' && idOf(set) === id && replicator.rules.mayRead(set, node);
+      return isValid ? { node, ...set } : [];
+    });
     return found.sort((one, other) => other.workMs - one.workMs);
   }
 
@@ -88,7 +95,7 @@ export class TaskFiles {
     return readOutputList(store, list);
   }
 
-  /** Lets go of the intermediate results of this machine's jobs. What cannot be released now expires later. */
+  /** Deletes the intermediate results of these jobs of this machine, here and elsewhere. Copies on unreachable machines expire later. */
   async release(jobs: readonly JobId[]): Promise<void> {
     const { self, rpc, connected } = this.#options;
     const elsewhere = rpc.askAll(requests.releaseFiles, connected(), { ask: 'release', jobs });

@@ -6,9 +6,10 @@ import type { KeyedLog } from '../../../store/keyed-log.ts';
 import type { LedgerTables, TableId } from './ledger-tables.ts';
 import { keys, newRunEntries, readRuns, readTasks } from './table-entries.ts';
 
+/** Identifies a task's *element*: the file, line or row that it was run for, or else its index. */
 export type ElementKey = string | number;
 
-/** A list that many tasks and runs share, and that is only read when needed. Null if it is no longer on record. */
+/** The list of inputs that all tasks of a job share. It is stored once and read on demand; `read` gives null if it has been deleted. */
 export interface SharedInputs {
   readonly hash: string;
   read(): Promise<readonly StagedEntry[] | null>;
@@ -21,6 +22,7 @@ export interface DoneTask extends Omit<LedgerTask, 'run' | 'shared'> {
   readonly mayExpire: boolean;
 }
 
+/** A command, by its hash, together with the folder that its results go to. */
 export type Work = Pick<Run, 'command' | 'folder'>;
 
 interface Element {
@@ -32,27 +34,33 @@ interface Element {
 
 /** Returns a function that identifies a task's element, independently of its position unless the command uses that. */
 export function elementKeys({ argv, outputs }: JobSpec): (element: Element) => ElementKey {
-  const isNumbered = [...argv, ...outputs].some((part) => part.includes('{index}'));
+  const usesIndex = [...argv, ...outputs].some((part) => part.includes('{index}'));
   return ({ file, line, index, named: marked }) => {
     const { named } = readVerifyMark(marked);
     const isPlain = file === undefined && Object.keys(named).length === 0;
     if (isPlain && (line ?? null) === null) return index;
-    if (isPlain && !isNumbered) return `=${line ?? ''}`;
-    return JSON.stringify([file ?? null, line ?? null, named, isNumbered ? index : null]);
+    if (isPlain && !usesIndex) return `=${line ?? ''}`;
+    return JSON.stringify([file ?? null, line ?? null, named, usesIndex ? index : null]);
   };
 }
 
-const kinds = ['folder', 'command', 'recent'] as const;
+const tableKinds = ['folder', 'command', 'recent'] as const;
 
 const tableOf = (kind: TableId['kind'], { command, folder }: Work): TableId => ({
   kind,
   of: kind === 'folder' ? folder : command,
 });
 
-const kindOf = ({ results, mayExpire }: DoneTask): TableId['kind'] =>
-  results !== 'discarded' && results.length > 0 ? 'folder' : mayExpire ? 'recent' : 'command';
+/** The kind of table that a task is recorded in. See `TableId`. */
+function kindOf({ results, mayExpire }: DoneTask): TableId['kind'] {
+  if (results !== 'discarded' && results.length > 0) return 'folder';
+  return mayExpire ? 'recent' : 'command';
+}
 
-/** Files of the same name in two folders must not displace each other from a command's table, so they get a second key. */
+/**
+ * The keys of a task's entry. A command's table serves all folders, so a task with input files also gets a key with its folder. Otherwise
+ * files of the same name in two folders would displace each other.
+ */
 const keysOf = (
   kind: TableId['kind'],
   { command, folder }: Work,
@@ -63,7 +71,10 @@ const keysOf = (
   keys.task(command, element),
 ];
 
-/** The part of the ledger that knows the latest success of each command for each element. Methods throw on disk errors. */
+/**
+ * The part of the ledger that records the latest success of each command for each element. Submission uses it to skip tasks that are up
+ * to date. Methods throw on disk errors.
+ */
 export class DoneTasks {
   readonly #tables: LedgerTables;
   readonly #clock: Clock;
@@ -73,18 +84,19 @@ export class DoneTasks {
     this.#clock = clock;
   }
 
-  /** For each element, the successes that may count in this folder, newest first. */
+  /** For each element, the recorded successes that may apply to this folder, newest first. */
   async find(
     work: Work,
     elements: readonly ElementKey[],
     hasFiles: boolean,
   ): Promise<readonly (readonly DoneTask[])[]> {
     const found = elements.map((): DoneTask[] => []);
-    for (const id of kinds.map((kind) => tableOf(kind, work)))
+    for (const id of tableKinds.map((kind) => tableOf(kind, work)))
       await this.#tables.read(id, async (table) => {
-        const wanted = elements.map((element) => keysOf(id.kind, work, element, hasFiles));
-        const tasks = await this.#read(id, table, wanted.flat());
-        for (const [at, own] of wanted.entries()) found[at]?.push(...own.flatMap((key) => tasks.get(key) ?? []));
+        const keysByElement = elements.map((element) => keysOf(id.kind, work, element, hasFiles));
+        const tasks = await this.#read(id, table, keysByElement.flat());
+        for (const [index, taskKeys] of keysByElement.entries())
+          found[index]?.push(...taskKeys.flatMap((key) => tasks.get(key) ?? []));
       });
     return found.map((tasks) => tasks.sort((one, other) => other.run.submittedAt - one.run.submittedAt));
   }
@@ -95,11 +107,14 @@ export class DoneTasks {
     return (await has('command')) ?? (await has('recent')) ?? false;
   }
 
-  /** Visits at least the tasks of this command in this folder, some of them twice. */
+  /** Visits every task of this command in this folder. It may also visit other tasks, and some tasks twice. */
   async forEach(work: Work, visit: (task: DoneTask) => void): Promise<void> {
-    for (const id of kinds.map((kind) => tableOf(kind, work)))
+    for (const id of tableKinds.map((kind) => tableOf(kind, work)))
       await this.#tables.read(id, async (table) => {
-        for (const batch of table.keys(keys.tasksOf(work.command))) (await this.#read(id, table, batch)).forEach(visit);
+        for (const batch of table.keys(keys.tasksOf(work.command))) {
+          const tasks = await this.#read(id, table, batch);
+          tasks.forEach(visit);
+        }
       });
   }
 
@@ -107,28 +122,24 @@ export class DoneTasks {
   async add(work: Work, tasks: readonly (readonly [ElementKey, DoneTask])[]): Promise<void> {
     for (const [kind, group] of Map.groupBy(tasks, ([, task]) => kindOf(task))) {
       const id = tableOf(kind, work);
-      const keyed = group.flatMap(([element, task]) =>
-        keysOf(kind, work, element, (task.shared ?? task.inputs ?? task.source) !== undefined).map((key) => ({
-          key,
-          ...task,
-        })),
-      );
+      const keyed = group.flatMap(([element, task]) => {
+        const hasFiles = (task.shared ?? task.inputs ?? task.source) !== undefined;
+        return keysOf(kind, work, element, hasFiles).map((key) => ({ key, ...task }));
+      });
       await this.#tables.write(id, async (table) => {
-        const known = await this.#read(
-          id,
-          table,
-          keyed.map(({ key }) => key),
-        );
+        const taskKeys = keyed.map(({ key }) => key);
+        const recorded = await this.#read(id, table, taskKeys);
         const entries = newRunEntries(table, keyed);
         for (const { key, run, shared, mayExpire: _, ...task } of keyed) {
-          const knownAt = known.get(key)?.run.submittedAt ?? 0;
-          // A time in the future comes from a clock that was wrong.
-          if (knownAt > run.submittedAt && knownAt <= this.#clock.wall()) continue;
-          const list = keys.inputs(shared?.hash ?? '');
-          if (shared !== undefined && !table.has(list) && !entries.has(list)) {
+          const recordedAt = recorded.get(key)?.run.submittedAt ?? 0;
+          // A recorded time in the future comes from a wrong clock, and must not block newer entries.
+          if (recordedAt > run.submittedAt && recordedAt <= this.#clock.wall()) continue;
+
+          const inputsKey = keys.inputs(shared?.hash ?? '');
+          if (shared !== undefined && !table.has(inputsKey) && !entries.has(inputsKey)) {
             const inputs = await shared.read();
             if (inputs === null) continue;
-            entries.set(list, inputs);
+            entries.set(inputsKey, inputs);
           }
           entries.set(key, { ...task, run: run.id, shared: shared?.hash });
         }
@@ -138,14 +149,14 @@ export class DoneTasks {
   }
 
   async sync(work: Work): Promise<void> {
-    for (const kind of kinds) await this.#tables.sync(tableOf(kind, work));
+    for (const kind of tableKinds) await this.#tables.sync(tableOf(kind, work));
   }
 
   async #read(id: TableId, table: KeyedLog, wanted: readonly string[]): Promise<ReadonlyMap<string, DoneTask>> {
     const stored = await readTasks(table, wanted);
     const runs = await readRuns(table, stored.values());
     const readList = async (key: string): ReturnType<SharedInputs['read']> =>
-      (await this.#tables.read(id, (later) => later.get([key], ledgerInputsSchema)))?.get(key) ?? null;
+      (await this.#tables.read(id, (current) => current.get([key], ledgerInputsSchema)))?.get(key) ?? null;
     const tasks = new Map<string, DoneTask>();
     for (const [key, { shared: hash, ...task }] of stored) {
       const run = runs.get(task.run);

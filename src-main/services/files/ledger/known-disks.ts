@@ -4,7 +4,10 @@ import { isMountPoint, mountPointOf } from '../paths/mount-points.ts';
 import type { LedgerTables } from './ledger-tables.ts';
 import { keys } from './table-entries.ts';
 
-/** The mount points that jobs have used. Without its disk, a mount point looks like any folder. Methods throw on disk errors. */
+/**
+ * The part of the ledger that remembers the mount points which jobs have used. Without its disk, a mount point looks like an ordinary
+ * folder, and results would be written to the wrong disk. Methods throw on disk errors.
+ */
 export class KnownDisks {
   readonly #tables: LedgerTables;
 
@@ -12,7 +15,7 @@ export class KnownDisks {
     this.#tables = tables;
   }
 
-  /** Records the disk that a folder is on, and forgets one that it has moved from. */
+  /** Records the disk that a folder is on. Forgets an unmounted disk if the folder now exists without it. */
   async record(folder: string): Promise<void> {
     const former = await this.#unmountedAbove(folder);
     if (former !== undefined && (await hasMoved(folder, former))) await this.#tables.drop({ kind: 'disk', of: former });
@@ -26,13 +29,15 @@ export class KnownDisks {
 
   /** The mount point of the unplugged disk that a folder belongs on, if any. */
   async missingFor(folder: string): Promise<string | undefined> {
-    const known = await this.#unmountedAbove(folder);
-    if (known !== undefined) return (await hasMoved(folder, known)) ? undefined : known;
+    const unmounted = await this.#unmountedAbove(folder);
+    if (unmounted !== undefined) return (await hasMoved(folder, unmounted)) ? undefined : unmounted;
     // For the results of older releases, only the folder's table names the disk.
     const mount = (await this.#tables.describeFolder(folder))?.mount;
-    return mount === undefined || (await isMountPoint(mount)) || (await hasEntries(mount)) ? undefined : mount;
+    if (mount === undefined || (await isMountPoint(mount)) || (await hasEntries(mount))) return undefined;
+    return mount;
   }
 
+  /** The nearest recorded mount point at or above a folder, if nothing is mounted there now. */
   async #unmountedAbove(folder: string): Promise<string | undefined> {
     for (let path = folder; path !== dirname(path); path = dirname(path))
       if (await this.#tables.has({ kind: 'disk', of: path })) return (await isMountPoint(path)) ? undefined : path;

@@ -15,8 +15,12 @@ import { pathKey } from './runs.ts';
 import { keys, liveKeys, stateOfFolder } from './table-entries.ts';
 
 /**
- * Each results folder has a table. Tasks without results count in any folder, so they are in a table of their command, which
- * is `recent`, and may be deleted, unless `newOnly` has been used with it. A `disk` table only marks a mount point.
+ * Identifies a table of the ledger. `of` is a path or a command's hash, depending on the kind:
+ *
+ * - `folder`: the results in one folder, and the tasks that made them.
+ * - `command`: a command's tasks without results, which count in any folder. For commands that have been run with `--new-only`.
+ * - `recent`: the same for other commands. Old tables of this kind are deleted.
+ * - `disk`: only marks a mount point.
  */
 export interface TableId {
   readonly kind: 'folder' | 'command' | 'recent' | 'disk';
@@ -32,31 +36,34 @@ export interface LedgerOptions {
 }
 
 const defaultLimits = {
-  /** Up to this number of folders, missing ones are remembered too: they may only have been moved for a while. */
+  /** Up to this number of folders, the tables of missing ones are kept too: they may only have been moved for a while. */
   folders: 200,
   recentTables: 1_024,
 };
-/** A `recent` table counts once for each of these that it takes. */
+/** Against the limit `recentTables`, a table counts as one unit for each of this many bytes. */
 const recentUnitBytes = 256 * 1_024;
-/** Checking this many random folders for each new one keeps the deleted ones at about a quarter of all. */
+/** Each new folder triggers a check of this many random ones, which keeps deleted folders at about a quarter of all tables. */
 const foldersChecked = 4;
 const openTablesMax = 32;
-/** The index of a table with more entries leaves the memory when it has not been used for `largeIdleMs`. */
+/** The index of a table with more entries than this is unloaded when it has not been used for `largeIdleMs`. */
 const largeEntries = 50_000;
 const largeIdleMs = 60_000;
 
 const namePattern = /^(folder|command|recent|disk)-[0-9a-f]{32}$/;
-const nameOf = ({ kind, of }: TableId): string =>
-  `${kind}-${hash('sha256', kind === 'folder' || kind === 'disk' ? pathKey(of) : of).slice(0, 32)}`;
 
-/** Opens, compacts and deletes the files of the ledger. All of that is caused by writes, so an idle node does none of it. */
+function nameOf({ kind, of }: TableId): string {
+  const isOfPath = kind === 'folder' || kind === 'disk';
+  return `${kind}-${hash('sha256', isOfPath ? pathKey(of) : of).slice(0, 32)}`;
+}
+
+/** Opens, compacts and deletes the ledger's tables, each of which is one file. Only writes trigger upkeep, so an idle node does none. */
 export class LedgerTables {
   readonly #options: Required<LedgerOptions>;
   readonly #folder: string;
   readonly #mutex = new KeyedMutex();
   readonly #closing = new AbortController();
-  /** Least recently used first. */
-  readonly #open = new Map<string, { readonly table: KeyedLog; readonly idle: NodeJS.Timeout | undefined }>();
+  /** The open tables by name, least recently used first. */
+  readonly #open = new Map<string, { readonly table: KeyedLog; readonly idleTimer: NodeJS.Timeout | undefined }>();
   #names: Promise<Set<string>> | null = null;
   /** The units added to `recent` tables since they were last trimmed. */
   #recentUnits = Infinity;
@@ -78,9 +85,8 @@ export class LedgerTables {
   /** The first entry of a folder's table, without loading the rest. */
   async describeFolder(folder: string): Promise<LedgerFolder | undefined> {
     const name = nameOf({ kind: 'folder', of: folder });
-    return (await this.#list()).has(name)
-      ? ledgerFolderSchema.safeParse(await KeyedLog.first(this.#logOf(name))).data
-      : undefined;
+    if (!(await this.#list()).has(name)) return undefined;
+    return ledgerFolderSchema.safeParse(await KeyedLog.first(this.#logOf(name))).data;
   }
 
   /** Returns undefined if there is no such table. */
@@ -95,21 +101,24 @@ export class LedgerTables {
     const name = nameOf(id);
     const names = await this.#list();
     await this.#use(name, async (table) => {
-      const { bytes } = table;
+      const bytesBefore = table.bytes;
       names.add(name);
       if (id.kind === 'folder' && !table.has(keys.folder)) {
         await table.put(new Map([[keys.folder, { folder: id.of, mount: await mountPointOf(id.of) }]]));
-        // Not awaited, because a folder may be on a share that does not answer.
+        // Not awaited, because a folder may be on a network share that does not answer.
         this.#dropDeletedFolders().catch(this.#warn);
       }
       await table.put(await change(table));
-      if (id.kind === 'recent') this.#recentUnits += Number(bytes === 0) + (table.bytes - bytes) / recentUnitBytes;
+      if (id.kind === 'recent') {
+        const unitsForNewTable = bytesBefore === 0 ? 1 : 0;
+        this.#recentUnits += unitsForNewTable + (table.bytes - bytesBefore) / recentUnitBytes;
+      }
     });
     if (id.kind === 'recent' && this.#recentUnits > limits.recentTables / 10)
       await this.#trimRecent(name).catch(this.#warn);
   }
 
-  /** Ends a series of writes. Compacting only now saves doing it again and again while a large job delivers. */
+  /** Makes a series of writes durable, and compacts the table if needed. Compacting on each write would slow down large jobs. */
   sync(id: TableId): Promise<void> {
     const name = nameOf(id);
     return this.#mutex.run(name, async () => {
@@ -127,19 +136,24 @@ export class LedgerTables {
     await Promise.all([...this.#open.keys()].map((name) => this.#mutex.run(name, () => this.#unload(name))));
   }
 
+  /** Runs `work` with exclusive access to a table, which is opened if necessary. */
   #use<Value>(name: string, work: (table: KeyedLog) => Promise<Value>): Promise<Value> {
     const unload = (other: string): void => void this.#mutex.run(other, () => this.#unload(other));
     return this.#mutex.run(name, async () => {
-      const known = this.#open.get(name);
-      const table = known?.table ?? (await KeyedLog.open(this.#logOf(name)));
+      const cached = this.#open.get(name);
+      const table = cached?.table ?? (await KeyedLog.open(this.#logOf(name)));
       this.#closing.signal.throwIfAborted();
-      clearTimeout(known?.idle);
-      const idle = table.size > largeEntries ? setTimeout(unload, largeIdleMs, name).unref() : undefined;
+      clearTimeout(cached?.idleTimer);
+      const idleTimer = table.size > largeEntries ? setTimeout(unload, largeIdleMs, name).unref() : undefined;
       this.#open.delete(name);
-      this.#open.set(name, { table, idle });
-      if (known === undefined) [...this.#open.keys()].slice(0, -openTablesMax).forEach(unload);
+      this.#open.set(name, { table, idleTimer });
+      if (cached === undefined) {
+        const leastRecentlyUsed = [...this.#open.keys()].slice(0, -openTablesMax);
+        leastRecentlyUsed.forEach(unload);
+      }
+
       return work(table).catch(async (error: unknown) => {
-        // The file may have been deleted or changed behind the index.
+        // The file may have been deleted or changed since it was indexed, so the next use opens it anew.
         await this.#unload(name);
         throw error;
       });
@@ -147,8 +161,8 @@ export class LedgerTables {
   }
 
   async #unload(name: string): Promise<void> {
-    const { table, idle } = this.#open.get(name) ?? {};
-    clearTimeout(idle);
+    const { table, idleTimer } = this.#open.get(name) ?? {};
+    clearTimeout(idleTimer);
     this.#open.delete(name);
     await table?.close();
   }
@@ -159,7 +173,8 @@ export class LedgerTables {
     this.#isCheckingFolders = true;
     try {
       const first = randomInt(names.length);
-      for (const name of [...names.slice(first), ...names].slice(0, foldersChecked))
+      const sample = [...names.slice(first), ...names].slice(0, foldersChecked);
+      for (const name of sample)
         await this.#mutex.run(name, async () => {
           const { data } = ledgerFolderSchema.safeParse(await KeyedLog.first(this.#logOf(name)));
           if (data !== undefined && (await stateOfFolder(data)) === 'deleted') await this.#remove(name);
@@ -169,6 +184,7 @@ export class LedgerTables {
     }
   }
 
+  /** Deletes the oldest `recent` tables beyond the limit, except `current`. */
   async #trimRecent(current: string): Promise<void> {
     this.#recentUnits = 0;
     const others = (await this.#namesOf('recent')).filter((name) => name !== current);
@@ -176,12 +192,13 @@ export class LedgerTables {
       others.map((name) =>
         stat(pathIn(this.#folder, lineLogs.ledger, name)).then(
           ({ size, mtimeMs }) => ({ name, size, mtimeMs }),
-          () => [],
+          () => null,
         ),
       ),
     );
+    const newestFirst = files.filter((file) => file !== null).sort((one, other) => other.mtimeMs - one.mtimeMs);
     let units = 0;
-    for (const { name, size } of files.flat().sort((one, other) => other.mtimeMs - one.mtimeMs)) {
+    for (const { name, size } of newestFirst) {
       units += Math.ceil(size / recentUnitBytes);
       if (units > this.#options.limits.recentTables) await this.#mutex.run(name, () => this.#remove(name));
     }
@@ -198,14 +215,16 @@ export class LedgerTables {
     return [...(await this.#list())].filter((name) => name.startsWith(kind));
   }
 
+  /** The names of all tables. The folder is listed once, and again only if that failed. */
   #list(): Promise<Set<string>> {
-    return (this.#names ??= listKeys(this.#folder, lineLogs.ledger).then(
+    this.#names ??= listKeys(this.#folder, lineLogs.ledger).then(
       (names) => new Set(names.filter((name) => namePattern.test(name))),
       (error: unknown) => {
         this.#names = null;
         throw error;
       },
-    ));
+    );
+    return this.#names;
   }
 
   #logOf(name: string): LineLog {

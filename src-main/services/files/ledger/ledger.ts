@@ -4,8 +4,9 @@ import { LedgerTables, type LedgerOptions } from './ledger-tables.ts';
 import { PlacedFiles } from './placed-files.ts';
 
 /**
- * What this machine's jobs have done, independently of the job log, the blob store and the swarm. A later run replaces the entries
- * of an earlier one, so the ledger grows with the user's files and not with the number of runs.
+ * The lasting record of which tasks this machine's jobs have completed and which files they have delivered. It is independent of the job
+ * log, the blob store and the swarm. A later run replaces the entries of an earlier one, so the ledger grows with the user's files and
+ * not with the number of runs.
  */
 export interface Ledger {
   readonly files: PlacedFiles;

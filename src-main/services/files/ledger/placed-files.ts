@@ -16,21 +16,21 @@ import { keys, newRunEntries, readFiles, readRuns } from './table-entries.ts';
 const resultsPerPathMax = 8;
 const batchSize = 512;
 
-/** The names that a result may have been given because its own was taken, or when a later result took it. */
+/** The conflict names that a result may have: it gets one if its own name was taken, or when a later result sets it aside. */
 export const otherNamesOf = ({ run, task, entry }: TaskResult): readonly string[] =>
   [2, 1].map((count) => conflictName(entry.path, formatProducer(run, task), count));
 
 /**
- * How results reached their folder: just now under their own names, just now with a file in the way, or at some earlier time, in
- * which case they may be on record already.
+ * How results reached their folder. `plain`: just now, under their own names. `conflict`: just now, with a file in the way. `earlier`: at
+ * some earlier time, so they may be recorded already.
  */
 type Arrival = 'plain' | 'conflict' | 'earlier';
 
 type FileWithHash = SizeAndTime & { readonly hash: ContentHash | undefined };
 
-/** The part of the ledger that knows which files in the user's folders are results. Methods throw on disk errors. */
+/** The part of the ledger that records which files in the user's folders are results, and of which tasks. Methods throw on disk errors. */
 export class PlacedFiles {
-  /** Lookups wait for this, while the results that an earlier release delivered are being added. */
+  /** Resolves once the results that an earlier release delivered have been added. Lookups wait for it. */
   migrated: Promise<unknown> = Promise.resolve();
   readonly #tables: LedgerTables;
   readonly #store: ContentStore;
@@ -43,49 +43,45 @@ export class PlacedFiles {
   /** The results that were delivered to each of these absolute paths, newest first. */
   async at(paths: Iterable<string>): Promise<ReadonlyMap<string, readonly PlacedResult[]>> {
     await this.migrated;
-    const inFolder = new Map<string, string[][]>();
-    for (const [parent, files] of Map.groupBy(new Set(paths), (path) => dirname(path)))
-      for (let folder = parent, below = ''; folder !== below; below = folder, folder = dirname(folder))
-        if (inFolder.get(folder)?.push(files) === undefined) inFolder.set(folder, [files]);
     const found = new Map<string, readonly PlacedResult[]>();
-    for (const [folder, files] of inFolder)
+    // A result is recorded in the table of its job's results folder, which may be any folder above it.
+    for (const [folder, groups] of groupByAncestor(paths))
       await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
-        for (const batch of inBatches(files.flat(), batchSize)) {
-          const known = await readResults(table, batch);
+        for (const batch of inBatches(groups.flat(), batchSize)) {
+          const recorded = await readResults(table, batch);
           for (const path of batch) {
-            const results = [...(found.get(path) ?? []), ...(known.get(keys.file(path)) ?? [])];
-            if (results.length > 0)
-              found.set(
-                path,
-                results.sort((one, other) => other.run.submittedAt - one.run.submittedAt),
-              );
+            const results = [...(found.get(path) ?? []), ...(recorded.get(keys.file(path)) ?? [])];
+            if (results.length > 0) found.set(path, results.sort(newestRunFirst));
           }
         }
       });
     return found;
   }
 
-  /** The newest result of each path among those of the runs in this folder. */
+  /** The newest result of each path, among the results of the jobs that delivered to exactly this folder. */
   async inFolder(folder: string): Promise<readonly PlacedResult[]> {
     await this.migrated;
     const newest: PlacedResult[] = [];
     await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
-      for (const batch of table.keys('f'))
+      for (const batch of table.keys(keys.filePrefix))
         for (const [result] of (await readResultsByKey(table, batch)).values())
           if (result !== undefined) newest.push(result);
     });
     return newest;
   }
 
-  /** For each file, the newest result that has its content. A small file comes with its hash. */
+  /** For each file, the newest result that has the same content. The caller supplies the hashes of small files. */
   async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
     const producers = new Map<string, PlacedResult>();
     if (files.size === 0) return producers;
     for (const [path, results] of await this.at(files.keys())) {
       const file = files.get(path);
-      for (const result of results)
-        if (file !== undefined && !producers.has(path) && (await this.#hasContentOf(result, path, file)))
-          producers.set(path, result);
+      if (file === undefined) continue;
+      for (const result of results) {
+        if (!(await this.#hasContentOf(result, path, file))) continue;
+        producers.set(path, result);
+        break;
+      }
     }
     return producers;
   }
@@ -96,49 +92,63 @@ export class PlacedFiles {
     if (entry.hash === file.hash) return true;
     // Release 0.1 gave large files another kind of hash.
     if (isPacked !== true) return entry.bytes > pieceBytes && isSameFile(path, entry, this.#store);
-    // Size and time must suffice for a result without a hash. One that takes over its name only renames it.
+    // A packed result has no hash of its own, so size and time must do. A mistake is harmless: a later result would only rename the file.
     return (entry.modifiedMs !== null && isUnmodifiedResult(result, file)) || isSameFile(path, entry, this.#store);
   }
 
-  /** Takes results of one run. */
+  /** Records results, which must all be of one run. */
   async add(results: readonly PlacedResult[], arrival: Arrival): Promise<void> {
     const folder = results[0]?.run.folder ?? '';
     for (const batch of inBatches(results, batchSize))
-      await this.#tables.write({ kind: 'folder', of: folder }, async (table) => {
-        const known = await readResults(table, batch.map(targetOf));
-        const before = (result: PlacedResult): readonly PlacedResult[] => known.get(keys.file(targetOf(result))) ?? [];
-        const added = batch.filter(
-          (result) => arrival !== 'earlier' || !before(result).some((other) => isSameResult(result, other)),
-        );
-        const entries = newRunEntries(table, added);
-        const set = (path: string, all: readonly PlacedResult[]): void => {
-          const key = keys.file(join(folder, path));
-          known.set(key, all);
-          entries.set(key, {
-            path,
-            results: all.map(({ run, entry, ...rest }) => ({ ...rest, run: run.id, file: [entry] })),
-          });
-        };
-        const located = await this.#locate(
-          arrival === 'plain' ? [] : added.flatMap((result) => [result, ...before(result)]),
-        );
-        for (const { result, path } of located) if (path !== result.entry.path) set(path, [result]);
-        const inPlace = new Set(located.flatMap(({ result, path }) => (path === result.entry.path ? result : [])));
-        for (const result of added) {
-          const all = [result, ...before(result)];
-          if (arrival === 'earlier') all.sort((one, other) => other.run.submittedAt - one.run.submittedAt);
-          const latest = latestOfEachCommand(all);
-          const occupant = all.find((each) => inPlace.has(each));
-          set(
-            result.entry.path,
-            all.filter((each) => each === occupant || latest.includes(each)),
-          );
-        }
-        return entries;
-      });
+      await this.#tables.write({ kind: 'folder', of: folder }, (table) =>
+        this.#entriesFor(table, folder, batch, arrival),
+      );
   }
 
-  /** The names under which the results are in their folder, unmodified. */
+  /** The table entries that record a batch of results. */
+  async #entriesFor(
+    table: KeyedLog,
+    folder: string,
+    batch: readonly PlacedResult[],
+    arrival: Arrival,
+  ): Promise<ReadonlyMap<string, unknown>> {
+    const recorded = await readResults(table, batch.map(targetOf));
+    const recordedAtPathOf = (result: PlacedResult): readonly PlacedResult[] =>
+      recorded.get(keys.file(targetOf(result))) ?? [];
+    const isRecorded = (result: PlacedResult): boolean =>
+      recordedAtPathOf(result).some((other) => isSameResult(result, other));
+    const added = arrival === 'earlier' ? batch.filter((result) => !isRecorded(result)) : batch;
+
+    const entries = newRunEntries(table, added);
+    const record = (path: string, results: readonly PlacedResult[]): void => {
+      const key = keys.file(join(folder, path));
+      recorded.set(key, results);
+      entries.set(key, {
+        path,
+        results: results.map(({ run, entry, ...rest }) => ({ ...rest, run: run.id, file: [entry] })),
+      });
+    };
+
+    // After a conflict, the new result or an earlier one may be under a conflict name.
+    const possiblyRenamed = arrival === 'plain' ? [] : added.flatMap((result) => [result, ...recordedAtPathOf(result)]);
+    const underOwnName = new Set<PlacedResult>();
+    for (const { result, path } of await this.#locate(possiblyRenamed)) {
+      if (path === result.entry.path) underOwnName.add(result);
+      else record(path, [result]);
+    }
+
+    for (const result of added) {
+      const history = [result, ...recordedAtPathOf(result)];
+      if (arrival === 'earlier') history.sort(newestRunFirst);
+      const latest = latestOfEachCommand(history);
+      const occupant = history.find((candidate) => underOwnName.has(candidate));
+      const remembered = history.filter((candidate) => candidate === occupant || latest.includes(candidate));
+      record(result.entry.path, remembered);
+    }
+    return entries;
+  }
+
+  /** Finds the names under which these results exist unmodified in their folder: their own, or conflict names. */
   async #locate(results: readonly PlacedResult[]): Promise<{ readonly result: PlacedResult; readonly path: string }[]> {
     if (results.length === 0) return [];
     const names = results.flatMap((result) =>
@@ -147,14 +157,32 @@ export class PlacedFiles {
     const stats = await this.#store.statReader
       .stat(names.map(({ result, path }) => join(result.run.folder, path)))
       .catch(() => []);
-    return names.filter(({ result }, at) => stats[at]?.type === 'file' && isUnmodifiedResult(result, stats[at]));
+    return names.filter(
+      ({ result }, index) => stats[index]?.type === 'file' && isUnmodifiedResult(result, stats[index]),
+    );
   }
 }
+
+/** For every folder above any of these paths, the paths below it, in one group for each parent folder. */
+function groupByAncestor(paths: Iterable<string>): ReadonlyMap<string, readonly string[][]> {
+  const byAncestor = new Map<string, string[][]>();
+  for (const [parent, siblings] of Map.groupBy(new Set(paths), (path) => dirname(path))) {
+    for (let folder = parent; ; folder = dirname(folder)) {
+      const groups = byAncestor.get(folder) ?? [];
+      groups.push(siblings);
+      byAncestor.set(folder, groups);
+      if (folder === dirname(folder)) break;
+    }
+  }
+  return byAncestor;
+}
+
+const newestRunFirst = (one: TaskResult, other: TaskResult): number => other.run.submittedAt - one.run.submittedAt;
 
 const isSameResult = (one: TaskResult, other: TaskResult): boolean =>
   one.run.id === other.run.id && one.task === other.task && one.entry.modifiedMs === other.entry.modifiedMs;
 
-/** That a command once created a file stays known when it later updates the file in place. */
+/** Results that created a file are kept apart from those that updated it in place, so that the ledger still knows who created it. */
 const latestOfEachCommand = (newestFirst: readonly PlacedResult[]): readonly PlacedResult[] =>
   [...Map.groupBy(newestFirst, ({ run, wasInput }) => `${run.command} ${wasInput}`).values()]
     .flatMap((results) => results.slice(0, 1))

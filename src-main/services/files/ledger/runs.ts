@@ -1,3 +1,4 @@
+/** Describes runs and their results as the ledger records them, and computes the hashes by which it recognises a command again. */
 import { hash } from 'node:crypto';
 import { join, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -23,14 +24,15 @@ export interface TaskResult {
   readonly entry: StagedFile;
 }
 
-/** A result, with what is needed to tell it from the user's own files. */
+/** A result, with the details that are needed to distinguish it from the user's own files. */
 export interface PlacedResult extends TaskResult {
   /** Whether the task also had an input file of this name. */
   readonly wasInput: boolean;
   /** See `hashOfArgv`. Empty if the manifest had left the store. */
   readonly argv: string;
-  /** Whether the task was for a file, a line or a row. */
+  /** Whether the task was run for a file, a line or a row. */
   readonly hasElement: boolean;
+  /** The entry's hash is that of a blob shared with other files. See `own-hashes.ts`. */
   readonly isPacked?: boolean | undefined;
   /** Whether only the task's new lines were added to the file. */
   readonly isAppended?: boolean | undefined;
@@ -45,21 +47,22 @@ export const runIdOf = (manifest: ContentHash): string => manifest.slice(0, 12);
 /** A key that is equal for paths that the file system treats as the same. */
 export const pathKey = (path: string): string => foldPath(path, process.platform);
 
-/** The absolute path of a result, unless another file already had that name. */
+/** The absolute path that a result gets if no other file has that name. */
 export const targetOf = ({ run, entry }: TaskResult): string => join(run.folder, entry.path);
 
 /** Returns `job 81` for a single-task job, otherwise `task 81.3`. */
 export const formatProducer = ({ job, taskCount }: Pick<Run, 'job' | 'taskCount'>, index: number): Text =>
   taskCount === 1 ? msg('node.job', { job }) : msg('node.task', { id: job, index });
 
-/** Whether a file is the result as delivered, by size and modification time. Results keep the time that they had on the worker. */
+/** Whether a file still has the size and modification time of a result. Results keep the time that they had on the worker. */
 export const isUnmodifiedResult = ({ entry }: TaskResult, file: SizeAndTime): boolean => isAsWritten(file, entry);
 
 const identities = new WeakMap<JobSpec, JobIdentity>();
 
+/** The fields by which runs of the same work are recognised. `command` is stored in the ledger, so its hash must stay stable. */
 export function identityOf(spec: JobSpec): JobIdentity {
   const { name, argv, env, outputs, environment, setup } = spec;
-  // An environment that only stands in for installed programs does not make another command.
+  // Packages that only stand in for installed programs do not change the command's identity.
   const packages = environment?.ownProgramsOn === undefined ? environment?.packages : undefined;
   const identity = identities.get(spec) ?? {
     name,
@@ -83,31 +86,33 @@ export async function runOf(
   { id, manifest, taskCount, spec, submittedAt }: Pick<Job, 'id' | 'manifest' | 'taskCount' | 'spec' | 'submittedAt'>,
   record: SubmissionRecord,
 ): Promise<Run> {
-  const own = { submittedAt: record.submittedAt ?? submittedAt, folder: await realFolder(record.folder) };
+  const folder = await realFolder(record.folder);
   return {
     id: runIdOf(manifest),
     job: id,
     taskCount,
-    ...own,
+    submittedAt: record.submittedAt ?? submittedAt,
+    folder,
     workflowStartedAt: record.workflowStartedAt,
     ...identityOf(spec),
   };
 }
 
-/** The files among the entries that a task returned into the run's folder, or into its subfolder `own`. */
+/** Describes the files that a task returned into the run's folder, or into a `subfolder` of it. */
 export function placedResults(
   { run, spec, manifest }: { readonly run: Run; readonly spec: JobSpec; readonly manifest: JobManifest | null },
   task: number,
-  own: string | null,
+  subfolder: string | null,
   entries: readonly StagedEntry[],
 ): readonly PlacedResult[] {
   const item = manifest === null ? undefined : taskItemAt(manifest, task);
-  const ofAll = sharedByPath(manifest ?? { shared: [] });
-  const ofTask = new Set(item && inputPathsOf(item));
+  const sharedInputs = sharedByPath(manifest ?? { shared: [] });
+  const taskInputs = new Set(item && inputPathsOf(item));
   const argv = item === undefined ? '' : hashOfArgv(spec, item);
   const hasElement = (item?.file ?? item?.line ?? item?.named) !== undefined;
   return filesOf(entries).map((entry) => {
-    const path = posix.join(own ?? '', sanitizePath(entry.path, process.platform));
-    return { run, task, entry: { ...entry, path }, wasInput: ofAll.has(path) || ofTask.has(path), argv, hasElement };
+    const path = posix.join(subfolder ?? '', sanitizePath(entry.path, process.platform));
+    const wasInput = sharedInputs.has(path) || taskInputs.has(path);
+    return { run, task, entry: { ...entry, path }, wasInput, argv, hasElement };
   });
 }

@@ -1,4 +1,4 @@
-/** The keys in a table of the ledger, and which of its entries still matter. */
+/** The keys of the entries in a ledger table, helpers that read them, and the rule for which entries survive compaction. */
 import { join, parse } from 'node:path';
 import {
   ledgerFileSchema,
@@ -6,6 +6,7 @@ import {
   ledgerRunSchema,
   ledgerTaskSchema,
   type LedgerFolder,
+  type LedgerTask,
   type Run,
 } from '../../../formats/ledger.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -16,12 +17,15 @@ import { isMountPoint } from '../paths/mount-points.ts';
 import { realPath } from '../paths/real-path.ts';
 import { pathKey, shortHash } from './runs.ts';
 
+/** The first letter of a key gives the kind of entry. Keys are stored, so they must not change. */
 export const keys = {
   folder: 'd',
   run: (id: string): string => `r${id}`,
   inputs: (hash: string): string => `i${hash}`,
-  file: (path: string): string => `f${shortHash(pathKey(path))}`,
-  tasksOf: (command: string): string => `t${command.slice(0, 4)}`,
+  filePrefix: 'f',
+  file: (path: string): string => keys.filePrefix + shortHash(pathKey(path)),
+  taskPrefix: 't',
+  tasksOf: (command: string): string => keys.taskPrefix + command.slice(0, 4),
   task: (command: string, element: string | number, folder = ''): string =>
     keys.tasksOf(command) + shortHash(`${command}\0${folder}\0${element}`),
 };
@@ -42,32 +46,42 @@ export async function readRuns(
   return new Map([...runs.values()].map((run) => [run.id, run]));
 }
 
-/** The entries for those of the runs that the table lacks. */
-export const newRunEntries = (table: KeyedLog, entries: readonly { readonly run: Run }[]): Map<string, unknown> =>
-  new Map(entries.flatMap(({ run }) => (table.has(keys.run(run.id)) ? [] : [[keys.run(run.id), run]])));
+/** New table entries for the runs that these items refer to and that the table does not have yet. */
+export function newRunEntries(table: KeyedLog, items: readonly { readonly run: Run }[]): Map<string, unknown> {
+  const entries = new Map<string, unknown>();
+  for (const { run } of items) if (!table.has(keys.run(run.id))) entries.set(keys.run(run.id), run);
+  return entries;
+}
 
+/** A folder counts as deleted only if its disk is present. */
 export async function stateOfFolder({ folder, mount }: LedgerFolder): Promise<'there' | 'deleted' | 'unreachable'> {
   try {
-    if (mount === undefined ? (await realPath(parse(folder).root)) === null : !(await isMountPoint(mount)))
-      return 'unreachable';
+    const isDiskPresent =
+      mount === undefined ? (await realPath(parse(folder).root)) !== null : await isMountPoint(mount);
+    if (!isDiskPresent) return 'unreachable';
     return (await realPath(folder)) === null ? 'deleted' : 'there';
   } catch {
     return 'unreachable';
   }
 }
 
-/** A file's entry is live while the file exists, a task's while its results are its command's, and the rest while these refer to it. */
+/**
+ * The keys that compaction keeps. A file's entry is kept while the file may exist. A task's entry is kept while one of its results is
+ * still recorded for its command. Runs and input lists are kept while such an entry refers to them.
+ */
 export async function liveKeys(
   table: KeyedLog,
   files: FileStatReader,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
-  const about = (await table.get([keys.folder], ledgerFolderSchema)).get(keys.folder);
-  const folder = about !== undefined && (await stateOfFolder(about)) === 'there' ? about.folder : null;
+  const description = (await table.get([keys.folder], ledgerFolderSchema)).get(keys.folder);
+  const folder =
+    description !== undefined && (await stateOfFolder(description)) === 'there' ? description.folder : null;
   const live = new Set([keys.folder]);
-  const made = new Set<string>();
-  for (const batch of table.keys('f')) {
+  /** Pairs of a live file's key and a command that has produced the file. */
+  const produced = new Set<string>();
+  for (const batch of table.keys(keys.filePrefix)) {
     signal.throwIfAborted();
     const entries = [...(await readFiles(table, batch))];
     const runs = await readRuns(
@@ -76,25 +90,26 @@ export async function liveKeys(
     );
     const stats =
       folder === null ? [] : await files.stat(entries.map(([, { path }]) => join(folder, path))).catch(() => []);
-    for (const [key, { results }] of entries.filter((_, at) => stats[at] !== null))
+    for (const [key, { results }] of entries.filter((_, index) => stats[index] !== null))
       for (const { run } of results) {
         live.add(key).add(keys.run(run));
-        made.add(`${key} ${runs.get(run)?.command}`);
+        produced.add(`${key} ${runs.get(run)?.command}`);
       }
   }
-  for (const batch of table.keys('t')) {
+
+  const isTaskLive = (results: LedgerTask['results'], run: Run): boolean => {
+    if (results === 'discarded') return true;
+    if (typeof results === 'string') return clock.wall() - run.submittedAt < retainedResultMsMax;
+    if (results.length === 0) return true;
+    return results.some(({ path }) => produced.has(`${keys.file(join(run.folder, path))} ${run.command}`));
+  };
+  for (const batch of table.keys(keys.taskPrefix)) {
     signal.throwIfAborted();
     const tasks = await readTasks(table, batch);
     const runs = await readRuns(table, tasks.values());
     for (const [key, { results, shared = '', run: id }] of tasks) {
       const run = runs.get(id);
-      if (run === undefined) continue;
-      const isLive =
-        typeof results === 'string'
-          ? results === 'discarded' || clock.wall() - run.submittedAt < retainedResultMsMax
-          : results.length === 0 ||
-            results.some(({ path }) => made.has(`${keys.file(join(run.folder, path))} ${run.command}`));
-      if (isLive) live.add(key).add(keys.run(id)).add(keys.inputs(shared));
+      if (run !== undefined && isTaskLive(results, run)) live.add(key).add(keys.run(id)).add(keys.inputs(shared));
     }
   }
   return live;

@@ -1,4 +1,7 @@
-/** A Mac sends a project's names composed. What comes back goes to the entries as its disk spells them. */
+/**
+ * Maps the paths of a project's results back to the names on this disk. A Mac sends its file names in composed Unicode form (NFC), while
+ * its disk may store them decomposed, and a result must go to the entry that exists.
+ */
 import { join } from 'node:path';
 import { composed, composesNames, decomposed } from '../../../os/composed-names.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -7,23 +10,27 @@ import { readdir } from './read-only-fs.ts';
 /** Reads each folder once, so a name keeps its spelling after its file has been removed. */
 export class DiskSpelling {
   readonly #root: string;
-  /** By folder, the names that are not composed. */
+  /** For each folder, its names that are not composed on disk, by their composed form. */
   readonly #folders = new Map<string, Promise<ReadonlyMap<string, string>>>();
-  readonly #lists = new WeakMap<readonly unknown[], Promise<readonly unknown[]>>();
+  readonly #convertedLists = new WeakMap<readonly unknown[], Promise<readonly unknown[]>>();
 
   constructor(root: string) {
     this.#root = root;
   }
 
+  /** The path with each of its names spelled as on the disk. */
   async of(path: string): Promise<string> {
     if (decomposed(path) === path) return path;
     const names: string[] = [];
-    for (const name of path.split('/'))
-      names.push((decomposed(name) === name ? undefined : (await this.#namesIn(names.join('/'))).get(name)) ?? name);
+    for (const name of path.split('/')) {
+      const hasOneForm = decomposed(name) === name;
+      const onDisk = hasOneForm ? undefined : (await this.#namesIn(names.join('/'))).get(name);
+      names.push(onDisk ?? name);
+    }
     return names.join('/');
   }
 
-  /** A list gives the same answer each time. */
+  /** The entries with their paths spelled as on the disk. The answer is cached for each array. */
   ofEntries<Entry extends { readonly path: string }>(entries: readonly Entry[]): Promise<readonly Entry[]> {
     if (!composesNames) return Promise.resolve(entries);
     const respell = async (): Promise<Entry[]> => {
@@ -34,8 +41,8 @@ export class DiskSpelling {
       }
       return respelled;
     };
-    const list = this.#lists.get(entries) ?? respell();
-    this.#lists.set(entries, list);
+    const list = this.#convertedLists.get(entries) ?? respell();
+    this.#convertedLists.set(entries, list);
     return list as Promise<readonly Entry[]>;
   }
 

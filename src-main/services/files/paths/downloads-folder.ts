@@ -12,7 +12,7 @@ export async function downloadsFolder(
   const file = join(isAbsolute(config) ? config : join(home, '.config'), 'user-dirs.dirs');
   const text = await readFile(file, 'utf8').catch(() => '');
   const configured = /^\s*XDG_DOWNLOAD_DIR="(.*)"\s*$/m.exec(text)?.[1]?.replace(/\\(.)/g, '$1') ?? '';
-  const folder = configured.startsWith('$HOME/') ? join(home, configured.slice(6)) : configured;
+  const folder = configured.startsWith('$HOME/') ? join(home, configured.slice('$HOME/'.length)) : configured;
   // In `user-dirs.dirs`, the home folder itself means "none".
   return isAbsolute(folder) && resolve(folder) !== resolve(home) ? resolve(folder) : fallback;
 }

@@ -1,15 +1,17 @@
+/** Matches paths against glob patterns, in a time that stays short for any path that another machine may send. */
 import { matchesGlob, posix } from 'node:path';
 
 /** Returns whether a pattern matches a path or one of its ancestors, ignoring case. */
 export type GlobMatcher = (path: string) => boolean;
 
-/** Matches one character: any in `ranges`, or with `isOutside` any that is not. */
+/** Matches one character: any in `ranges`, or with `isNegated` any that is not. */
 interface CharSet {
   readonly ranges: readonly (readonly [from: string, to: string])[];
-  readonly isOutside: boolean;
+  readonly isNegated: boolean;
 }
 
-type Step = readonly (CharSet | typeof anyChars)[] | typeof globstar;
+/** The part of a pattern between two slashes. */
+type Segment = readonly (CharSet | typeof anyChars)[] | typeof globstar;
 
 /** Matches any characters within one name. */
 const anyChars = '*';
@@ -32,11 +34,11 @@ const rareSyntax = /\\|[!@+?*]\(|\[:|\[[!^]?\]|\{[^{}]*\.\.[^{}]*\}/;
 export function compileGlobMatcher(pattern: string): GlobMatcher {
   const folded = pattern.toLowerCase();
   if (rareSyntax.test(folded))
-    return (path) => pathAndAncestors(path.toLowerCase()).some((each) => matchesGlob(each, folded));
+    return (path) => pathAndAncestors(path.toLowerCase()).some((candidate) => matchesGlob(candidate, folded));
   const expansions = expandBraces(folded).map((expansion) => expansion.split('/').map(parseSegment));
   return (path) => {
     const names = path.toLowerCase().split('/');
-    return expansions.some((steps) => matchesPathOrAncestor(steps, names));
+    return expansions.some((segments) => matchesPathOrAncestor(segments, names));
   };
 }
 
@@ -49,76 +51,80 @@ function expandBraces(pattern: string): readonly string[] {
   return (group[1] ?? '').split(',').flatMap((part) => expandBraces(before + part + after));
 }
 
-function parseSegment(text: string): Step {
+function parseSegment(text: string): Segment {
   if (text === globstar) return globstar;
-  return [...text.matchAll(/\[([!^]?)([^\]]+)\]|./gsu)].map(([whole, not = '', chars]) => {
+  return [...text.matchAll(/\[([!^]?)([^\]]+)\]|./gsu)].map(([whole, negation = '', chars]) => {
     if (whole === anyChars) return anyChars;
-    if (whole === '?') return { ranges: [], isOutside: true };
+    if (whole === '?') return { ranges: [], isNegated: true };
     const ranges = [...(chars ?? whole).matchAll(/(.)-(.)|./gsu)];
-    return { ranges: ranges.map(([one, from = one, to = one]) => [from, to]), isOutside: not !== '' };
+    return { ranges: ranges.map(([char, from = char, to = char]) => [from, to]), isNegated: negation !== '' };
   });
 }
 
 /** Whether the pattern's segments match the whole path or one of its ancestors. */
-function matchesPathOrAncestor(steps: readonly Step[], names: readonly string[]): boolean {
+function matchesPathOrAncestor(segments: readonly Segment[], names: readonly string[]): boolean {
   /** The active states: the possible numbers of segments matched so far. */
-  let done = skipGlobstars(steps, [0]);
+  let states = skipGlobstars(segments, [0]);
   for (const name of names) {
-    if (done.has(steps.length)) return true;
-    const next = [...done].flatMap((at) => {
-      const step = steps[at] ?? [];
-      if (step === globstar) return name.startsWith('.') ? [] : [at];
-      return matchesSegment(step, name) ? [at + 1] : [];
+    if (states.has(segments.length)) return true;
+    const next = [...states].flatMap((position) => {
+      const segment = segments[position] ?? [];
+      if (segment === globstar) return name.startsWith('.') ? [] : [position];
+      return matchesSegment(segment, name) ? [position + 1] : [];
     });
-    done = skipGlobstars(steps, next);
+    states = skipGlobstars(segments, next);
   }
-  return done.has(steps.length);
+  return states.has(segments.length);
 }
 
 /** Adds the states reached when `**` matches no folder. */
-function skipGlobstars(steps: readonly Step[], done: readonly number[]): ReadonlySet<number> {
-  const all = new Set(done);
-  for (const at of all) if (steps[at] === globstar) all.add(at + 1);
-  return all;
+function skipGlobstars(segments: readonly Segment[], states: readonly number[]): ReadonlySet<number> {
+  const expanded = new Set(states);
+  for (const position of expanded) if (segments[position] === globstar) expanded.add(position + 1);
+  return expanded;
 }
 
 /** Each `*` matches as little as possible; only the latest one ever needs to backtrack. */
-function matchesSegment(step: Exclude<Step, typeof globstar>, name: string): boolean {
+function matchesSegment(segment: Exclude<Segment, typeof globstar>, name: string): boolean {
   const chars = [...name];
-  const [first] = step;
+  const [first] = segment;
   if (chars[0] === '.' && (first === anyChars || first === undefined || !isLiteral(first, '.'))) return false;
-  let at = 0;
-  let taken = 0;
-  let star = -1;
-  let from = 0;
-  while (taken < chars.length) {
-    const wanted = step[at];
+
+  let patternIndex = 0;
+  let charIndex = 0;
+  let lastStarIndex = -1;
+  /** Where the characters that the latest `*` matches end. */
+  let starEnd = 0;
+  while (charIndex < chars.length) {
+    const wanted = segment[patternIndex];
     if (wanted === anyChars) {
-      star = at;
-      from = taken;
-      at = at + 1;
-    } else if (wanted !== undefined && isInCharSet(wanted, chars[taken] ?? '')) {
-      at = at + 1;
-      taken = taken + 1;
-    } else if (star >= 0) {
-      at = star + 1;
-      from += 1;
-      taken = from;
-    } else return false;
+      lastStarIndex = patternIndex;
+      starEnd = charIndex;
+      patternIndex += 1;
+    } else if (wanted !== undefined && isInCharSet(wanted, chars[charIndex] ?? '')) {
+      patternIndex += 1;
+      charIndex += 1;
+    } else if (lastStarIndex >= 0) {
+      patternIndex = lastStarIndex + 1;
+      starEnd += 1;
+      charIndex = starEnd;
+    } else {
+      return false;
+    }
   }
-  return step.slice(at).every((rest) => rest === anyChars);
+  return segment.slice(patternIndex).every((rest) => rest === anyChars);
 }
 
-const isInCharSet = ({ ranges, isOutside }: CharSet, char: string): boolean =>
-  ranges.some(([from, to]) => from <= char && char <= to) !== isOutside;
+const isInCharSet = ({ ranges, isNegated }: CharSet, char: string): boolean =>
+  ranges.some(([from, to]) => from <= char && char <= to) !== isNegated;
 
 /** Whether the set is exactly `char`. Hidden files match only if the pattern spells out their dot. */
-const isLiteral = ({ ranges, isOutside }: CharSet, char: string): boolean =>
-  !isOutside && ranges.length === 1 && ranges[0]?.[0] === char && ranges[0][1] === char;
+const isLiteral = ({ ranges, isNegated }: CharSet, char: string): boolean =>
+  !isNegated && ranges.length === 1 && ranges[0]?.[0] === char && ranges[0][1] === char;
 
 function pathAndAncestors(path: string): readonly string[] {
   const found: string[] = [];
   if (path.split('/').some((name) => name.length > nameCharsMax)) return found;
-  for (let each = path; each !== '.'; each = posix.dirname(each)) found.push(each);
+  for (let ancestor = path; ancestor !== '.'; ancestor = posix.dirname(ancestor)) found.push(ancestor);
   return found;
 }

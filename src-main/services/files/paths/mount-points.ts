@@ -4,13 +4,13 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { nullIfOutOfReach } from '../../common/file-failure.ts';
 import { statIfPresent } from './existence.ts';
 
-/** Throws a FailureError if the path itself cannot be read. Windows may allow that and deny its parent. */
+/** Whether a disk is mounted at a path. Throws a FailureError if the path cannot be read; its parent may be unreadable, as on Windows. */
 export async function isMountPoint(path: string): Promise<boolean> {
-  const [own, above] = await Promise.all([
+  const [pathStats, parentStats] = await Promise.all([
     statIfPresent(path),
     stat(toFsPath(dirname(path))).catch(nullIfOutOfReach(dirname(path))),
   ]);
-  return own !== null && own.dev !== above?.dev;
+  return pathStats !== null && pathStats.dev !== parentStats?.dev;
 }
 
 /** Where the disk of a folder, which need not exist yet, is mounted; undefined for the root. Skips unreadable levels. */

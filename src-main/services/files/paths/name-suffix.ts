@@ -1,3 +1,4 @@
+/** Builds the names under which a file is saved when its own name is taken. */
 import { basename, dirname, extname, join } from 'node:path';
 import { nameToBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';

@@ -7,7 +7,7 @@ export function sortedNaturally(names: Iterable<string>): string[] {
     .map(({ name }) => name);
 }
 
-/** With their length in front, numbers of any size compare as text. */
+/** Prefixes a number with its length, so that numbers of any size sort correctly as text. */
 function numberKey(digits: string): string {
   const number = digits.replace(/^0+/, '');
   return String(number.length).padStart(3, '0') + number;

@@ -1,3 +1,4 @@
+/** Resolves the paths and glob patterns that a user gives to the files on this disk, including names that are not valid UTF-8. */
 import { glob, lstat, open, readdir } from 'node:fs/promises';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { hasRawBytes, nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
@@ -21,8 +22,8 @@ export function pathWithin(cwd: string, path: string): string | null {
  * first tried as a file.
  */
 export async function expandPathPattern(pattern: string, cwd: string, matchesMax: number): Promise<readonly string[]> {
-  const itself = await resolveLossyPath(resolve(cwd, pattern));
-  return itself.length > 0 ? itself : (await globMatches(pattern, cwd, matchesMax)).sort(compareText);
+  const literalMatches = await resolveLossyPath(resolve(cwd, pattern));
+  return literalMatches.length > 0 ? literalMatches : (await globMatches(pattern, cwd, matchesMax)).sort(compareText);
 }
 
 /** Filters absolute paths while a glob is expanded. */
@@ -50,8 +51,8 @@ export async function globMatches(
     if (matched.has(composed(match))) continue;
     matched.add(composed(match));
     const path = resolve(cwd, match);
-    for (const resolved of match.includes(replacementChar) ? await resolveLossyPath(path) : [path])
-      if (filter?.keep(resolved) ?? true) found.add(resolved);
+    const resolvedPaths = match.includes(replacementChar) ? await resolveLossyPath(path) : [path];
+    for (const resolved of resolvedPaths) if (filter?.keep(resolved) ?? true) found.add(resolved);
     if (found.size > matchesMax) break;
   }
   return [...found];
@@ -70,7 +71,7 @@ export async function resolveLossyPath(path: string): Promise<readonly string[]>
     found = next.flat();
   }
   const existing = await Promise.all(found.map(exists));
-  return found.filter((_, at) => existing[at] === true);
+  return found.filter((_, index) => existing[index] === true);
 }
 
 const exists = (path: string): Promise<boolean> => succeeds(lstat(toFsPath(path)));
@@ -90,18 +91,18 @@ async function namesLike(folder: string, part: string): Promise<readonly string[
  */
 export function nameOutsidePaths(paths: readonly string[], taken: ReadonlySet<string>): ReadonlyMap<string, string> {
   const named = new Map<string, string>();
-  let open = paths.map((path) => ({
+  let unnamed = paths.map((path) => ({
     path,
     parts: path.split(sep).filter((part) => part !== '' && !part.endsWith(':')),
   }));
-  for (let depth = 1; open.length > 0; depth++) {
-    const wanted = Map.groupBy(open, ({ parts }) => parts.slice(-depth).join('/'));
-    open = [];
-    for (const [name, rivals] of wanted) {
-      const free = rivals.length === 1 && !taken.has(name.split('/')[0] ?? name);
+  for (let depth = 1; unnamed.length > 0; depth++) {
+    const byName = Map.groupBy(unnamed, ({ parts }) => parts.slice(-depth).join('/'));
+    unnamed = [];
+    for (const [name, rivals] of byName) {
+      const isUnique = rivals.length === 1 && !taken.has(name.split('/')[0] ?? name);
       for (const rival of rivals) {
-        if (free || rival.parts.length <= depth) named.set(rival.path, name);
-        else open.push(rival);
+        if (isUnique || rival.parts.length <= depth) named.set(rival.path, name);
+        else unnamed.push(rival);
       }
     }
   }

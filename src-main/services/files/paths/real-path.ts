@@ -13,5 +13,6 @@ export async function realPath(path: string): Promise<string | null> {
   }
 }
 
+/** The real path of a folder, or the given path if that cannot be found. */
 export const realFolder = async (folder: string): Promise<string> =>
   (await realPath(folder).catch(() => null)) ?? folder;

@@ -1,15 +1,16 @@
-/** Paths within a folder, separated by `/`. */
+/** Helpers for relative paths with `/` as the separator, as manifests and change logs have them. */
 
 /** All folders above these paths. */
 export function parentsOf(paths: Iterable<string>): Set<string> {
   const parents = new Set<string>();
-  for (const path of paths)
-    for (
-      let end = path.lastIndexOf('/');
-      end > 0 && !parents.has(path.slice(0, end));
-      end = path.lastIndexOf('/', end - 1)
-    )
-      parents.add(path.slice(0, end));
+  for (const path of paths) {
+    for (let end = path.lastIndexOf('/'); end > 0; end = path.lastIndexOf('/', end - 1)) {
+      const parent = path.slice(0, end);
+      // The folders above a known parent are known too.
+      if (parents.has(parent)) break;
+      parents.add(parent);
+    }
+  }
   return parents;
 }
 

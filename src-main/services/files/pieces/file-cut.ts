@@ -1,4 +1,7 @@
-/** The cut of one file, from which tasks get their pieces as those close. See docs/protocols/files.md. */
+/**
+ * Runs the cutting of one input file for `--split` in the background, and reports each piece as soon as it is complete ("closed"), so that
+ * its task can start while the rest is being cut. See docs/protocols/files.md.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -13,9 +16,9 @@ import { taskOfPiece, uncut, type Cut, type CutRequest, type Outline } from './f
 import { cutOneVersion } from './one-version.ts';
 import type { Pieces, StoredRelease } from './pieces.ts';
 
-type Pieced = Cut<StoredFile | PlannedPiece>;
+type StoredCut = Cut<StoredFile | PlannedPiece>;
 
-/** The longest that later pieces wait for a first task, which may itself be waiting for a machine. */
+/** How long later pieces wait at most for a first task to start. That task may itself be waiting for a machine. */
 const headStartMs = 2_000;
 
 export interface FileCutOptions {
@@ -26,18 +29,18 @@ export interface FileCutOptions {
   readonly remark: (text: Text) => void;
   /** Whether the file is used whole if cutting fails before any task depends on it. */
   readonly isOptional: boolean;
-  /** Set if pieces may be released early: the end of the previous file's cut. */
+  /** Set if pieces may be released early. Resolves when the previous file has been cut, and this one may go on. */
   readonly turn: Promise<unknown> | undefined;
 }
 
 export class FileCut {
-  /** Resolves as soon as the number of tasks is known. Null if that took the whole cut. */
+  /** Resolves as soon as the number of tasks is known. Null if it is not known before the cut has ended. */
   readonly outline: Promise<Outline | null>;
   /** Has no pieces if the file is to be used whole. Rejects with a FailureError. */
-  readonly result: Promise<Pieced>;
+  readonly result: Promise<StoredCut>;
   #outline: Outline | undefined;
   readonly #started = new AbortController();
-  /** By task. */
+  /** The completed pieces, by task. */
   readonly #closed = new Map<number, StoredFile>();
   #onClosed: (task: number, piece: StoredFile) => void = () => undefined;
 
@@ -46,25 +49,9 @@ export class FileCut {
     request: CutRequest,
     { pieces, store, isOptional, turn, ...operation }: FileCutOptions,
   ) {
-    const signal = AbortSignal.any([operation.signal, this.#started.signal]);
-    let headStart: Promise<unknown> | undefined;
     const outlined = Promise.withResolvers<Outline>();
-    const release: StoredRelease | undefined = turn && {
-      outlined: (outline) => {
-        outlined.resolve((this.#outline = outline));
-        return turn;
-      },
-      mayStore: (at) =>
-        taskOfPiece(at, this.#outline?.firstPieceAt) < Math.max(1, request.slots ?? Infinity)
-          ? undefined
-          : (headStart ??= succeeds(delay(headStartMs, undefined, { signal }))),
-      closed: (at, piece) => {
-        const task = taskOfPiece(at, this.#outline?.firstPieceAt);
-        this.#closed.set(task, piece);
-        this.#onClosed(task, piece);
-        return undefined;
-      },
-    };
+    const release =
+      turn === undefined ? undefined : this.#earlyRelease(request, turn, operation.signal, outlined.resolve);
     const isReleased = (): boolean => this.#outline !== undefined;
     this.result = cutOneVersion(file, () => pieces.cut(file, request, operation, release), store, {
       ...operation,
@@ -83,14 +70,43 @@ export class FileCut {
     this.outline = Promise.race([outlined.promise, this.result.then(() => null)]);
   }
 
-  /** Until this is called, only one piece for each slot is stored, so that the others do not slow the job's start. */
+  /** Lets the remaining pieces be stored. At first only one piece for each slot is, so that the others do not slow the job's start. */
   storeLaterPieces(): void {
     this.#started.abort();
   }
 
-  /** Calls `listener` for the pieces that have closed, and for each further one. */
+  /** Calls `listener` for each piece that is complete already, and for each further one. */
   onClosed(listener: (task: number, piece: StoredFile) => void): void {
     this.#onClosed = listener;
     for (const [task, piece] of this.#closed) listener(task, piece);
+  }
+
+  #earlyRelease(
+    request: CutRequest,
+    turn: Promise<unknown>,
+    operationSignal: AbortSignal,
+    onOutlined: (outline: Outline) => void,
+  ): StoredRelease {
+    const signal = AbortSignal.any([operationSignal, this.#started.signal]);
+    const firstWaveTasks = Math.max(1, request.slots ?? Infinity);
+    let headStart: Promise<unknown> | undefined;
+    return {
+      outlined: (outline) => {
+        this.#outline = outline;
+        onOutlined(outline);
+        return turn;
+      },
+      mayStore: (pieceIndex) => {
+        if (taskOfPiece(pieceIndex, this.#outline?.firstPieceAt) < firstWaveTasks) return undefined;
+        headStart ??= succeeds(delay(headStartMs, undefined, { signal }));
+        return headStart;
+      },
+      closed: (pieceIndex, piece) => {
+        const task = taskOfPiece(pieceIndex, this.#outline?.firstPieceAt);
+        this.#closed.set(task, piece);
+        this.#onClosed(task, piece);
+        return undefined;
+      },
+    };
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * The interface that a file format implements so that `--split` can cut its files and join their results, and helpers
+ * that map pieces to tasks.
+ */
 import { usageError } from '../../../../shared/domain/failure.ts';
 import type { PieceSize } from '../../../../shared/domain/piece-size.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
@@ -7,33 +11,43 @@ import type { PlannedPiece, SplitFile } from '../../../formats/job-inputs.ts';
 import { submissionRecordSchema } from '../../../formats/job-records.ts';
 import type { ToolOptions } from '../../../ports/local-tool.ts';
 
+/** The split file that a task has a piece of. */
 export const splitFileOf = (splits: readonly SplitFile[] | undefined, task: number): SplitFile | undefined =>
   splits?.find(({ first, count }) => task >= first && task < first + count);
 
-/** The file's tasks, or anything listed like them, in the order of their pieces. */
+/**
+ * Reorders a file's tasks, or any list parallel to them, into the order of their pieces. The orders differ if the first piece is ready
+ * later than others, and its task therefore has the position `firstPieceAt`.
+ */
 export const inPieceOrder = <Item>(tasks: readonly Item[], firstPieceAt = 0): Item[] => [
   ...tasks.slice(firstPieceAt, firstPieceAt + 1),
   ...tasks.toSpliced(firstPieceAt, 1),
 ];
 
 /** The number of a piece's task among those of its file. */
-export const taskOfPiece = (piece: number, firstPieceAt = 0): number =>
-  piece === 0 ? firstPieceAt : piece - Number(piece <= firstPieceAt);
+export function taskOfPiece(piece: number, firstPieceAt = 0): number {
+  if (piece === 0) return firstPieceAt;
+  return piece <= firstPieceAt ? piece - 1 : piece;
+}
 
-export const pieceOfTask = (task: number, firstPieceAt = 0): number =>
-  task === firstPieceAt ? 0 : task + Number(task < firstPieceAt);
+/** The inverse of `taskOfPiece`. */
+export function pieceOfTask(task: number, firstPieceAt = 0): number {
+  if (task === firstPieceAt) return 0;
+  return task < firstPieceAt ? task + 1 : task;
+}
 
-/** What is known of a cut before it has read the file. It may make fewer pieces, but never more. */
+/** The pieces that a cut expects before it has read the file. It may end up with fewer, but never with more. */
 export interface Outline extends Pick<SplitFile, 'firstPieceAt' | 'probed'> {
   /** The expected bytes of each task's piece. */
   readonly sizes: readonly number[];
 }
 
-/** Lets tasks start while a file is being cut. A format that cannot tell the number of pieces calls neither method. */
+/** Lets tasks start while a file is being cut. A format that cannot predict the number of pieces calls neither method. */
 export interface EarlyRelease<Piece> {
-  /** Resolves when the cut may go on. */
+  /** Announces the expected pieces. Resolves when the cut may go on. */
   outlined(outline: Outline): Promise<unknown>;
-  closed(at: number, piece: Piece): Promise<unknown> | undefined;
+  /** Announces that a piece is complete. */
+  closed(pieceIndex: number, piece: Piece): Promise<unknown> | undefined;
 }
 
 export interface FormatContext {
@@ -75,6 +89,7 @@ export interface Cut<Piece> extends Pick<
   readonly whyWhole?: Text;
 }
 
+/** A cut that says that the file must be used whole, and why. */
 export const uncut = (whyWhole: Text): Cut<never> => ({ pieces: [], whyWhole });
 
 export interface FileFormat {
@@ -90,11 +105,14 @@ export interface FileFormat {
     context: FormatContext,
     release?: EarlyRelease<string>,
   ): Promise<Cut<string | PlannedPiece>>;
-  /** Damage that no piece would show. */
+  /** Describes damage to the file that would go unnoticed in its pieces; null if there is none. */
   findDamage?(source: string): Promise<Text | null>;
   /** Cuts a planned piece of one of this format's types, and returns its path. A range needs no cutting. */
   extract?(source: string, piece: PlannedPiece, context: FormatContext): Promise<string>;
-  /** Verifies results ahead of the join, in which they have the same names. `at` numbers their pieces. Throws what the join would. */
+  /**
+   * Verifies results before the join, which gets them under the same names. `at` is the piece's index. Throws the
+   * errors that the join would.
+   */
   check?(
     results: readonly { readonly name: string; readonly at: number }[],
     split: SplitFile,
@@ -111,9 +129,11 @@ export function checkPieceCount(count: number): void {
   if (count > piecesMax) throw usageError(msg('split.tooManyPieces', { max: piecesMax }), msg('split.useLargerPieces'));
 }
 
-/** What the submitter has found out about this task's piece. The first piece of a file may differ from the others. */
+/** What the submitter has probed about this task's piece, so that the worker need not. Undefined for a first piece, which may differ. */
 export function probedFor({ splits }: JobManifest, task: number): string | undefined {
-  const split =
-    splits === undefined ? undefined : splitFileOf(submissionRecordSchema.shape.splits.safeParse(splits).data, task);
-  return split === undefined || task === split.first + (split.firstPieceAt ?? 0) ? undefined : split.probed;
+  if (splits === undefined) return undefined;
+  const split = splitFileOf(submissionRecordSchema.shape.splits.safeParse(splits).data, task);
+  if (split === undefined) return undefined;
+  const isFirstPiece = task === split.first + (split.firstPieceAt ?? 0);
+  return isFirstPiece ? undefined : split.probed;
 }

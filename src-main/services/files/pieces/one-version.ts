@@ -10,8 +10,8 @@ import { uncut, type Cut } from './file-format.ts';
 type AnyCut = Cut<StoredFile | PlannedPiece>;
 
 /**
- * Runs `cut` so that all pieces are from one version of the file. Pieces that are read later get the hash of the whole
- * file, to which it is compared if its metadata changes. Throws a FailureError.
+ * Runs `cut` so that all pieces come from one version of the file, and cuts again if the file changes meanwhile. Pieces that are only
+ * planned, and read later, carry the hash of the whole file so that a later change is noticed. Throws a FailureError.
  */
 export async function cutOneVersion(
   file: SelectedFile,
@@ -19,25 +19,29 @@ export async function cutOneVersion(
   store: ContentStore,
   { isReleased, ...options }: StagingOptions & { readonly isReleased?: () => boolean },
 ): Promise<AnyCut> {
-  const current = async (): Promise<SelectedFile> => ({
+  const currentFile = async (): Promise<SelectedFile> => ({
     ...file,
     ...(await store.statReader.stat([file.absolute]))[0],
     type: 'file',
   });
   const hashOf = async (version: SelectedFile) => unwrapResult(await store.reference(version, options)).hash;
-  const changed = msg('disk.changedWhileRead', { path: readableName(file.absolute) });
-  let made = await cut();
-  if (made.pieces.length === 0) return made;
-  const isCopied = made.pieces.every((piece) => 'hash' in piece);
-  let fileHash = isCopied ? undefined : await hashOf(await current());
-  const after = await current();
-  // The copy of a log that keeps growing is useful, and would never become stable.
-  if (isCopied && after.inode === file.inode && after.bytes > file.bytes) options.onUnstableFile?.(file.absolute);
-  else if (!hasSameStat(file, after)) {
-    if (isReleased?.() === true) return uncut(changed);
+  const changedMessage = msg('disk.changedWhileRead', { path: readableName(file.absolute) });
+  let result = await cut();
+  if (result.pieces.length === 0) return result;
+  const isCopied = result.pieces.every((piece) => 'hash' in piece);
+  let fileHash = isCopied ? undefined : await hashOf(await currentFile());
+  const after = await currentFile();
+
+  // A log that keeps growing would never become stable, and a copy of its beginning is still useful.
+  const hasOnlyGrown = isCopied && after.inode === file.inode && after.bytes > file.bytes;
+  if (hasOnlyGrown) {
+    options.onUnstableFile?.(file.absolute);
+  } else if (!hasSameStat(file, after)) {
+    // Tasks may already be running on pieces of the old version, so it is too late to cut again.
+    if (isReleased?.() === true) return uncut(changedMessage);
     fileHash ??= await hashOf(after);
-    made = await cut();
-    if ((await hashOf(await current())) !== fileHash) throw failureError('precondition-failed', changed);
+    result = await cut();
+    if ((await hashOf(await currentFile())) !== fileHash) throw failureError('precondition-failed', changedMessage);
   }
-  return { ...made, pieces: made.pieces.map((piece) => ('hash' in piece ? piece : { ...piece, fileHash })) };
+  return { ...result, pieces: result.pieces.map((piece) => ('hash' in piece ? piece : { ...piece, fileHash })) };
 }

@@ -36,7 +36,7 @@ export interface PiecesOptions {
   readonly home: string;
   readonly store: ContentStore;
   readonly runTool: RunTool;
-  /** Any other file is text. */
+  /** A file that matches none of these formats is treated as text. */
   readonly formats: readonly FileFormat[];
 }
 
@@ -46,26 +46,33 @@ interface Operation extends Pick<FormatContext, 'remark' | 'signal'> {
 
 export interface StoredRelease extends EarlyRelease<StoredFile> {
   /** Resolves when it is this piece's turn to be hashed and stored. */
-  mayStore?(at: number): Promise<unknown> | undefined;
+  mayStore?(pieceIndex: number): Promise<unknown> | undefined;
 }
 
+/** How much of a result is read to tell text from binary data. */
+const sniffedBytes = 4_096;
+
+/** Results in formats that cannot be joined. */
 const unjoinable =
   /\.(gif|a?png|jpe?g|jxl|webp|avif|hei[cf]|tiff?|bmp|ico|psd|exr|svg|e?ps|djvu|zip|tar(\.\w+)?|t[gx]z|7z|rar|br|gpg|age|(doc|xls|ppt)[xm]?|od[tsp]|rtf|epub|parquet|arrow|feather|avro|orc|sqlite3?|(duck)?db|np[yz]|pkl|pickle|pt|h(df)?5|mat|rds|bam|m3u8|mpd|ogv|mxf|wma|caf)$/i;
-/** Results with one root, or with times and page numbers that would start again in every piece. */
+/** Text formats that cannot be concatenated: they have one root element, or times and page numbers that start again in every piece. */
 const structuredText = /\.(srt|vtt|ass|lrc|json|xml|x?html?|hocr)$/i;
 
 const unjoinableResult = (format: FileFormat, { results }: CutRequest): string | undefined =>
   results.find((path) => unjoinable.test(path) || (format !== textFormat && structuredText.test(path)));
 
-/** A worker chose the path, so nothing but a plain extension reaches the tools. */
+/** A worker chose the path, so only a plain extension of it is passed to the tools. */
 const plainExtension = (path: string): string => /^\.\w+$/.exec(extname(path))?.[0] ?? '';
 
 const partName = ({ hash, at, bytes, path }: StagedFile): string => `${hash}-${at}-${bytes}${plainExtension(path)}`;
 
-/** Cuts files into stored pieces, and joins the results of the pieces. Both throw a FailureError. */
+/**
+ * Cuts files into pieces for `--split`, and joins the pieces' results, using the `FileFormat` of each file. Methods
+ * throw a FailureError.
+ */
 export class Pieces {
   readonly #options: PiecesOptions;
-  /** Resolves once what a crash left behind is gone. */
+  /** Resolves once the temporary folders that a crash left behind are deleted. */
   readonly #cleaned: Promise<unknown>;
 
   constructor(options: PiecesOptions) {
@@ -92,26 +99,28 @@ export class Pieces {
         msg(format === textFormat ? 'split.readAsText' : 'split.wrongUnit', { name: readableName(file.path) }),
         msg(/\.ts$/i.test(file.path) ? 'split.renameStream' : 'split.sizeExamples'),
       );
-    const name = unjoinableResult(format, request);
-    if (name !== undefined) return uncut(msg('split.notJoinable', { name }));
-    return this.#inFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {
+    const unjoinablePath = unjoinableResult(format, request);
+    if (unjoinablePath !== undefined) return uncut(msg('split.notJoinable', { name: unjoinablePath }));
+
+    return this.#inTemporaryFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {
       const stored = new Map<string, StoredFile | undefined>();
       const release: EarlyRelease<string> | undefined = early && {
         outlined: (outline) => early.outlined(outline),
-        closed: async (at, path) => {
-          await early.mayStore?.(at);
-          const piece = await this.#keep(path, operation);
+        closed: async (pieceIndex, path) => {
+          await early.mayStore?.(pieceIndex);
+          const piece = await this.#storeFile(path, operation);
           stored.set(path, piece);
-          await early.closed(at, piece);
+          await early.closed(pieceIndex, piece);
         },
       };
       const { pieces, ...details } = await format.cut(file.absolute, request, context, release);
       if (pieces.length < 2) return { ...details, pieces: [] };
       const damage = await format.findDamage?.(file.absolute);
       if (damage) return uncut(damage);
-      const left = pieces.filter((piece): piece is string => typeof piece === 'string' && !stored.has(piece));
-      const moved = await this.#moveToStore(left, operation);
-      for (const [at, path] of left.entries()) stored.set(path, moved[at]);
+
+      const unstored = pieces.filter((piece): piece is string => typeof piece === 'string' && !stored.has(piece));
+      const moved = await this.#moveToStore(unstored, operation);
+      for (const [index, path] of unstored.entries()) stored.set(path, moved[index]);
       return {
         ...details,
         pieces: pieces.flatMap<StoredFile | PlannedPiece>((piece) =>
@@ -125,9 +134,9 @@ export class Pieces {
   extract({ absolute }: SelectedFile, piece: PlannedPiece, options: Omit<Operation, 'remark'>): Promise<StoredFile> {
     const operation = { ...options, remark: () => undefined };
     const format = this.#options.formats.find(({ pieceTypes }) => pieceTypes.includes(piece.type));
-    return this.#inFolder(piece.bytes, operation, async (context) => {
+    return this.#inTemporaryFolder(piece.bytes, operation, async (context) => {
       assert(format?.extract !== undefined, 'a format cuts the pieces that it plans');
-      return this.#keep(await format.extract(absolute, piece, context), operation);
+      return this.#storeFile(await format.extract(absolute, piece, context), operation);
     });
   }
 
@@ -136,37 +145,37 @@ export class Pieces {
     for (const { path, hash, at, bytes } of filesOf(results)) {
       const blob = bytes > 0 && this.#formatOf(path) === textFormat ? await this.#options.store.pathOf(hash) : null;
       if (blob === null) continue;
-      const start = await buffer(createReadStream(blob, { start: at, end: at + Math.min(bytes, 4_096) - 1 }));
+      const start = await buffer(createReadStream(blob, { start: at, end: at + Math.min(bytes, sniffedBytes) - 1 }));
       if (!canConcatenate(path, start)) return false;
     }
     return true;
   }
 
-  /** Verifies the results of some tasks, by their indexes, so that the join need not. */
+  /** Verifies the results of some tasks, given by task index, so that the join does not have to. */
   async check(
     results: ReadonlyMap<number, readonly StagedEntry[]>,
     split: SplitFile,
     signal: AbortSignal,
   ): Promise<void> {
-    const all = [...results].flatMap(([task, entries]) =>
+    const allParts = [...results].flatMap(([task, entries]) =>
       filesOf(entries).map((file) => ({
         file,
         name: partName(file),
         at: pieceOfTask(task - split.first, split.firstPieceAt),
       })),
     );
-    for (const [path, parts] of Map.groupBy(all, ({ file }) => file.path)) {
+    for (const [path, parts] of Map.groupBy(allParts, ({ file }) => file.path)) {
       const format = this.#formatOf(path);
       if (format.check === undefined) continue;
       const files = parts.map(({ file }) => file);
-      await this.#inFolder(totalFileBytes(files), { signal, remark: () => undefined }, async (context) => {
+      await this.#inTemporaryFolder(totalFileBytes(files), { signal, remark: () => undefined }, async (context) => {
         await this.#unpack(files, context.folder);
         await format.check?.(parts, split, context);
       });
     }
   }
 
-  /** Writes results to the folder `outside` the home in which they will be joined, unless they are there already. */
+  /** Writes results to `outside`, the folder outside Skein's home in which they will be joined. Skips those that are there already. */
   async spill(results: readonly StagedEntry[], outside: string): Promise<void> {
     // Not recursive: the results folder above it may just have been renamed.
     await mkdir(toFsPath(outside)).catch((error: NodeJS.ErrnoException) => {
@@ -180,8 +189,8 @@ export class Pieces {
   }
 
   /**
-   * Joins the results that have the same path, in the order given. Any other entry is passed on as it is. With a folder
-   * `outside` the home, large joined files stay there and are only referenced.
+   * Joins the results that have the same path, in the order given. Any other entry is returned unchanged. If `outside` names a folder
+   * outside Skein's home, the join happens there, and large joined files stay there and are only referenced by the store.
    */
   async join(
     results: readonly StagedEntry[],
@@ -197,24 +206,27 @@ export class Pieces {
         joined.push(...entries.slice(0, 1));
         continue;
       }
-      const whole = `whole${joined.length}${plainExtension(path)}`;
+      const joinedName = `whole${joined.length}${plainExtension(path)}`;
       const joinIn = async (context: FormatContext): Promise<void> => {
-        const target = join(context.folder, whole);
+        const target = join(context.folder, joinedName);
         await removeFile(target);
         if (second === undefined) await copyFile(join(context.folder, partName(first)), target);
-        else await this.#formatOf(path).join(files.map(partName), whole, split, context);
+        else await this.#formatOf(path).join(files.map(partName), joinedName, split, context);
         joined.push({
           ...first,
-          ...(await this.#keep(target, operation, outside !== undefined)),
+          ...(await this.#storeFile(target, operation, outside !== undefined)),
           modifiedMs: this.#options.clock.wall(),
         });
       };
-      if (outside !== undefined) await this.spill(files, outside).then(() => this.#in(outside, operation, joinIn));
-      else
-        await this.#inFolder(2 * totalFileBytes(files), operation, async (context) => {
+      if (outside === undefined) {
+        await this.#inTemporaryFolder(2 * totalFileBytes(files), operation, async (context) => {
           await this.#unpack(files, context.folder);
           await joinIn(context);
         });
+      } else {
+        await this.spill(files, outside);
+        await this.#runIn(outside, operation, joinIn);
+      }
     }
     return joined;
   }
@@ -228,9 +240,9 @@ export class Pieces {
     return this.#options.formats.find((format) => format.matches(path)) ?? textFormat;
   }
 
-  async #keep(path: string, { hold, signal }: Operation, isOutside = false): Promise<StoredFile> {
+  async #storeFile(path: string, { hold, signal }: Operation, isOutside = false): Promise<StoredFile> {
     const { store } = this.#options;
-    const files = await this.#select([path]);
+    const files = await this.#statFiles([path]);
     const options = { hold, signal, mayMove: true };
     if (isOutside && files[0] !== undefined && files[0].bytes > pieceBytes)
       return unwrapResult(await store.reference(files[0], options));
@@ -240,18 +252,18 @@ export class Pieces {
   }
 
   async #moveToStore(paths: readonly string[], { hold, signal }: Operation): Promise<readonly StoredFile[]> {
-    return unwrapResult(await this.#options.store.stage(await this.#select(paths), { hold, signal, mayMove: true }));
+    return unwrapResult(await this.#options.store.stage(await this.#statFiles(paths), { hold, signal, mayMove: true }));
   }
 
-  async #select(paths: readonly string[]): Promise<readonly SelectedFile[]> {
+  async #statFiles(paths: readonly string[]): Promise<readonly SelectedFile[]> {
     const stats = await this.#options.store.statReader.stat(paths);
-    return paths.map((path, at) => {
-      if (stats[at]?.type === 'file') return toSelectedFile('', path, stats[at]);
+    return paths.map((path, index) => {
+      if (stats[index]?.type === 'file') return toSelectedFile('', path, stats[index]);
       throw failureError('not-found', msg('disk.pathMissing', { path }));
     });
   }
 
-  async #inFolder<Value>(
+  async #inTemporaryFolder<Value>(
     bytes: number,
     operation: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,
@@ -261,10 +273,10 @@ export class Pieces {
     await store.ensureSpaceFor(bytes);
     await mkdir(home, { recursive: true, mode: 0o700 });
     const folder = await makeTemporaryFolder('split', home);
-    return this.#in(folder, operation, work).finally(() => removeTree(folder));
+    return this.#runIn(folder, operation, work).finally(() => removeTree(folder));
   }
 
-  async #in<Value>(
+  async #runIn<Value>(
     folder: string,
     { remark, signal }: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,

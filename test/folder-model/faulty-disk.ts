@@ -1,6 +1,6 @@
 /**
- * Stands between Skein and the real disk. It runs the file worker in this thread, imitates other systems and disks, and lets the model
- * act between any two system calls.
+ * Intercepts the file system calls of the code under test. It runs the file worker in this thread, imitates other systems and disks, and
+ * lets the model inject a fault or a user's action between any two system calls.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -16,6 +16,7 @@ export interface DiskKind {
   /** Whether files can be exchanged atomically. Only then may the user save a file between its check and its rename. */
   readonly hasExchange: boolean;
   readonly hasLinks: boolean;
+  /** Whether the folder is on the same disk as Skein's home. */
   readonly isHomesDisk: boolean;
   readonly ignoresCase: boolean;
 }
@@ -61,13 +62,13 @@ export function spelled(path: string): string {
   const folder = spelled(posix.dirname(path));
   const name = posix.basename(path);
   const names = realFs.statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? realFs.readdirSync(folder) : [];
-  return posix.join(folder, names.find((each) => each.toLowerCase() === name.toLowerCase()) ?? name);
+  return posix.join(folder, names.find((entry) => entry.toLowerCase() === name.toLowerCase()) ?? name);
 }
 
 const needSpace = new Set(['open', 'mkdir', 'link', 'symlink', 'copyFile', 'writeFile']);
 const needClosedFiles = new Set(['rename', 'renameat2', 'rm', 'truncate']);
 
-/** Throws the error that this call meets, if any. */
+/** Lets the model act before a call that writes, and throws the error of any fault that is active. */
 function beforeWrite(call: string, paths: readonly string[]): void {
   if (paths.some(isInFolder)) disk.onMoment({ kind: 'call', call, paths: disk.operation });
   const [first = '', second = first] = paths;
@@ -110,8 +111,9 @@ export async function interceptDisk(): Promise<void> {
   }
   const { createReadStream } = fs;
   fs.createReadStream = (path, options) => createReadStream(spelled(String(path)), options);
-  // The model's crashes are those of the process, which lose nothing that was written.
-  fs.fsyncSync = fs.fdatasyncSync = () => undefined;
+  // The model simulates crashes of the process, not power cuts, so syncing is unnecessary.
+  fs.fsyncSync = () => undefined;
+  fs.fdatasyncSync = () => undefined;
   await interceptHandles();
   syncBuiltinESMExports();
   interceptLibc();
@@ -126,7 +128,8 @@ async function interceptHandles(): Promise<void> {
   await using handle = await fs.promises.open(import.meta.filename);
   const prototype = Object.getPrototypeOf(handle) as Record<string, (...args: unknown[]) => Promise<unknown>>;
   const appendFile = prototype['appendFile']!;
-  prototype['sync'] = prototype['datasync'] = async () => undefined;
+  prototype['sync'] = async () => undefined;
+  prototype['datasync'] = async () => undefined;
   prototype['appendFile'] = async function (this: unknown, ...args) {
     beforeWrite('writeFile', ['a file in the home']);
     return appendFile.apply(this, args);
@@ -191,6 +194,8 @@ export function tick(probe: string): number {
     return realFs.statSync(probe).ctimeMs;
   };
   const before = touch();
-  while (touch() <= before + 0.002);
+  while (touch() <= before + 0.002) {
+    // Spin until the file system's clock has advanced.
+  }
   return before + 0.001;
 }

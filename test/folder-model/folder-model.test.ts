@@ -16,7 +16,7 @@ function runModel(...args: string[]) {
   return { ...(JSON.parse(report) as { broken: unknown; unreached: string[] }), transcript: stdout };
 }
 
-// It imitates the other systems on top of Linux's attributes and renames.
+// The model imitates the other systems on top of Linux's attributes and renames.
 describe.runIf(process.platform === 'linux')('the model of a user’s folder', () => {
   it('keeps its invariants, and reaches every rule of fateOf', () => {
     const { broken, unreached, transcript } = runModel();

@@ -1,4 +1,4 @@
-/** Jobs with generated commands, which run on a folder as a value. */
+/** Generates random jobs for the model. A command is a list of operations on a `Tree`, so the result of running it locally is known. */
 import { posix } from 'node:path';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { parentsOf } from '../../src-main/services/files/paths/relative-paths.ts';
@@ -64,7 +64,9 @@ export class JobGenerator {
     const isEachFile = form !== 'project' && taskCount > 1 && this.#chance(0.5);
     const folders = [...folder.keys()].filter((name) => folder.get(name)?.type === 'folder');
     // Tasks that read each other's files would not give the local result under any rules.
-    const shares = Array.from({ length: taskCount }, (_, task) => sent.filter((_name, at) => at % taskCount === task));
+    const shares = Array.from({ length: taskCount }, (_, task) =>
+      sent.filter((_name, index) => index % taskCount === task),
+    );
     const common = taskCount > 1 && this.#chance(0.5) ? this.#commonOperation(folder, isEachFile ? [] : sent) : null;
     const tasks = shares.map((share, index) => ({
       ownInputs: isEachFile ? share : [],
@@ -87,7 +89,7 @@ export class JobGenerator {
     };
   }
 
-  /** What all tasks do to the same files. */
+  /** Picks an operation that every task performs, on the same or related files, so that the tasks conflict. */
   #commonOperation(folder: Tree, sent: readonly string[]): (task: number) => readonly Operation[] {
     const twins = sent.filter((name) => name.endsWith('twin.txt'));
     const file = sent.length > 0 ? this.#pick(sent) : 'out.txt';
@@ -129,7 +131,7 @@ export class JobGenerator {
         return [rename(from, to), this.#chance(0.5) ? chmod(to, this.#pick([0o700, 0o644])) : this.#touch(to)];
       },
     ];
-    const alone: (() => Operation[])[] = [
+    const singleTaskChoices: (() => Operation[])[] = [
       () => [rename(this.#pick(['docs', 'photos', 'docs/old']), `folder${this.#count++}`)],
       () => [remove(this.#pick(['docs', 'photos', 'docs/old']))],
       () => [this.#append('run.log')],
@@ -138,7 +140,7 @@ export class JobGenerator {
     const ignored = filesIn(folder).filter((name) => !files.includes(name));
     const leftover = () => [this.#leaveOver(this.#pick([...ignored, 'cache.txt']))];
     if (isAlone && !files.includes('run.log')) choices.push(...Array(6).fill(() => [this.#append('run.log')]));
-    if (isAlone) choices.push(...alone);
+    if (isAlone) choices.push(...singleTaskChoices);
     if (isAlone && form === 'project') choices.push(leftover, leftover, leftover);
     return Array.from({ length: this.#pick([1, 2, 2, 3, 4]) }, () => this.#pick(choices)()).flat();
   }
@@ -170,7 +172,12 @@ export class JobGenerator {
       modifiedMs: this.#now(),
       leftover,
     } as const;
-    return { text: `find ${leftover} ${name}`, run: (tree) => void (tree.has(name) || put(tree, name, entry)) };
+    return {
+      text: `find ${leftover} ${name}`,
+      run(tree) {
+        if (!tree.has(name)) put(tree, name, entry);
+      },
+    };
   }
 
   #copy(from: string, to: string): Operation {
@@ -208,7 +215,10 @@ function put(tree: Tree, name: string, entry: TreeEntry): void {
 
 const onFile = (text: string, name: string, change: (tree: Tree, entry: TreeEntry) => unknown): Operation => ({
   text,
-  run: (tree) => void (tree.get(name)?.type === 'file' && change(tree, tree.get(name)!)),
+  run(tree) {
+    const entry = tree.get(name);
+    if (entry?.type === 'file') change(tree, entry);
+  },
 });
 
 const chmod = (name: string, mode: number): Operation =>
@@ -222,7 +232,7 @@ const link = (name: string): Operation => ({
 export const remove = (name: string): Operation => ({
   text: `remove ${name}`,
   run(tree) {
-    for (const each of [...tree.keys()]) if (each === name || isBelow(each, name)) tree.delete(each);
+    for (const path of [...tree.keys()]) if (path === name || isBelow(path, name)) tree.delete(path);
   },
 });
 
@@ -244,8 +254,8 @@ const chain = (first: string, second: string, third: string): Operation[] => [
 ];
 
 export const rotation = (names: readonly string[]): Operation[] => {
-  const all = ['tmp', ...new Set(names), 'tmp'];
-  return all.slice(1).map((name, at) => rename(name, all[at]!));
+  const sequence = ['tmp', ...new Set(names), 'tmp'];
+  return sequence.slice(1).map((name, index) => rename(name, sequence[index]!));
 };
 
 /** The folder after these operations. */

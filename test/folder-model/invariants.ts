@@ -15,7 +15,7 @@ const isRelated = (one: string, other: string): boolean =>
   fold(one) === fold(other) || isBelow(fold(one), fold(other)) || isBelow(fold(other), fold(one));
 
 export const touchedSince = (user: User, action: number): string[] =>
-  [...user.touched].flatMap(([name, at]) => (at > action ? name : []));
+  [...user.touched].flatMap(([name, lastAction]) => (lastAction > action ? name : []));
 
 /** F1. `before` is the folder before Skein acted, and `submitted` the number of the user's last action before the job. */
 export function checkNothingLost(
@@ -42,11 +42,11 @@ export function checkTidy(after: Tree): void {
   }
 }
 
-/** The lists of a notice end after five names. */
+/** Whether the summary tells the user about a path. A notice lists only its first five names, so any later name may be among the rest. */
 function isNamed(name: string, { notices, remarks }: Summary): boolean {
   const problems = notices.filter(({ kind }) => !['replaced', 'renamed', 'deleted'].includes(kind));
   const isListed = ({ names, count }: (typeof problems)[number]): boolean =>
-    names.some((each) => isRelated(each, name)) || (count > names.length && name > names.at(-1)!);
+    names.some((path) => isRelated(path, name)) || (count > names.length && name > names.at(-1)!);
   const isRemarked = (remark: string): boolean => {
     const parts = remark.includes('is in the way') ? name.split('/') : name.split('/').slice(-1);
     return parts.some((part) => fold(remark).includes(fold(part)));
@@ -63,7 +63,7 @@ export function checkLocalResult(job: SubmittedJob, before: Tree, after: Tree, s
     tasks.flatMap(({ operations }) => operations),
   );
   const wasNotSent = (name: string): boolean =>
-    [...before.keys()].some((each) => isRelated(each, name) && !sent.has(each));
+    [...before.keys()].some((path) => isRelated(path, name) && !sent.has(path));
   const unsent = new Set([...before].flatMap(([name, { inode }]) => (sent.has(name) ? [] : [inode])));
   // Tasks append in the order in which they end.
   const sorted = (entry?: TreeEntry) => entry && { ...entry, text: entry.text.split('\n').sort().join() };
@@ -73,11 +73,11 @@ export function checkLocalResult(job: SubmittedJob, before: Tree, after: Tree, s
     const isFolderForOtherTask =
       tasks.length > 1 &&
       [...local].some(
-        ([each, { type }]) => type === 'folder' && before.get(each)?.type === 'file' && isRelated(each, name),
+        ([path, { type }]) => type === 'folder' && before.get(path)?.type === 'file' && isRelated(path, name),
       );
     const isBeyondTask = isFolderForOtherTask || wasNotSent(name) || unsent.has(wanted?.inode);
     const isOneName =
-      disk.kind.ignoresCase && [...local.keys()].some((each) => each !== name && fold(each) === fold(name));
+      disk.kind.ignoresCase && [...local.keys()].some((path) => path !== name && fold(path) === fold(name));
     assert(
       isBeyondTask || isOneName || isNamed(name, summary),
       `F2: ${name} is not as after the local run, and is not named`,
@@ -98,7 +98,7 @@ function isPlainRename(name: string, entry: TreeEntry, before: Tree, local: Tree
   if (entry.type !== 'file' || entry.tag === undefined || oldName !== atob(entry.tag) || entry.text === '')
     return false;
   const hasOtherSpelling = (one: string, tree: Tree) =>
-    [...tree.keys()].some((each) => each !== one && fold(each) === fold(one));
+    [...tree.keys()].some((path) => path !== one && fold(path) === fold(one));
   if (hasOtherSpelling(oldName, local) || hasOtherSpelling(name, before)) return false;
   const isUnedited = before.get(oldName)?.text === entry.text;
   return isUnedited && !local.has(oldName) && !before.has(name) && isUnique(before) && isUnique(local);
@@ -110,11 +110,11 @@ export function checkNothingHidden(job: SubmittedJob, after: Tree, summary: Summ
   const { apply, overwrite, form } = job.generated;
   for (const difference of job.differences)
     for (const [name, entry] of difference) {
-      if (touched.some((each) => isRelated(each, name)) || isNamed(name, summary)) continue;
+      if (touched.some((path) => isRelated(path, name)) || isNamed(name, summary)) continue;
       // An input from another folder that was merely touched is no result.
       if (entry?.text === `elsewhere ${name}\n`) continue;
       const now = folded.get(fold(name));
-      const others = job.differences.flatMap((each) => [...each].filter(([other]) => fold(other) === fold(name)));
+      const others = job.differences.flatMap((changes) => [...changes].filter(([other]) => fold(other) === fold(name)));
       // Without `--apply`, `--output` and `--overwrite` let the last task win.
       if (others.length > 1 && (entry === null || (!apply && overwrite && form === 'named'))) continue;
       if (entry === null) assert(now === undefined, `F4: the deletion of ${name} is neither done nor named`);
@@ -143,7 +143,7 @@ export function checkRestored(
     (one?.type !== 'file' || Math.abs(one.modifiedMs - other!.modifiedMs) < 1);
   for (const name of differingNames(folded(before), folded(after), touched.length === 0 ? isSameFile : isSameEntry))
     assert(
-      [...touched, ...named].some((each) => isRelated(each, name) || isSavedBeside(name, after)),
+      [...touched, ...named].some((path) => isRelated(path, name) || isSavedBeside(name, after)),
       `F3: ${name} is not as it was, and is not named: ${JSON.stringify([before.get(name), after.get(name)])}`,
     );
 }

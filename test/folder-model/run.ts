@@ -25,8 +25,13 @@ const { deletionRules, resultRules } = await import('../../src-main/core/deliver
 const unreached = new Set([...resultRules, ...deletionRules]);
 for (const rule of unreached) {
   const { holds } = rule;
-  // The first rule that holds decides, so a later one is not even asked.
-  Object.assign(rule, { holds: (facts: never) => holds(facts) === true && (unreached.delete(rule) || true) });
+  // `fateOf` stops at the first rule that holds, so a rule that holds here has decided a fate.
+  const recordingHolds = (facts: never): boolean => {
+    const applies = holds(facts) === true;
+    if (applies) unreached.delete(rule);
+    return applies;
+  };
+  Object.assign(rule, { holds: recordingHolds });
 }
 
 const base = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), 'skein-folder-model-')));

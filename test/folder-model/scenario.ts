@@ -1,4 +1,4 @@
-/** One seed: several jobs on one folder, their undo and redo, and whatever disturbs them. */
+/** The scenario of one seed: several jobs on one folder, their undo and redo, and the faults and user actions that disturb them. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { FailureError } from '../../shared/domain/failure.ts';
@@ -91,7 +91,7 @@ export class Scenario {
 
   #actOnFilesOf({ differences }: SubmittedJob): void {
     this.#disturbances++;
-    this.#user.act(differences.flatMap((each) => [...each.keys()].map((name) => join(this.#folder, name))));
+    this.#user.act(differences.flatMap((difference) => [...difference.keys()].map((name) => join(this.#folder, name))));
   }
 
   async #submit(like?: SubmittedJob): Promise<Submission> {
@@ -149,18 +149,18 @@ export class Scenario {
     this.#check(submission, before, started, !job.generated.apply && this.#hasLackedRoom);
   }
 
-  /** Takes the jobs back, the latest first, for as long as the folder is known to be as the one before has left it. */
+  /** Undoes the jobs, latest first. Stops once the folder is no longer known to be as the previous job left it. */
   async #undoAll(delivered: readonly Delivered[]): Promise<void> {
-    for (const each of delivered.toReversed()) {
-      const { job, before, after, started } = each;
+    for (const delivery of delivered.toReversed()) {
+      const { job, before, after, started } = delivery;
       const hasChanged = differingNames(before, after).length > 0;
       if (this.#disturbances === 0 && hasChanged)
         assert.equal(await this.#submitter.latestChange(), job.id, 'undo without a job takes the latest change');
-      const isComplete = await this.#undo(each);
+      const isComplete = await this.#undo(delivery);
       if (!isComplete || this.#user.actions > started) return;
       if (chance(this.#random, 0.5)) continue;
       const disturbances = this.#disturbances;
-      const redone = await this.#change(each, 'apply');
+      const redone = await this.#change(delivery, 'apply');
       const isSame = differingNames(after, readTree(this.#folder)).length === 0;
       const wasFinished = (await this.#submitter.summaryOf(job)).notices.length === 0;
       if (this.#disturbances === disturbances && redone?.left.length === 0 && wasFinished && this.#disturbances === 0)
@@ -168,7 +168,7 @@ export class Scenario {
           isSame || !job.generated.apply || job.generated.namesOutsideFolder,
           'F3: apply has not taken the undo back',
         );
-      if (!(await this.#undo(each)) || this.#user.actions > started) return;
+      if (!(await this.#undo(delivery)) || this.#user.actions > started) return;
     }
   }
 
@@ -208,9 +208,9 @@ export class Scenario {
     return outcome;
   }
 
-  #check({ submitted }: Submission, before: Tree, started: number, mayLackCopies: boolean, said = ''): Tree {
+  #check({ submitted }: Submission, before: Tree, started: number, mayLackCopies: boolean, output = ''): Tree {
     const after = readTree(this.#folder);
-    this.transcript.push(`${said}\n${formatTree(after)}`);
+    this.transcript.push(`${output}\n${formatTree(after)}`);
     const undoFolder = join(this.#root, 'home', '.skein-undo');
     const copies: Tree = fs.existsSync(undoFolder) ? readTree(undoFolder) : new Map();
     invariants.checkNothingLost(this.#user, { before, after, copies }, { submitted, started, mayLackCopies });
@@ -219,22 +219,23 @@ export class Scenario {
   }
 
   /** Runs `work` amid disturbances, and again after each crash or error, as the node or the user would. */
-  async #disturbed<Value>(what: string, work: () => Promise<Value>): Promise<Value> {
-    this.transcript.push(what);
+  async #disturbed<Value>(description: string, work: () => Promise<Value>): Promise<Value> {
+    this.transcript.push(description);
     const kinds = chance(this.#random, 0.45) ? [] : this.#chooseDisturbances();
     const rate = pick(this.#random, [0.03, 0.08, 0.2]);
-    let left = pick(this.#random, [1, 2, 3]);
-    // A save that Skein has just taken out of the way is lost if a second fault strikes before it is put back.
+    let remaining = pick(this.#random, [1, 2, 3]);
+    // An operation is disturbed at most once: a user's save that Skein has just displaced is lost if a second fault
+    // comes before it is put back.
     let isOperationDisturbed = false;
     disk.onMoment = (moment) => {
       if (moment.kind === 'operation') isOperationDisturbed = false;
       if (moment.kind === 'retry') return this.#whileLocked(moment);
-      if (left === 0 || disk.hasCrashed || isOperationDisturbed) return;
+      if (remaining === 0 || disk.hasCrashed || isOperationDisturbed) return;
       const kind = this.#disturbanceAt(moment, kinds, rate);
       if (kind === null || !this.#disturb(kind, moment)) return;
       isOperationDisturbed = true;
       this.#disturbances++;
-      left--;
+      remaining--;
     };
     for (;;) {
       const result = await work().then(
@@ -287,14 +288,14 @@ export class Scenario {
 
   /** Returns false if that cannot happen at this moment. */
   #disturb(kind: Disturbance, { kind: moment, call, paths }: Moment): boolean {
-    const [path] = paths.filter((each) => each.startsWith(`${this.#folder}/`) && !each.includes('.skein-'));
+    const [path] = paths.filter(
+      (candidate) => candidate.startsWith(`${this.#folder}/`) && !candidate.includes('.skein-'),
+    );
     if (kind === 'user') {
       // Between a check and a change, only an atomic rename leaves no gap.
-      if (
-        moment === 'call' &&
-        !(disk.kind.hasExchange && (call === 'renameat2' || call === 'rename') && disk.lockedPath === null)
-      )
-        return false;
+      const isAtomicRename =
+        disk.kind.hasExchange && (call === 'renameat2' || call === 'rename') && disk.lockedPath === null;
+      if (moment === 'call' && !isAtomicRename) return false;
       this.#user.act(paths, { mayKeepTime: moment !== 'call' });
       return true;
     }
@@ -305,7 +306,10 @@ export class Scenario {
     if (kind === 'lock') disk.lockedPath = spelled(path!);
     if (kind === 'crash') disk.hasCrashed = true;
     if (kind === 'full disk') disk.isFull = true;
-    if (kind === 'full home') this.#hasLackedRoom = disk.isHomeFull = true;
+    if (kind === 'full home') {
+      disk.isHomeFull = true;
+      this.#hasLackedRoom = true;
+    }
     return true;
   }
 

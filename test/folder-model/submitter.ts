@@ -1,4 +1,7 @@
-/** The parts of a node that decide about a job's files and write them, as they ship. Only the job log and the workers are imitated. */
+/**
+ * The submitting node of the model: the real code that decides about a job's files and writes them. Only the job log
+ * and the workers are faked.
+ */
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { ok, unwrapResult } from '../../shared/domain/failure.ts';
@@ -37,7 +40,7 @@ export interface SubmittedJob extends Omit<ResultsJob, 'record'> {
 const logger = { debug() {}, info() {}, warn() {}, error() {} };
 
 export class Submitter {
-  /** For copies. */
+  /** The limit for the undo store's copies. */
   roomBytes = Infinity;
   /** Where the user runs `apply` and `undo`. */
   cwd: string;
@@ -189,9 +192,9 @@ export class Submitter {
 
   /** With `isRepeated`, as if the record that the results are delivered had been lost. */
   async deliver(job: SubmittedJob, index: number, { isRepeated = false } = {}): Promise<void> {
-    const own = await this.#withRecord(job);
-    if (own.record.delivered.has(`${index}#1`) && !isRepeated) return;
-    const { remarks } = await this.#node.placer.place(own, await this.#endedTask(own, index));
+    const resultsJob = await this.#withRecord(job);
+    if (resultsJob.record.delivered.has(`${index}#1`) && !isRepeated) return;
+    const { remarks } = await this.#node.placer.place(resultsJob, await this.#endedTask(resultsJob, index));
     if (disk.hasCrashed) return;
     job.remarks.push(...english(remarks));
     await this.#node.records.recordDelivered(job.manifest, `${index}#1`);
@@ -204,12 +207,12 @@ export class Submitter {
   }
 
   async settle(job: SubmittedJob): Promise<void> {
-    const own = await this.#withRecord(job);
-    this.#node.placer.forget(own.record);
-    await this.#node.changes.settle(own);
+    const resultsJob = await this.#withRecord(job);
+    this.#node.placer.forget(resultsJob.record);
+    await this.#node.changes.settle(resultsJob);
   }
 
-  /** What the user is told, and whether the exit code is 0. */
+  /** The job's summary, and whether its exit code is 0. */
   async summaryOf(job: SubmittedJob) {
     const { settlement } = (await this.#withRecord(job)).record;
     const notices = settlement?.notices ?? [];
@@ -257,7 +260,7 @@ export class Submitter {
       task: (id: number, index: number) => this.#jobs.get(id)?.tasks[index] ?? null,
     };
     const reject = async ({ job, attempts }: { job: number; attempts: { index: number }[] }) => {
-      for (const { index } of disk.hasCrashed ? [] : attempts) tasks.task(job, index)!.state = 'failed';
+      if (!disk.hasCrashed) for (const { index } of attempts) tasks.task(job, index)!.state = 'failed';
       return ok(null);
     };
     return { state: () => ({ tasks }), propose: reject } as never;

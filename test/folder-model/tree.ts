@@ -1,4 +1,5 @@
-/** A folder as a value, and the way to and from a real one. */
+/** `Tree`, a folder's content as an in-memory value, with functions that read it from a real folder, write it and compare it. */
+import type { Stats } from 'node:fs';
 import { posix } from 'node:path';
 import { readAttributes, writeAttributes } from '../../src-main/os/extended-attributes.ts';
 import { realFs as fs } from './faulty-disk.ts';
@@ -18,12 +19,17 @@ export type Tree = Map<string, TreeEntry>;
 
 const tagName = 'user.xdg.tags';
 
+function typeAndTextOf(path: string, stats: Stats): Pick<TreeEntry, 'type' | 'text'> {
+  if (stats.isDirectory()) return { type: 'folder', text: '' };
+  if (stats.isFile()) return { type: 'file', text: fs.readFileSync(path, 'latin1') };
+  return { type: 'link', text: fs.readlinkSync(path) };
+}
+
 export function readTree(root: string, folder = '', tree: Tree = new Map()): Tree {
   for (const name of fs.readdirSync(posix.join(root, folder)).sort()) {
     const path = posix.join(root, folder, name);
     const stats = fs.lstatSync(path);
-    const type = stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : 'link';
-    const text = type === 'folder' ? '' : type === 'file' ? fs.readFileSync(path, 'latin1') : fs.readlinkSync(path);
+    const { type, text } = typeAndTextOf(path, stats);
     const tag = readAttributes(path)[tagName];
     const entry = { type, text, tag, mode: stats.mode & 0o777, modifiedMs: stats.mtimeMs, inode: stats.ino } as const;
     tree.set(posix.join(folder, name), entry);

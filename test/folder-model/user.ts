@@ -1,4 +1,4 @@
-/** The person who works in the folder while Skein does. */
+/** The simulated user, who saves, renames and deletes files while Skein works in the folder, and remembers which lines must not be lost. */
 import { posix } from 'node:path';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { chance, pick } from '../simulator/random-streams.ts';
@@ -40,12 +40,15 @@ export class User {
     if (fs.existsSync(`${this.#folder}/data.db`)) add('data.db-wal', 'file', this.#newLine(), fileModes);
   }
 
-  /** Prefers the `likely` paths, which Skein is about to use. A file's time can be kept only if Skein has not just checked it. */
+  /**
+   * Changes one file, preferably among the `likely` paths that Skein is about to use. `mayKeepTime` allows an edit that
+   * preserves the file's time.
+   */
   act(likely: readonly string[], { mayKeepTime = true } = {}): void {
     const before = readTree(this.#folder);
     const wanted = likely.flatMap((path) => (path.startsWith(`${this.#folder}/`) ? this.#nameOf(spelled(path)) : []));
-    const isOwn = (name: string): boolean => !name.includes('.skein-') && before.get(name)?.type !== 'folder';
-    const candidates = [wanted.filter(isOwn), filesIn(before).filter(isOwn), ['note.txt']].filter(
+    const isUsersFile = (name: string): boolean => !name.includes('.skein-') && before.get(name)?.type !== 'folder';
+    const candidates = [wanted.filter(isUsersFile), filesIn(before).filter(isUsersFile), ['note.txt']].filter(
       ({ length }) => length,
     );
     const name = pick(this.#random, candidates[chance(this.#random, 0.85) ? 0 : 1] ?? candidates[0]!);
@@ -58,16 +61,16 @@ export class User {
     this.#record(`user: ${way} ${name}`);
     this.#carryOut(way, name);
     const left = userLinesIn(textsIn(readTree(this.#folder)));
-    // Of a line that was in several files, the user may have removed the one that counted.
+    // If a line was in several files, the user may have removed the last copy that Skein was to keep, so it is no longer tracked.
     for (const line of userLinesIn([before.get(name)?.text ?? '']))
       if (way !== 'rename' || !left.has(line)) this.lines.delete(line);
   }
 
   #renameFolder(name: string): void {
     // Skein's temporary files would move along, out of its sight.
-    if ([...readTree(this.#folder, name).keys()].some((each) => each.includes('.skein-'))) return;
+    if ([...readTree(this.#folder, name).keys()].some((entry) => entry.includes('.skein-'))) return;
     const newName = `moved-${++this.actions}`;
-    for (const each of [name, newName]) this.touched.set(each, this.actions);
+    for (const entry of [name, newName]) this.touched.set(entry, this.actions);
     this.#record(`user: rename the folder ${name}`);
     fs.renameSync(posix.join(this.#folder, name), posix.join(this.#folder, newName));
   }

@@ -13,25 +13,28 @@ export function withAwaitedJobs({
   host,
   tasks,
 }: Services): Services & { readonly wasAwaited: (job: number) => boolean } {
-  const jobs = new Map<Frames, number>();
+  /** The job of each watch that a command has open. */
+  const watched = new Map<Frames, number>();
   /** The latest jobs whose end a command has seen. */
   const seenEnding: number[] = [];
   async function* track(frames: Frames): Frames {
     try {
       for await (const frame of frames) {
-        jobs.set(frames, frame.view.job.id);
-        if (frame.view.job.endedAt !== null && seenEnding.push(frame.view.job.id) > rememberedMax) seenEnding.shift();
+        const { id, endedAt } = frame.view.job;
+        watched.set(frames, id);
+        if (endedAt !== null) seenEnding.push(id);
+        if (seenEnding.length > rememberedMax) seenEnding.shift();
         yield frame;
       }
     } finally {
-      jobs.delete(frames);
+      watched.delete(frames);
     }
   }
   return {
-    wasAwaited: (job) => [...jobs.values(), ...seenEnding].includes(job),
+    wasAwaited: (job) => [...watched.values(), ...seenEnding].includes(job),
     host: {
       ...host,
-      process: async (...call) => ({ ...(await host.process(...call)), awaitedJobs: [...new Set(jobs.values())] }),
+      process: async (...call) => ({ ...(await host.process(...call)), awaitedJobs: [...new Set(watched.values())] }),
     },
     tasks: {
       ...tasks,

@@ -18,7 +18,10 @@ interface DeleteDependencies {
   readonly delivery: ResultDelivery;
 }
 
-/** Only the submitter knows whether the results have arrived, so only it may delete a job. Throws a FailureError. */
+/**
+ * Deletes a job from its log. Only the submitter may do that, because only it knows whether the results have arrived.
+ * Throws a FailureError.
+ */
 export async function deleteJob(
   peer: DeleteDependencies,
   { id, submitter, endedAt }: Job,
@@ -45,21 +48,23 @@ async function removeOutput(home: SwarmHome, jobs: ReadonlySet<JobId>): Promise<
 
 /** Deletes this machine's copy of the output of deleted jobs, whenever it learns of one. Returns a function that stops it. */
 export function cleanUpDeletedJobs({ replica, delivery, home, logger }: CleanUpOptions): () => void {
-  let known = new Set<JobId>();
+  let cleanedUp = new Set<JobId>();
   const cleanUp = async (): Promise<void> => {
     const deleted = replica
       .state()
       .tasks.jobs()
       .filter(isDeleted)
       .map(({ id }) => id);
-    const fresh = new Set(deleted.filter((id) => !known.has(id)));
-    known = new Set(deleted);
-    if (fresh.size === 0) return;
+    const newlyDeleted = new Set(deleted.filter((id) => !cleanedUp.has(id)));
+    cleanedUp = new Set(deleted);
+    if (newlyDeleted.size === 0) return;
     try {
-      await Promise.all([...fresh].map((id) => delivery.discard(id))).finally(() => removeOutput(home, fresh));
+      await Promise.all([...newlyDeleted].map((id) => delivery.discard(id))).finally(() =>
+        removeOutput(home, newlyDeleted),
+      );
     } catch (error) {
       // The next clean-up tries them again.
-      for (const id of fresh) known.delete(id);
+      for (const id of newlyDeleted) cleanedUp.delete(id);
       throw error;
     }
   };

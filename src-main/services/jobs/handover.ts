@@ -1,3 +1,4 @@
+/** Before this machine is turned off or leaves the swarm, gets the files that only it has onto other machines. */
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { joined, type Text } from '../../../shared/language/message.ts';
@@ -21,8 +22,8 @@ export interface HandoverParts extends HandoverDependencies {
 }
 
 /**
- * Puts first all copies that let this machine be turned off, and waits for them. Returns a sentence for everything that
- * still needs it.
+ * Gives priority to the copies that let this machine be turned off, and waits for them. Returns a sentence for each job or
+ * set of files that still needs this machine.
  */
 export async function handOverCopies(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<Text[]> {
   const stranded = await passOn(peer, clock, signal);
@@ -52,25 +53,29 @@ export async function handOverForGood(
   }
 }
 
+/** Gets inputs, results, checkpoints and messages copied to other machines. Returns the copies that exist only here even so. */
 async function passOn(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<readonly Copy[]> {
   const { replicator, resultForwarder } = peer;
-  let hurriedAt = -Infinity;
-  const hurryWhile = async (isPending: () => boolean): Promise<void> => {
-    do {
-      if (clock.now() - hurriedAt < hurryIntervalMs || dependentJobs(peer).length === 0) continue;
-      hurriedAt = clock.now();
-      replicator.hurry();
-      peer.copyDelays.endAll();
-    } while (isPending() && (await pause(clock, pollMs, signal)));
-  };
   const passSets = () => resultForwarder.flush().then(() => replicator.handOver(signal));
-  const inputs = hurryWhile(() => dependentJobs(peer).some(({ state }) => state === 'copying'));
-  await Promise.all([inputs, passSets()]);
+  await Promise.all([hurryInputCopies(peer, clock, signal), passSets()]);
   // Running tasks may have left more in the meantime.
   return passSets();
 }
 
-/** The jobs that would wait for this machine. Its own are abandoned if it leaves the swarm. */
+/** Keeps asking other machines to copy inputs at once, until no copy is in progress or `signal` aborts. */
+async function hurryInputCopies(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<void> {
+  const isCopying = (): boolean => dependentJobs(peer).some(({ state }) => state === 'copying');
+  let hurriedAt = -Infinity;
+  do {
+    if (clock.now() - hurriedAt >= hurryIntervalMs && dependentJobs(peer).length > 0) {
+      hurriedAt = clock.now();
+      peer.replicator.hurry();
+      peer.copyDelays.endAll();
+    }
+  } while (isCopying() && (await pause(clock, pollMs, signal)));
+}
+
+/** The jobs that would wait for this machine. Its own jobs do not count if it leaves the swarm, since they are abandoned. */
 function dependentJobs(peer: HandoverParts) {
   return [...peer.replica.state().tasks.records()].flatMap((job) => {
     const status = holderStatus(peer, job) ?? (peer.replicator.isLeaving ? undefined : handoverStatus(peer, job));
@@ -78,6 +83,7 @@ function dependentJobs(peer: HandoverParts) {
   });
 }
 
+/** Describes the files of which this machine has the only copy, with one sentence per job and kind. */
 function describeOnlyCopies({ membership, replicator }: HandoverParts, copies: readonly Copy[]): Text[] {
   const groups = Map.groupBy(copies, ({ set }) => (set.kind === 'message' ? '' : `${set.kind} ${taskOf(set).job}`));
   const sentences = [...groups.values()].map((group) => {
@@ -90,6 +96,6 @@ function describeOnlyCopies({ membership, replicator }: HandoverParts, copies: r
       ? msg('status.onlyCopyOfCheckpoint', about)
       : msg('status.onlyCopyOfResults', about);
   });
-  const more = sentences.splice(listedSetsMax).length;
-  return more === 0 ? sentences : [...sentences, msg('node.andMore', { count: more })];
+  if (sentences.length <= listedSetsMax) return sentences;
+  return [...sentences.slice(0, listedSetsMax), msg('node.andMore', { count: sentences.length - listedSetsMax })];
 }

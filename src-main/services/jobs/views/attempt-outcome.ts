@@ -4,6 +4,7 @@ import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Task } from '../../../core/tasks/job.ts';
 
+/** By the convention of POSIX shells. A code above 128 is 128 plus the number of a signal. */
 const exitCodeMeanings: Readonly<Record<number, Text>> = {
   126: msg('status.exitNotExecutable'),
   127: msg('status.exitNotFound'),
@@ -18,13 +19,10 @@ export function formatAttemptOutcome(outcome: AttemptOutcome | null): Text {
   if (outcome === null) return '';
   switch (outcome.type) {
     case 'exited': {
-      const meaning = exitCodeMeanings[outcome.exitCode];
-      return outcome.exitCode === 0
-        ? msg('status.exitZero')
-        : msg('status.exitCode', {
-            exitCode: outcome.exitCode,
-            detail: meaning === undefined ? '' : phrase`: ${meaning}`,
-          });
+      const { exitCode } = outcome;
+      if (exitCode === 0) return msg('status.exitZero');
+      const meaning = exitCodeMeanings[exitCode];
+      return msg('status.exitCode', { exitCode, detail: meaning === undefined ? '' : phrase`: ${meaning}` });
     }
     case 'signalled':
       return msg('status.signalled', { signal: outcome.signal });

@@ -31,7 +31,7 @@ export function swarmTimelineOf(
   const latest = latestAttempts(tasks, since, most);
   const columns = new Columns(membership.members().map(({ id }) => id));
   for (const { task, attempt } of latest.found) columns.add(task, attempt);
-  const job = latest.found.map((each) => each.job);
+  const job = latest.found.map((found) => found.job);
   return {
     since: Math.min(latest.since, now),
     isWhole: latest.since === since,
@@ -41,6 +41,7 @@ export function swarmTimelineOf(
   };
 }
 
+/** Collects attempts as one array per field, which keeps a large timeline small. Machines are referred to by index. */
 class Columns {
   readonly attempts: Timeline['attempts'] = {
     task: [],

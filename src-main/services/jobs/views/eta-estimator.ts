@@ -40,8 +40,8 @@ export class EtaEstimator {
   /** The estimated end by this machine's wall clock; null if there is no estimate. */
   endOf(job: Job): number | null {
     const { clock } = this.#options;
-    const known = this.#cache.get(job);
-    if (known !== undefined && clock.now() - known.at < cacheMs) return known.endsAt;
+    const cached = this.#cache.get(job);
+    if (cached !== undefined && clock.now() - cached.at < cacheMs) return cached.endsAt;
     const leftMs = job.endedAt === null ? this.#leftMs(job, clock.wall()) : null;
     const endsAt = leftMs === null ? null : clock.wall() + leftMs;
     this.#cache.set(job, { at: clock.now(), endsAt });
@@ -57,7 +57,8 @@ export class EtaEstimator {
   #leftMs(job: Job, now: number): number | null {
     const { tasks, progress } = this.#options;
     const typicalMs = this.#typicalMs(job);
-    const left: number[] = [];
+    // The time that each running task still needs.
+    const runningLeftMs: number[] = [];
     let { waiting } = job.counts;
     for (const node of job.where)
       for (const { key } of tasks().runningOn(node)) {
@@ -70,15 +71,15 @@ export class EtaEstimator {
         }
         const ranMs = Math.max(0, now - (attempt.startedAt ?? now));
         const { percent } = progress.of(job.id, key.index) ?? { percent: 0 };
-        if (percent >= percentMin) left.push((ranMs * (100 - percent)) / percent);
+        if (percent >= percentMin) runningLeftMs.push((ranMs * (100 - percent)) / percent);
         else if (typicalMs === null) return null;
-        else left.push(Math.max(typicalMs - (now - slotTakenAt(attempt)), lateShare * ranMs));
+        else runningLeftMs.push(Math.max(typicalMs - (now - slotTakenAt(attempt)), lateShare * ranMs));
       }
 
     // There is no estimate without a running task, or for waiting tasks whose duration is unknown.
-    if (left.length === 0 || (waiting > 0 && typicalMs === null)) return null;
-    const work = left.reduce((sum, ms) => sum + ms, waiting * (typicalMs ?? 0));
-    return Math.max(work / left.length, ...left);
+    if (runningLeftMs.length === 0 || (waiting > 0 && typicalMs === null)) return null;
+    const workMs = runningLeftMs.reduce((sum, ms) => sum + ms, waiting * (typicalMs ?? 0));
+    return Math.max(workMs / runningLeftMs.length, ...runningLeftMs);
   }
 
   /** How long a task of this job typically occupies a slot, including file transfers. */
@@ -94,7 +95,8 @@ export class EtaEstimator {
       sum += attempt.endedAt - slotTakenAt(attempt);
       ended += 1;
     }
-    return ended < Math.min(samplesMin, taskCount - 1) || ended === 0 ? null : sum / ended;
+    const hasEnoughSamples = ended > 0 && ended >= Math.min(samplesMin, taskCount - 1);
+    return hasEnoughSamples ? sum / ended : null;
   }
 }
 
@@ -113,8 +115,7 @@ export function formatJobTimeLeft(leftMs: number): Text {
   const minutes = Math.ceil(leftMs / minuteMs);
   if (leftMs < hourMs)
     return msg('status.minutesLeft', { minutes: minutes < 10 ? minutes : 5 * Math.ceil(minutes / 5) });
-  const halves = Math.ceil(leftMs / (hourMs / 2));
-  return halves < 20
-    ? msg('status.hoursLeft', { hours: halves / 2 })
-    : msg('status.hoursLeft', { hours: Math.ceil(halves / 2) });
+  const halfHours = Math.ceil(leftMs / (hourMs / 2));
+  const hours = halfHours / 2;
+  return msg('status.hoursLeft', { hours: hours < 10 ? hours : Math.ceil(hours) });
 }

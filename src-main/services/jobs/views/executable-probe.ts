@@ -1,3 +1,4 @@
+/** Finds out which workers have a job's executables before any task has tried them, for previews, warnings and placement. */
 import { awaitsConsent } from '../../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../../shared/domain/job-requirements.ts';
@@ -30,13 +31,14 @@ export interface OutlookDependencies {
 }
 
 /**
- * Probes which workers have the executables that a job needs. `first` holds the placeholder values of one of its tasks.
- * With `isUrgent`, no other machine is asked if this one has them. `missing` is what a closer test has found.
+ * Probes which workers have the executables that a job needs. `sample` holds the placeholder values of one of its tasks.
+ * With `isUrgent`, no other machine is asked if this one has them. `missing` lists the programs that an earlier check found
+ * to be missing or unsuitable on each machine.
  */
 export async function probePlacementOutlook(
   peer: OutlookDependencies,
   spec: JobSpec,
-  first: PlaceholderValues | undefined,
+  sample: PlaceholderValues | undefined,
   {
     isUrgent = false,
     missing = new Map(),
@@ -47,31 +49,34 @@ export async function probePlacementOutlook(
   const job = { spec, submitter: peer.self, rejectedBy: new Map<NodeId, string>(), lacking, where };
   if (spec.environment !== undefined) return job;
   for (const [node, { length }] of missing) if (length > 0) lacking.add(node);
-  const isKnown = peer.replica.state().levels.can.executableQueries && spec.env['PATH'] === undefined;
+
+  // A job with its own PATH may find other executables than a probe would.
+  const canProbe = peer.replica.state().levels.can.executableQueries && spec.env['PATH'] === undefined;
   const [program = ''] = spec.argv;
-  const own =
-    first !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, first)
-      ? [{ type: 'program', program, wanted: null } as const]
-      : [];
-  const needed = [...own, ...executableRequirements(spec.needs ?? [])];
-  if (!isKnown || needed.length === 0) return job;
-  if (
-    isUrgent &&
-    lacking.size === 0 &&
-    (await probeRequiredExecutables(peer.programQueries, needed, [peer.self])).get(peer.self) === true
-  )
-    return job;
+  const runsInstalled = sample !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, sample);
+  const ofCommand = runsInstalled ? [{ type: 'program', program, wanted: null } as const] : [];
+  const needed = [...ofCommand, ...executableRequirements(spec.needs ?? [])];
+  if (!canProbe || needed.length === 0) return job;
+
+  if (isUrgent && lacking.size === 0) {
+    const localAnswer = await probeRequiredExecutables(peer.programQueries, needed, [peer.self]);
+    if (localAnswer.get(peer.self) === true) return job;
+  }
+
   // No owner should be asked to approve a program that their machine does not have.
-  const able = workersOf(peer).filter((worker) => {
+  const eligible = workersOf(peer).filter((worker) => {
     const why = whyIneligible(job, worker);
     return why === null || awaitsConsent(why);
   });
   const answers = await probeRequiredExecutables(
     peer.programQueries,
     needed,
-    able.map(({ node }) => node),
+    eligible.map(({ node }) => node),
   );
-  for (const [node, has] of answers) (has ? where : lacking).add(node);
+  for (const [node, hasAll] of answers) {
+    if (hasAll) where.add(node);
+    else lacking.add(node);
+  }
   return job;
 }
 
@@ -93,11 +98,11 @@ export async function missingExecutables(
  * is known to be unsuitable.
  */
 export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly Text[] {
-  const prospect = findUnmetRequirements(peer, job);
-  if (prospect !== null)
-    return [phrase`${prospect.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${prospect.words}.`];
-  const words = describeExecutableAvailability(job, workersOf(peer));
-  return words === '' ? [] : [msg('placement.jobStatus', { state: words })];
+  const unmet = findUnmetRequirements(peer, job);
+  if (unmet !== null)
+    return [phrase`${unmet.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${unmet.words}.`];
+  const availability = describeExecutableAvailability(job, workersOf(peer));
+  return availability === '' ? [] : [msg('placement.jobStatus', { state: availability })];
 }
 
 /**
@@ -108,11 +113,13 @@ export function machinesToSkip(peer: OutlookDependencies, job: PlacementOutlook)
   if (job.spec.eachMachine === true) return undefined;
   const workers = workersOf(peer);
   const lacking = workers.filter(({ node }) => job.lacking.has(node));
-  const isNowhere = !workers.some((worker) => whyIneligible(job, worker) === null);
+  const hasNoEligibleWorker = !workers.some((worker) => whyIneligible(job, worker) === null);
   const isFree = (worker: Worker): boolean =>
     hasCapacityFor(job, worker, peer.replica.state().tasks.takenOn(worker.node));
-  const unasked = lacking.filter((worker) => !awaitsConsent(whyIneligible({ ...job, lacking: new Set() }, worker)));
-  const left = isNowhere ? (unasked.find(isFree) ?? unasked[0] ?? lacking[0]) : undefined;
-  const nodes = lacking.flatMap(({ node }) => (node === left?.node ? [] : [node]));
+  const withoutApproval = lacking.filter(
+    (worker) => !awaitsConsent(whyIneligible({ ...job, lacking: new Set() }, worker)),
+  );
+  const reporter = hasNoEligibleWorker ? (withoutApproval.find(isFree) ?? withoutApproval[0] ?? lacking[0]) : undefined;
+  const nodes = lacking.map(({ node }) => node).filter((node) => node !== reporter?.node);
   return nodes.length === 0 ? undefined : nodes;
 }

@@ -36,63 +36,84 @@ export interface ExplainDependencies extends OutlookDependencies, StatusSources 
 }
 
 /** Explains the state of a job or task, with a verdict for each machine and the history of attempts. */
-export async function explain(peer: ExplainDependencies, known: Job, index: number | null): Promise<Explanation> {
-  const job = await withProbedExecutables(peer, known);
-  const state = peer.replica.state();
+export async function explain(peer: ExplainDependencies, logged: Job, index: number | null): Promise<Explanation> {
+  const job = await withProbedExecutables(peer, logged);
+  const { tasks } = peer.replica.state();
   const view = placementOf(peer, job);
-  const task = state.tasks.task(job.id, index ?? 0);
-  const single = task !== null && (index !== null || job.taskCount === 1);
-  const asking = single ? narrowJobToTask(job, task.index) : asFirstWaiting(peer, job);
+  const task = index !== null || job.taskCount === 1 ? tasks.task(job.id, index ?? 0) : null;
+  const narrowed = task === null ? asFirstWaiting(peer, job) : narrowJobToTask(job, task.index);
   const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;
-  const { machines, ...placement } = single ? explainTask(view, job, task, nameOf) : explainJob(view, asking);
-  const ofJob = readJobStatus(peer, job, '');
-  const { kind, text } = single && job.taskCount > 1 ? readTaskStatus(peer, job, task) : ofJob;
-  const nodes = single ? task.attempts.filter(isOpen).map(({ node }) => node) : ofJob.activeOn;
-  const toContinue = kind === 'suspended' ? adviceForSuspended(peer, job, nodes) : undefined;
-  const obstacle = single && task.state !== 'waiting' ? null : decisiveObstacle(peer, asking);
-  const isAsking = obstacle?.owner === undefined && obstacle?.advice?.[0]?.action === 'approve';
-  const waiting =
-    obstacle?.advice === undefined
-      ? placement.sentence
-      : sentences(
-          isAsking ? toSentence(obstacle.reason) : msg('status.waitsBecause', { reason: obstacle.reason }),
-          toContinue === undefined ? formatAdvice(peer.self, obstacle.advice) : '',
-        );
-  // The scheduler knows only the steps in the log.
-  const isOnMachine = single ? liveTaskStates.has(task.state) : liveCount(job.counts) > 0;
-  const status = kind === 'unreachable' ? phrase`${text}.` : toSentence(text);
-  const sentence =
-    isOnMachine || kind === 'delivering' || kind === 'undelivered'
-      ? sentences(status, single || job.counts.waiting === 0 ? '' : waiting, formatAdvice(peer.self, toContinue ?? []))
-      : sentences(waiting, !single && kind === 'failed' ? status : '');
-  const unschedulable = job.counts.waiting === 0 ? null : findUnmetRequirements(peer, job);
-  const unreachable = unreachableReason(peer, job, single ? task : null);
-  const why =
-    unreachable !== null
-      ? sentences(msg('status.waitsBecause', { reason: unreachable.reason }), unreachable.hint)
-      : phrase`${formatDeputyNote(peer, job)}${unschedulable === null ? '' : phrase`${toSentence(unschedulable.words)} `}${sentence}`;
-  const unavailableReason = (node: NodeId): Text | null => whyNotOn(peer, asking, node, view.workers);
+  const placement = task === null ? explainJob(view, narrowed) : explainTask(view, job, task, nameOf);
+
+  const why = explainState(peer, { job, task, narrowed }, placement.sentence);
   const { bottleneck, raceHint } = index === null ? bottleneckOf(peer, job) : {};
-  const absent = [...olderMachines(peer, job), ...sleepingMachines(peer, asking)];
+
+  const workers = placement.machines.map((machine) => {
+    const verdict = whyNotOn(peer, narrowed, machine.node, view.workers) ?? machine.verdict;
+    return {
+      node: nodeRef(peer.membership, machine.node),
+      verdict: phrase`${verdict}${formatUnsignedNote(peer, job, machine.node)}`,
+      eligible: machine.eligible,
+      doneInMs: machine.doneInMs ?? undefined,
+      distance: machine.distance ?? undefined,
+    };
+  });
+  const machines = [...workers, ...olderMachines(peer, job), ...sleepingMachines(peer, narrowed)];
+  const listed = machines.map(({ node }) => node.id);
+
   return {
     sentence: sentences(why, bottleneck, raceHint),
-    machines: [
-      ...machines.map((machine) => ({
-        node: nodeRef(peer.membership, machine.node),
-        verdict: phrase`${unavailableReason(machine.node) ?? machine.verdict}${formatUnsignedNote(peer, job, machine.node)}`,
-        eligible: machine.eligible,
-        doneInMs: machine.doneInMs ?? undefined,
-        distance: machine.distance ?? undefined,
-      })),
-      ...absent,
-      ...missingMachines(peer, job, [...machines.map(({ node }) => node), ...absent.map(({ node }) => node.id)]),
-    ],
-    history: single
-      ? taskHistory(peer, task)
-      : state.tasks
-          .tasksPage(job.id, 0, historyTasksMax)
-          .tasks.flatMap((each) => taskHistory(peer, { ...each, attempts: each.attempts.filter(isNotable) })),
+    machines: [...machines, ...missingMachines(peer, job, listed)],
+    history: task === null ? jobHistory(peer, job) : taskHistory(peer, task),
   };
+}
+
+/** The job or task to explain. */
+interface Subject {
+  readonly job: Job;
+  /** The selected task, or the only one; null if a job with several tasks is explained as a whole. */
+  readonly task: Task | null;
+  /** The job, restricted to the machines on which the task in question may run. */
+  readonly narrowed: Job;
+}
+
+/** Says what the subject does or waits for. An unreachable machine or disk takes precedence over all other reasons. */
+function explainState(peer: ExplainDependencies, subject: Subject, placementSentence: Text): Text {
+  const { job, task } = subject;
+  const unreachable = unreachableReason(peer, job, task);
+  if (unreachable !== null)
+    return sentences(msg('status.waitsBecause', { reason: unreachable.reason }), unreachable.hint);
+
+  const unmet = job.counts.waiting === 0 ? null : findUnmetRequirements(peer, job);
+  const unmetNote = unmet === null ? '' : phrase`${toSentence(unmet.words)} `;
+  return phrase`${formatDeputyNote(peer, job)}${unmetNote}${describeStatus(peer, subject, placementSentence)}`;
+}
+
+/** Combines the subject's status, why its tasks wait, and the advice that would let them continue. */
+function describeStatus(peer: ExplainDependencies, { job, task, narrowed }: Subject, placementSentence: Text): Text {
+  const jobStatus = readJobStatus(peer, job, '');
+  const { kind, text } = task !== null && job.taskCount > 1 ? readTaskStatus(peer, job, task) : jobStatus;
+  const status = kind === 'unreachable' ? phrase`${text}.` : toSentence(text);
+  const nodes = task === null ? jobStatus.activeOn : task.attempts.filter(isOpen).map(({ node }) => node);
+  const resumeAdvice = kind === 'suspended' ? adviceForSuspended(peer, job, nodes) : undefined;
+
+  let whyWaiting = placementSentence;
+  const obstacle = task === null || task.state === 'waiting' ? decisiveObstacle(peer, narrowed) : null;
+  if (obstacle?.advice !== undefined) {
+    const awaitsApproval = obstacle.owner === undefined && obstacle.advice[0]?.action === 'approve';
+    whyWaiting = sentences(
+      awaitsApproval ? toSentence(obstacle.reason) : msg('status.waitsBecause', { reason: obstacle.reason }),
+      resumeAdvice === undefined ? formatAdvice(peer.self, obstacle.advice) : '',
+    );
+  }
+
+  // The scheduler knows only the steps in the log, so for work in progress the status says more than its sentence.
+  const isOnMachine = task === null ? liveCount(job.counts) > 0 : liveTaskStates.has(task.state);
+  if (isOnMachine || kind === 'delivering' || kind === 'undelivered') {
+    const hasWaitingTasks = task === null && job.counts.waiting > 0;
+    return sentences(status, hasWaitingTasks ? whyWaiting : '', formatAdvice(peer.self, resumeAdvice ?? []));
+  }
+  return sentences(whyWaiting, task === null && kind === 'failed' ? status : '');
 }
 
 const formatDeputyNote = (peer: ExplainDependencies, job: Job): Text =>
@@ -103,15 +124,15 @@ const formatDeputyNote = (peer: ExplainDependencies, job: Job): Text =>
 /** The sleeping machines that could run the job, and whether they were woken. */
 function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
   if (job.counts.waiting === 0) return [];
-  const able = peer.waker.sleepers().filter((worker) => whyIneligible(job, worker) === null);
-  return able.map(({ node }) => ({
+  const eligible = peer.waker.sleepers().filter((worker) => whyIneligible(job, worker) === null);
+  return eligible.map(({ node }) => ({
     node: nodeRef(peer.membership, node),
     verdict: formatWakeStatus(peer, node),
     eligible: false,
   }));
 }
 
-/** A job that cannot start may be waiting for one of these. */
+/** The other members that are offline or otherwise unavailable. A job that cannot start may be waiting for one of them. */
 function missingMachines(
   peer: ExplainDependencies,
   { counts }: Job,
@@ -149,8 +170,8 @@ function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['mac
 
 /** While tasks wait, probes the machines for the job's executable: the log only knows about machines that were tried. */
 async function withProbedExecutables(peer: ExplainDependencies, job: Job): Promise<Job> {
-  const isSame = namesInBraces(job.spec.argv.slice(0, 1)).length === 0;
-  if (job.counts.waiting === 0 || !isSame) return job;
+  const isSameForAllTasks = namesInBraces(job.spec.argv.slice(0, 1)).length === 0;
+  if (job.counts.waiting === 0 || !isSameForAllTasks) return job;
   const { lacking, where } = await probePlacementOutlook(peer, job.spec, { index: 0 });
   return { ...job, lacking: new Set([...job.lacking, ...lacking]), where: new Set([...job.where, ...where]) };
 }
@@ -168,30 +189,34 @@ function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): 
   return phrase`; ${msg('status.unsignedJob', { name: nodeRef(peer.membership, job.submitter).name })}`;
 }
 
-/** A heavy job begins with many tasks that are handed back before they start. */
+/** A job that needs much memory begins with many attempts that are handed back unstarted. Its history leaves those out. */
 const isNotable = ({ outcome }: Task['attempts'][number]): boolean =>
   outcome?.type !== 'returned' || codeOf(outcome.reason) !== 'run.noMemoryYet';
 
+function jobHistory(peer: ExplainDependencies, job: Job): Text[] {
+  const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, historyTasksMax);
+  return tasks.flatMap((task) => taskHistory(peer, { ...task, attempts: task.attempts.filter(isNotable) }));
+}
+
 function taskHistory(peer: ExplainDependencies, task: Task): Text[] {
   return task.attempts.map((attempt) => {
-    const where = nodeRef(peer.membership, attempt.node).name;
-    const end =
-      attempt.endedAt === null
-        ? msg('task.notEnded')
-        : attempt.outcome?.type === 'returned'
-          ? storedText(attempt.outcome.reason)
-          : phrase`${stateName(attempt)}${attempt.outcome === null ? '' : phrase` (${formatAttemptOutcome(attempt.outcome)})`}`;
-    const what = msg('status.attemptHistory', {
+    const summary = msg('status.attemptHistory', {
       job: task.job,
       index: task.index,
       number: attempt.number,
-      where,
+      where: nodeRef(peer.membership, attempt.node).name,
       token: attempt.token,
-      end,
+      end: describeEnd(attempt),
     });
-    return joined(
-      [what, ...(attempt.reason === '' ? [] : [msg('status.chosenBecause', { reason: storedText(attempt.reason) })])],
-      ' ',
-    );
+    const choice = attempt.reason === '' ? [] : [msg('status.chosenBecause', { reason: storedText(attempt.reason) })];
+    return joined([summary, ...choice], ' ');
   });
+}
+
+function describeEnd(attempt: Task['attempts'][number]): Text {
+  const { endedAt, outcome } = attempt;
+  if (endedAt === null) return msg('task.notEnded');
+  if (outcome?.type === 'returned') return storedText(outcome.reason);
+  const detail = outcome === null ? '' : phrase` (${formatAttemptOutcome(outcome)})`;
+  return phrase`${stateName(attempt)}${detail}`;
 }

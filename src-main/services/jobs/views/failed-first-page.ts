@@ -16,12 +16,14 @@ export function failedFirstPage(
 ): Task[] {
   const groups = [failures, ...(activeNext === true ? active : [])];
   // Tasks beyond this page are not needed.
-  const first = groups.flatMap((states) =>
+  const leading = groups.flatMap((states) =>
     states.flatMap((state) => table.tasksPage(job.id, 0, offset + limit, state).tasks).sort(byIndex),
   );
-  const page = first.slice(offset, offset + limit);
-  let index = Math.max(0, offset - first.length);
-  for (const task of first.sort(byIndex)) if (task.index <= index) index += 1;
+  const page = leading.slice(offset, offset + limit);
+
+  // Find the index at which the other tasks continue, by stepping over the leading ones.
+  let index = Math.max(0, offset - leading.length);
+  for (const task of leading.sort(byIndex)) if (task.index <= index) index += 1;
   while (page.length < limit && index < job.taskCount) {
     const { tasks } = table.tasksPage(job.id, index, limit - page.length);
     page.push(...tasks.filter(({ state }) => !groups.some((states) => states.includes(state))));

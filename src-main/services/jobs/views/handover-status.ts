@@ -1,3 +1,4 @@
+/** Tells whether this machine may be turned off without stalling a job, and if not, why. */
 import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
@@ -23,38 +24,36 @@ export interface HandoverDependencies {
   readonly copyDelays: CopyDelays;
 }
 
-const needed = (why: Text): Unrendered<JobView>['handover'] => ({
+type HandoverStatus = Unrendered<JobView>['handover'];
+
+const needed = (why: Text): HandoverStatus => ({
   state: 'needed',
   words: msg('status.keepMachineOn', { why }),
 });
-const done = (): Unrendered<JobView>['handover'] => ({ state: 'done', words: msg('status.mayCloseMachine') });
+const done = (): HandoverStatus => ({ state: 'done', words: msg('status.mayCloseMachine') });
 
 /** Whether an unfinished local job would continue if this machine were shut down now. */
-export function handoverStatus(
-  peer: HandoverDependencies,
-  job: Job,
-  seen = new Set<JobId>(),
-): Unrendered<JobView>['handover'] {
-  if (
-    job.submitter !== peer.self ||
-    job.endedAt !== null ||
-    job.attended === true ||
-    peer.membership.members().length === 1
-  )
-    return undefined;
+export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new Set<JobId>()): HandoverStatus {
+  if (job.submitter !== peer.self || job.endedAt !== null || job.attended === true) return undefined;
+  if (peer.membership.members().length === 1) return undefined;
+
   const { view, stores } = peer.jobs;
   const state = peer.replica.state();
   if (!view.recordsCopies(job)) return needed(msg('status.notAllUpdated'));
-  const isAgreed = stores.of(job.id)?.owner === null;
-  if (isAgreed && !hasMajorityWithout(peer, peer.self)) return needed(msg('status.neededForMajority'));
+  const isInConsensusLog = stores.of(job.id)?.owner === null;
+  if (isInConsensusLog && !hasMajorityWithout(peer, peer.self)) return needed(msg('status.neededForMajority'));
+
   for (const { job: id } of jobDependenciesOf(job.spec)) {
-    const before = state.tasks.job(id);
-    const handover = before === null || seen.has(id) ? undefined : handoverStatus(peer, before, seen.add(id));
-    if (handover && handover.state !== 'done') return handover;
+    const dependency = state.tasks.job(id);
+    if (dependency === null || seen.has(id)) continue;
+    seen.add(id);
+    const status = handoverStatus(peer, dependency, seen);
+    if (status !== undefined && status.state !== 'done') return status;
   }
+
   const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
   const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
-  if (hasAllStarted && !runsHere && (isAgreed || !traitsOf(job.spec).isExclusive)) return done();
+  if (hasAllStarted && !runsHere && (isInConsensusLog || !traitsOf(job.spec).isExclusive)) return done();
   const lock = job.spec.lock === null ? null : state.locks.get(job.spec.lock);
   if (!hasAllStarted && lock !== null && holdsLockAgainst(peer.self, lock, job.id))
     return needed(msg('status.holdsAwaitedLock', { lock: lock.name }));
@@ -69,27 +68,30 @@ export const holdsLockAgainst = (machine: NodeId, { holders }: Lock, job: JobId)
   holders.some(({ node, owner }) => node === machine && !owner.startsWith(`attempt:${job}.`));
 
 /** Whether another machine's job, whose submitter is away, would continue without this machine's copy of its inputs. */
-export function holderStatus(peer: HandoverDependencies, job: Job): Unrendered<JobView>['handover'] {
+export function holderStatus(peer: HandoverDependencies, job: Job): HandoverStatus {
   const tasks = job.copies.get(peer.self)?.tasks ?? 0;
   return tasks === 0 || peer.jobs.view.isSubmitterPresent(job) ? undefined : copyStatus(peer, job, tasks);
 }
 
+/** Whether another machine has the inputs of the job's first `tasks` tasks, or how far its copy has got. */
 function copyStatus(
   { self, jobs: { view }, replica, membership, copyDelays }: HandoverDependencies,
   job: Job,
   tasks: number,
-): Unrendered<JobView>['handover'] {
+): HandoverStatus {
   const candidate = inputReplicaCandidates(job, view, replica.state()).find((node) => node !== self);
   if (candidate === undefined) return needed(msg('status.noDeputy'));
   if (view.copiesOf(job).some((copy) => copy.node !== self && copy.tasks >= tasks)) return done();
+
   const copy = job.copies.get(candidate);
   const { name } = nodeRef(membership, candidate);
   const { files } = job.spec;
-  const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
+  const inputBytes = files ? files.sharedBytes + files.ownBytes * job.taskCount : 0;
+  const bytesLeft = copy?.bytesLeft ?? inputBytes;
   if (copy?.error)
     return { state: 'needed', words: msg('status.inputCopyFailed', { name, error: storedText(copy.error) }) };
   // The job may have no inputs at all: only its list of tasks is still to be copied then.
-  if (!bytesLeft) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
+  if (bytesLeft === 0) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
   return {
     state: 'copying',
     bytesLeft,
@@ -101,8 +103,9 @@ function copyStatus(
 
 function hasMajorityWithout({ replica, jobs }: HandoverDependencies, absent: NodeId): boolean {
   const { config } = replica.status();
-  const others = jobs.view.workers().filter(({ node }) => node !== absent);
-  return (
-    config !== null && others.filter(({ node }) => findVoter(config, node) !== undefined).length >= quorumOf(config)
-  );
+  if (config === null) return false;
+  const otherVoters = jobs.view
+    .workers()
+    .filter(({ node }) => node !== absent && findVoter(config, node) !== undefined);
+  return otherVoters.length >= quorumOf(config);
 }

@@ -1,3 +1,4 @@
+/** Turns a step that would let a machine run a job into advice for the user: which command to run, and on which machine. */
 import type { Advice } from '../../../../shared/contract/machine-status.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { matchMachines } from '../../../../shared/domain/machine-lookup.ts';
@@ -14,11 +15,12 @@ export interface Viewpoint {
 
 const refOf = ({ worker }: Candidate): Advice['machine'] => ({ id: worker.node, name: worker.name });
 
-/** The machine on which a step is taken: this one if it may. */
+/** The machine on which a step for `target` is to be taken. This machine is preferred if it has the permission. */
 export function actorOf({ self, members }: Viewpoint, target: Candidate, { by }: Step): Candidate {
   const viewer = members.find(({ worker }) => worker.node === self) ?? target;
   if (by === 'anyone') return viewer.role === 'observer' ? target : viewer;
-  if (by !== 'admin') return by === 'manager' && viewer.role === 'admin' && target.isManaged ? viewer : target;
+  if (by === 'owner') return target;
+  if (by === 'manager') return viewer.role === 'admin' && target.isManaged ? viewer : target;
   const admins = [viewer, ...members].filter(({ role }) => role === 'admin');
   return admins.find(({ state }) => state.presence === 'online') ?? admins[0] ?? viewer;
 }
@@ -27,14 +29,14 @@ export function toAdvice(viewpoint: Viewpoint, target: Candidate, step: Step): U
   const actor = actorOf(viewpoint, target, step);
   const machines = viewpoint.members.map(refOf);
   const remote = step.by === 'manager' && actor !== target ? ['--machine', { node: target.worker.node }] : [];
-  const args =
-    step.args &&
-    [...step.args, ...remote].flatMap((arg) => (typeof arg === 'string' ? arg : argumentFor(machines, arg.node)));
+  const resolve = (arg: string | { readonly node: NodeId }) =>
+    typeof arg === 'string' ? [arg] : argumentFor(machines, arg.node);
+  const args = step.args === undefined ? undefined : [...step.args, ...remote].flatMap(resolve);
   return {
     machine: refOf(target),
     action: step.action,
     text: step.text,
-    command: args && quoteShellCommand(['skein', ...args]),
+    command: args === undefined ? undefined : quoteShellCommand(['skein', ...args]),
     runOn: refOf(actor),
   };
 }
@@ -44,7 +46,8 @@ function argumentFor(machines: readonly Advice['machine'][], node: NodeId): stri
   const name = machines.find(({ id }) => id === node)?.name;
   if (name === undefined) return [];
   const isUnique = matchMachines(machines, name).every(({ id }) => id === node);
-  return [isUnique && !/^(-|everyone$|all$)|[,:]/i.test(name) ? name : node];
+  const looksLikeSyntax = /^(-|everyone$|all$)|[,:]/i.test(name);
+  return [isUnique && !looksLikeSyntax ? name : node];
 }
 
 export const formatAdvice = (self: NodeId, advice: readonly Unrendered<Advice>[]): Text =>

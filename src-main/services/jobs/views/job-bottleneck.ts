@@ -11,19 +11,21 @@ interface BottleneckDependencies extends PhaseSources {
   readonly isOnWifi: () => boolean;
 }
 
-/** The cost model knows nothing of these, and the job's status names them. */
+/** No bottleneck is named while a task is in one of these steps. The cost model ignores them, and the job's status shows them. */
 const unmodelled: readonly TaskPhase['step'][] = ['installing', 'setting-up', 'suspended', 'unreachable'];
 
-/** What limits the job's speed, unless the text `beside` it says so already. */
-export function bottleneckOf(peer: BottleneckDependencies, job: Job, beside: Text = ''): Bottleneck {
+/** What limits the job's speed. Empty if that is unknown, or if `statusText`, which is shown next to it, says the same. */
+export function bottleneckOf(peer: BottleneckDependencies, job: Job, statusText: Text = ''): Bottleneck {
   const view = peer.jobs.view.placement();
   const record = view.tasks.record(job.id);
   const phases = [...phasesOfJob(peer, job).values()];
   const hasNotBegun = job.counts.succeeded === 0 && phases.every((phase) => kindOfPhase(phase) === 'queued');
   const isHeld = job.arranged?.held === true && job.counts.waiting > 0;
-  if (record === undefined || isHeld || hasNotBegun || phases.some(({ step }) => unmodelled.includes(step))) return {};
+  const isUnmodelled = phases.some(({ step }) => unmodelled.includes(step));
+  if (record === undefined || isHeld || hasNotBegun || isUnmodelled) return {};
+
   const found = findBottleneck(view, record, () => job.submitter === peer.self && peer.isOnWifi());
   const isRepeated =
-    codeOf(found.bottleneck) === 'placement.limitedByMemory' && containsCode(beside, 'status.memoryAllows');
+    codeOf(found.bottleneck) === 'placement.limitedByMemory' && containsCode(statusText, 'status.memoryAllows');
   return isRepeated ? {} : found;
 }

@@ -26,6 +26,7 @@ export interface JobChanges {
 export class JobListCache {
   #peer: JobViewDependencies | null = null;
   readonly #views = new Map<number, Unrendered<JobView>>();
+  /** The position in the list at which the next batch of ended jobs is rebuilt. */
   #cursor = 0;
 
   /** The current views, newest first. */
@@ -36,11 +37,12 @@ export class JobListCache {
     const from = this.#cursor >= jobs.length ? 0 : this.#cursor;
     this.#cursor = from + refreshBatchSize;
     const views = jobs.map((job, at) => {
-      const known = this.#views.get(job.id);
-      const isDue = (at >= from && at < this.#cursor) || !isDeepStrictEqual(known?.source, peer.jobInfo.sourceOf(job));
-      if (known !== undefined && isSettled(known, job) && !isDue) return known;
+      const cached = this.#views.get(job.id);
+      const isInBatch = at >= from && at < this.#cursor;
+      const isDue = isInBatch || !isDeepStrictEqual(cached?.source, peer.jobInfo.sourceOf(job));
+      if (cached !== undefined && isSettled(cached, job) && !isDue) return cached;
       const view = jobView(peer, job);
-      if (known !== undefined && isDeepStrictEqual(view, known)) return known;
+      if (cached !== undefined && isDeepStrictEqual(view, cached)) return cached;
       this.#views.set(job.id, view);
       return view;
     });
@@ -50,21 +52,21 @@ export class JobListCache {
 }
 
 /** Removes the entries that are no longer among `views`, and returns their ids. */
-function pruneMissing(known: Map<number, Unrendered<JobView>>, views: readonly Unrendered<JobView>[]): number[] {
-  const there = new Set(views.map(({ id }) => id));
-  const gone = [...known.keys()].filter((id) => !there.has(id));
-  for (const id of gone) known.delete(id);
+function pruneMissing(byId: Map<number, Unrendered<JobView>>, views: readonly Unrendered<JobView>[]): number[] {
+  const listed = new Set(views.map(({ id }) => id));
+  const gone = [...byId.keys()].filter((id) => !listed.has(id));
+  for (const id of gone) byId.delete(id);
   return gone;
 }
 
 /** Whether the job had ended when its view was built, and has neither restarted nor received results since. */
-const isSettled = (known: Unrendered<JobView>, { endedAt, refusedResults }: Job): boolean =>
-  known.endedAt !== null &&
-  known.endedAt === endedAt &&
-  known.status?.kind === known.state &&
-  known.refusedResults === refusedResults &&
-  (known.delivery?.pending ?? 0) === 0 &&
-  known.delivery?.deferred === undefined;
+const isSettled = (cached: Unrendered<JobView>, { endedAt, refusedResults }: Job): boolean =>
+  cached.endedAt !== null &&
+  cached.endedAt === endedAt &&
+  cached.status?.kind === cached.state &&
+  cached.refusedResults === refusedResults &&
+  (cached.delivery?.pending ?? 0) === 0 &&
+  cached.delivery?.deferred === undefined;
 
 /** Tracks the job views sent to one watcher, so that it only receives changes. */
 export class JobChangeTracker {

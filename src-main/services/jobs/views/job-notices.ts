@@ -1,3 +1,4 @@
+/** The remarks that are shown below a job's details, such as checkpoint ages and files that were not returned. */
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
@@ -11,8 +12,8 @@ import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import type { TaskFiles } from '../../files/copies/task-files.ts';
 
-/** Each task takes a request to every machine. */
-const tasksMax = 10;
+/** For how many tasks the checkpoint is shown. Finding one takes a request to every machine. */
+const checkpointTasksMax = 10;
 const unseenShownMax = 3;
 
 /** Says for the first unfinished tasks of a job with `--state` how much work a move would lose. */
@@ -23,7 +24,9 @@ export async function checkpointNotices(
   now: number,
 ): Promise<Text[]> {
   if (job.spec.state === undefined || !mayReadJob(job, self)) return [];
-  const begun = tasks.filter(({ state, attempts }) => state !== 'succeeded' && attempts.length > 0).slice(0, tasksMax);
+  const begun = tasks
+    .filter(({ state, attempts }) => state !== 'succeeded' && attempts.length > 0)
+    .slice(0, checkpointTasksMax);
   return Promise.all(
     begun.map(async ({ index }) => {
       const [latest] = await taskFiles.findCheckpoints({ job: job.id, index });
@@ -58,9 +61,8 @@ export function unreturnedNotices({ spec }: Job, tasks: Unrendered<JobDetail>['t
 }
 
 /** Says that a job's tasks do not get these files of its folder. */
-export const describeUnseen = (names: readonly string[]): Text =>
-  msg('submit.unseenFiles', {
-    names: [...names.slice(0, unseenShownMax).map(readableName), ...(names.length > unseenShownMax ? ['…'] : [])].join(
-      ', ',
-    ),
-  });
+export function describeUnseen(names: readonly string[]): Text {
+  const shown = names.slice(0, unseenShownMax).map(readableName);
+  if (names.length > unseenShownMax) shown.push('…');
+  return msg('submit.unseenFiles', { names: shown.join(', ') });
+}

@@ -1,3 +1,4 @@
+/** Gathers each member's settings and state from this node, so that `unschedulable-reason.ts` can say why a job cannot run. */
 import { noLimits } from '../../../../shared/domain/accept-limits.ts';
 import { sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
@@ -27,7 +28,8 @@ export function adviceForSuspended(
 ): UnschedulableReason['advice'] {
   const viewpoint = viewpointOf(peer, job, peer.jobs.view.workers());
   const target = viewpoint.members.find(({ worker }) => nodes.includes(worker.node));
-  return target && [toAdvice(viewpoint, target, shareAlways(target.worker.name))];
+  if (target === undefined) return undefined;
+  return [toAdvice(viewpoint, target, shareAlways(target.worker.name))];
 }
 
 function viewpointOf(peer: MachineFactSources, job: PlaceableJob, workers: readonly Worker[]): Viewpoint {
@@ -48,12 +50,13 @@ export function whyNotOn(
   workers: readonly Worker[],
 ): Text | null {
   const member = peer.membership.member(node);
-  const obstacles = member
-    ? obstaclesOn(job, candidateOf(peer, job, member, swarmFacts(peer, workers)), peer.clock.wall())
-    : [];
+  if (!member) return null;
+  const candidate = candidateOf(peer, job, member, swarmFacts(peer, workers));
+  const obstacles = obstaclesOn(job, candidate, peer.clock.wall());
   return obstacles.length === 0 ? null : formatObstacles(obstacles);
 }
 
+/** Describes a member by what it has reported itself, and otherwise by what the log says. */
 function candidateOf(
   peer: MachineFactSources,
   job: PlaceableJob,
@@ -81,10 +84,16 @@ function candidateOf(
     },
     state,
     role,
-    // A preview has no log yet, and the others may be out of date.
-    refusal: job.id === undefined ? null : logged ? whyIneligible(job, logged) : msg('machine.notFollowing'),
+    refusal: schedulerRefusal(job, logged),
     hasReported: report !== null,
     isManaged: peer.hints.isManaged(node) === true,
     isWakeable: Boolean(facts?.wake),
   };
+}
+
+/** Why the scheduler passes over a machine. `logged` is the machine as a worker of the job's log, if it is one. */
+function schedulerRefusal(job: PlaceableJob, logged: Worker | undefined): Text | null {
+  // A preview has no log yet, and the other logs may be out of date.
+  if (job.id === undefined) return null;
+  return logged === undefined ? msg('machine.notFollowing') : whyIneligible(job, logged);
 }

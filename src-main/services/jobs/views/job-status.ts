@@ -1,4 +1,4 @@
-/** The one status of a job, derived from those of its tasks. */
+/** Derives the status of a job, which every view shows, from the phases of its tasks. `status-facts.ts` supplies the input. */
 import { taskStatusOf, type JobStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
 import type { PendingResults } from '../../../../shared/domain/task-activity.ts';
 import type { TaskState } from '../../../../shared/domain/task.ts';
@@ -21,7 +21,7 @@ const machinesNamed = 3;
 /** Texts are empty where they do not apply. */
 export interface JobFacts extends Measurements {
   readonly state: TaskState;
-  /** Of the tasks that are on machines, the most active first. */
+  /** The phases of the tasks that are on machines, the most active first. */
   readonly phases: readonly TaskPhase[];
   /** Why its other tasks are not given to a machine. */
   readonly waitReason: Text;
@@ -52,6 +52,7 @@ const countedAs = {
   queued: 'waiting',
 } as const;
 
+/** Counts the unfinished tasks of these jobs by what they are doing. Those without a phase count as waiting. */
 export function countUnfinished(jobs: readonly Job[], phases: Iterable<TaskPhase>): JobStatus['counts'] {
   const waiting = jobs.reduce((sum, { counts }) => sum + counts.waiting + liveCount(counts), 0);
   const found = { running: 0, starting: 0, delivering: 0, suspended: 0, unreachable: 0, waiting };
@@ -77,7 +78,8 @@ export function jobStatus(job: Job, facts: JobFacts): Unrendered<JobStatus> {
       runningOn,
       activeOn,
     };
-  const kind = (facts.state === 'succeeded' ? facts.results : null) ?? taskStatusOf(facts).kind;
+  const pendingResults = facts.state === 'succeeded' ? facts.results : null;
+  const kind = pendingResults ?? taskStatusOf(facts).kind;
   return { kind, text: facts.obstacle || describeEnded(job, facts), counts, runningOn, activeOn };
 }
 
@@ -91,22 +93,22 @@ function describeUnfinished(job: Job, facts: JobFacts, counts: JobStatus['counts
   const [first] = phases;
   if (first === undefined) return waitReason || msg('status.waitingForMachine');
   if (obstacle !== '' && (job.counts.waiting === 0 || first.step === 'unreachable')) return obstacle;
+
   const { taskCount } = job;
   const done = taskCount - job.counts.waiting - liveCount(job.counts);
   const progress =
     files === null ? msg('task.doneCount', { done, taskCount }) : msg('task.percentDone', { percent: files.percent });
-  const parts =
-    first.step !== 'running'
-      ? [done === 0 ? '' : progress, describeAll(first, facts)]
-      : taskCount === 1
-        ? [describePhase(first, facts), facts.timeLeft]
-        : describeRunning(job, facts, { ...counts, done });
+  let parts: Text[];
+  if (first.step !== 'running') parts = [done === 0 ? '' : progress, describeAll(first, facts)];
+  else if (taskCount === 1) parts = [describePhase(first, facts), facts.timeLeft];
+  else parts = describeRunning(job, facts, { ...counts, done });
   const text = joined(
     parts.filter((part) => part !== ''),
     ', ',
   );
   const headline = first.step === 'installing' ? capitalized(text) : text;
-  // That the other tasks wait for these goes without saying.
+
+  // During an installation, and for the pieces of a split file, it is obvious why the other tasks wait.
   const isObvious = (first.step === 'installing' || files !== null) && obstacle === '' && job.arranged?.held !== true;
   return waitReason === '' || isObvious || taskCount === 1
     ? headline
@@ -120,12 +122,19 @@ function describeRunning(
 ): Text[] {
   const { phases, files, timeLeft, transfer } = facts;
   const setup = phases.find(({ step }) => step === 'installing' || step === 'setting-up');
-  const left = timeLeft === '' || suspended + unreachable > 0 ? '' : phrase`, ${timeLeft}`;
-  const moving = transfer === null ? '' : phrase`, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
+  const timeLeftNote = timeLeft === '' || suspended + unreachable > 0 ? '' : phrase`, ${timeLeft}`;
+  const transferNote =
+    transfer === null ? '' : phrase`, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
   return [
     files === null
-      ? msg('status.jobProgress', { done, taskCount: job.taskCount, live: running, timeLeft: left, transfer: moving })
-      : phrase`${msg('task.percentDone', { percent: files.percent })}${left}`,
+      ? msg('status.jobProgress', {
+          done,
+          taskCount: job.taskCount,
+          live: running,
+          timeLeft: timeLeftNote,
+          transfer: transferNote,
+        })
+      : phrase`${msg('task.percentDone', { percent: files.percent })}${timeLeftNote}`,
     suspended === 0 ? '' : msg('task.suspendedCount', { count: suspended }),
     unreachable === 0 ? '' : msg('task.unreachableCount', { count: unreachable }),
     setup === undefined ? '' : describeAll(setup, { ...facts, transfer: null }),
@@ -137,7 +146,7 @@ function describeAll(phase: TaskPhase, facts: JobFacts): Text {
   const { step } = phase;
   if (kindOfPhase(phase) === 'queued' && facts.memoryWait !== '') return facts.memoryWait;
   if (step === 'suspended' || step === 'unreachable') return describePhase(phase, facts);
-  const names = [...new Set(facts.phases.flatMap((each) => (each.step === step ? each.machine : [])))].sort();
+  const names = [...new Set(facts.phases.flatMap((other) => (other.step === step ? other.machine : [])))].sort();
   return describePhase({ ...phase, machine: listMachines(names) }, facts);
 }
 

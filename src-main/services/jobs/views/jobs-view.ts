@@ -1,3 +1,4 @@
+/** Builds the views of jobs, tasks and attempts that the API returns, including the reason why a job's tasks wait. */
 import type {
   AttemptView,
   Job as JobView,
@@ -7,7 +8,14 @@ import type {
 import { parsePackageFile } from '../../../../shared/domain/environment.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
-import type { Attempt, AttemptOutcome, JobManifest, JobSpec, TaskState } from '../../../../shared/domain/task.ts';
+import type {
+  Attempt,
+  AttemptOutcome,
+  JobManifest,
+  JobSpec,
+  TaskItem,
+  TaskState,
+} from '../../../../shared/domain/task.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { lockBlockerIn } from '../../../core/state-machine/state.ts';
@@ -80,6 +88,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
   const unconfirmed = unconfirmedAttempts(peer, job);
   const status = readJobStatus(peer, job, wait.reason);
   const advice = status.kind === 'suspended' ? adviceForSuspended(peer, job, status.activeOn) : wait.obstacle?.advice;
+  const isHeldAutomatically = job.arranged?.automatic === true && releaseRefusal(peer, job) !== null;
   return {
     id: job.id,
     name: job.spec.name,
@@ -95,7 +104,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
       failed: counts.failed + counts['timed-out'],
       cancelled: counts.cancelled,
     },
-    unconfirmed: unconfirmed.length || undefined,
+    unconfirmed: unconfirmed.length > 0 ? unconfirmed.length : undefined,
     extraAttempts: job.extraAttempts,
     refusedResults: job.refusedResults,
     submitter: nodeRef(peer.membership, job.submitter),
@@ -104,7 +113,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
     policy: job.spec.policy,
     priority: priorityOf(job),
     held: job.arranged?.held === true ? true : undefined,
-    heldAutomatically: (job.arranged?.automatic === true && releaseRefusal(peer, job) !== null) || undefined,
+    heldAutomatically: isHeldAutomatically ? true : undefined,
     atOnce: job.spec.atOnce,
     keepRunning: job.spec.keepRunning,
     once: job.spec.once,
@@ -152,15 +161,7 @@ export function jobDetail(
   page: TaskPage,
   manifest: JobManifest | null,
 ): Unrendered<JobDetail> {
-  const { tasks } = peer.replica.state();
-  const one = page.index === null ? null : tasks.task(job.id, page.index);
-  const isSorted = page.failedFirst && page.state === null;
-  const found =
-    page.index !== null
-      ? { tasks: one === null ? [] : [one], total: one === null ? 0 : 1 }
-      : isSorted
-        ? { tasks: failedFirstPage(tasks, job, page), total: job.taskCount }
-        : tasks.tasksPage(job.id, page.offset, page.limit, page.state);
+  const found = tasksOnPage(peer, job, page);
   const wait = waitOf(peer, job);
   // Unless each task has its own machine, all wait for the same reason.
   const waitReason = job.spec.eachMachine === true ? undefined : wait.reason;
@@ -185,6 +186,17 @@ export function jobDetail(
     tasks: found.tasks.map((task) => taskView(peer, job, task, manifest, waitReason)),
     tasksTotal: found.total,
   };
+}
+
+function tasksOnPage(peer: JobViewDependencies, job: Job, page: TaskPage): { tasks: readonly Task[]; total: number } {
+  const { tasks } = peer.replica.state();
+  if (page.index !== null) {
+    const task = tasks.task(job.id, page.index);
+    return task === null ? { tasks: [], total: 0 } : { tasks: [task], total: 1 };
+  }
+  if (page.failedFirst && page.state === null)
+    return { tasks: failedFirstPage(tasks, job, page), total: job.taskCount };
+  return tasks.tasksPage(job.id, page.offset, page.limit, page.state);
 }
 
 /** Why no machine may run the job's waiting tasks; null if one may, or if they would wait anyway. */
@@ -228,10 +240,10 @@ export interface WaitReasonDependencies extends AbsenceDependencies {
 }
 
 /** Why a job's waiting tasks could not start even with a free machine and a free lock; null if they could. */
-function whyNotReady(peer: WaitReasonDependencies, whole: Job): Text | null {
-  const job = asFirstWaiting(peer, whole);
+function whyNotReady(peer: WaitReasonDependencies, wholeJob: Job): Text | null {
+  const job = asFirstWaiting(peer, wholeJob);
   const state = peer.replica.state();
-  const unreachable = unreachableReason(peer, whole);
+  const unreachable = unreachableReason(peer, wholeJob);
   if (unreachable !== null) return unreachable.reason;
   const awaited = describeUnmetDependencies(state.tasks, job.spec);
   if (awaited !== null) return msg('status.waitsUntil', { awaited });
@@ -241,31 +253,33 @@ function whyNotReady(peer: WaitReasonDependencies, whole: Job): Text | null {
   return blame === null ? null : msg('status.waitsUntil', { awaited: blame });
 }
 
+/** Why a job waits for its lock; null if it has none or could take it. */
 function whyLocked(peer: WaitReasonDependencies, job: Job): Text | null {
-  const state = peer.replica.state();
   const { lock } = job.spec;
-  const holder = lock === null ? null : (state.locks.get(lock)?.holders[0] ?? null);
-  if (lock !== null && holder !== null && !holder.owner.startsWith(`attempt:${job.id}.`)) {
+  if (lock === null) return null;
+  const state = peer.replica.state();
+  const { holders = [], delays = [] } = state.locks.get(lock) ?? {};
+  const [holder] = holders;
+  if (holder !== undefined && !holder.owner.startsWith(`attempt:${job.id}.`)) {
     const { name } = nodeRef(peer.membership, holder.node);
     return holder.label === ''
       ? msg('status.lockHeldByMachine', { lock, name })
       : msg('status.lockHeldBy', { lock, name, label: holder.label });
   }
-  if (lock !== null && holder === null && (state.locks.get(lock)?.delays.length ?? 0) > 0) {
-    return msg('status.lockInDelay', { lock });
-  }
-  if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return msg('status.lockSerializesTasks', { lock });
-  if (lock !== null && lockBlockerIn(state, job) === 'waiter') return msg('status.lockRequestedEarlier', { lock });
+  if (holder === undefined && delays.length > 0) return msg('status.lockInDelay', { lock });
+  if (state.tasks.attemptsUnder(lock) > 0) return msg('status.lockSerializesTasks', { lock });
+  if (lockBlockerIn(state, job) === 'waiter') return msg('status.lockRequestedEarlier', { lock });
   return null;
 }
 
 /** Explains in one sentence why a job's waiting tasks are unassigned; empty if none is waiting. */
 export const whyWaiting = (peer: WaitReasonDependencies, job: Job): Text => waitOf(peer, job).reason;
 
-function waitOf(peer: WaitReasonDependencies, whole: Job): { reason: Text; obstacle: UnschedulableReason | null } {
-  const notReady = whole.counts.waiting === 0 ? '' : whyNotReady(peer, whole);
+function waitOf(peer: WaitReasonDependencies, wholeJob: Job): { reason: Text; obstacle: UnschedulableReason | null } {
+  if (wholeJob.counts.waiting === 0) return { reason: '', obstacle: null };
+  const notReady = whyNotReady(peer, wholeJob);
   if (notReady !== null) return { reason: notReady, obstacle: null };
-  const job = asFirstWaiting(peer, whole);
+  const job = asFirstWaiting(peer, wholeJob);
   const workers = workersFor(peer, job);
   const obstacle = jobObstacle(peer, job, workers);
   const locked = whyLocked(peer, job);
@@ -275,6 +289,7 @@ function waitOf(peer: WaitReasonDependencies, whole: Job): { reason: Text; obsta
   return { reason, obstacle: { ...obstacle, reason } };
 }
 
+/** Why the scheduler finds no machine for a job that is otherwise ready; empty if it is about to. */
 function whyUnplaced(
   peer: WaitReasonDependencies,
   job: Job,
@@ -284,22 +299,23 @@ function whyUnplaced(
   const state = peer.replica.state();
   const unschedulable = findUnmetRequirements(peer, job);
   if (unschedulable !== null) return unschedulable.words;
-  const program = describeExecutableAvailability(job, workers);
-  if (program !== '' && obstacle?.advice === undefined) return program;
-  const able = workers.filter((worker) => whyIneligible(job, worker) === null);
+  const availability = describeExecutableAvailability(job, workers);
+  if (availability !== '' && obstacle?.advice === undefined) return availability;
   if (obstacle !== null) return obstacle.reason;
   const reservation = describeReservation(placementOf(peer, job), job);
   if (reservation !== null) return reservation;
+
+  const eligible = workers.filter((worker) => whyIneligible(job, worker) === null);
   const taken = (worker: Worker): TaskResources => state.tasks.takenOn(worker.node);
-  if (able.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(peer, job);
+  if (eligible.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(peer, job);
   const machines = msg('status.eligibleMachines', {
-    machines: able.length === 1 ? 'machine' : msg('status.machineCount', { count: able.length }),
+    machines: eligible.length === 1 ? 'machine' : msg('status.machineCount', { count: eligible.length }),
   });
   if (waitsForMemory(placementOf(peer, job), job)) {
-    const limits = liveCount(job.counts) === 0 ? null : describeMemoryLimits(job, able);
+    const limits = liveCount(job.counts) === 0 ? null : describeMemoryLimits(job, eligible);
     return limits === null ? msg('status.memoryTaken', { machines }) : msg('status.memoryAllows', { limits });
   }
-  return able.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
+  return eligible.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
     ? msg(liveCount(job.counts) === 0 ? 'status.slotsTaken' : 'status.noMoreRoom', { machines })
     : msg('status.resourcesTaken', { machines });
 }
@@ -314,49 +330,54 @@ function taskView(
   job: Job,
   task: Task,
   manifest: JobManifest | null,
-  waitReason?: Text,
+  jobWaitReason?: Text,
 ): Unrendered<TaskView> {
   const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
-  const why =
-    task.state !== 'waiting'
-      ? ''
-      : (unreachableReason(peer, job, task)?.reason ??
-        (task.reason === ''
-          ? (waitReason ?? whyWaiting(peer, narrowJobToTask(job, task.index))) || msg('status.aboutToBeAssigned')
-          : ''));
-  // The job's status says once what holds for all its tasks.
+  const why = whyTaskWaits(peer, job, task, jobWaitReason);
+  // A reason that holds for all tasks is shown once, in the job's status.
   const isShared =
-    job.taskCount > 1 && (job.arranged?.held === true || (waitReason !== undefined && task.attempts.length === 0));
+    job.taskCount > 1 && (job.arranged?.held === true || (jobWaitReason !== undefined && task.attempts.length === 0));
   const status = readTaskStatus(peer, job, task, isShared ? '' : why);
   const worker = liveTaskStates.has(task.state) ? task.attempts.at(-1)?.node : undefined;
   const isUnconfirmed = worker !== undefined && !peer.jobs.view.isConnected(worker);
+  const isUndelivered = task.state === 'succeeded' && peer.delivery.isPending(job.id, decidingAttemptName(task));
   return {
     job: task.job,
     index: task.index,
     state: task.state,
     status,
-    unconfirmed: isUnconfirmed || undefined,
-    undelivered:
-      (task.state === 'succeeded' && peer.delivery.isPending(job.id, decidingAttemptName(task))) || undefined,
+    unconfirmed: isUnconfirmed ? true : undefined,
+    undelivered: isUndelivered ? true : undefined,
     label: item === undefined ? null : labelOf(item),
-    parameters:
-      item?.named &&
-      Object.fromEntries(
-        Object.entries(item.named).filter(
-          ([name]) =>
-            item.file === undefined ||
-            !(
-              name in pathPlaceholders('') ||
-              peer.programs.placeholders.some((each) => each.name === name) ||
-              name.startsWith('_')
-            ),
-        ),
-      ),
+    parameters: item === undefined ? undefined : parametersOf(peer, item),
     reason: why || status.text,
     progress:
       task.state === 'running' && !isUnconfirmed ? (peer.progress.of(job.id, task.index) ?? undefined) : undefined,
     attempts: task.attempts.map((attempt) => attemptView(peer, job, attempt)),
   };
+}
+
+/** Empty if the task is not waiting, or if the log has a reason of its own for it. */
+function whyTaskWaits(peer: JobViewDependencies, job: Job, task: Task, jobWaitReason: Text | undefined): Text {
+  if (task.state !== 'waiting') return '';
+  const unreachable = unreachableReason(peer, job, task);
+  if (unreachable !== null) return unreachable.reason;
+  if (task.reason !== '') return '';
+  const reason = jobWaitReason ?? whyWaiting(peer, narrowJobToTask(job, task.index));
+  return reason === '' ? msg('status.aboutToBeAssigned') : reason;
+}
+
+/** A task's named values. For a task with a file, those that Skein derives from the file are left out. */
+function parametersOf(
+  { programs }: JobViewDependencies,
+  { named, file }: TaskItem,
+): Record<string, string> | undefined {
+  if (named === undefined) return undefined;
+  const isDerived = (name: string): boolean =>
+    name in pathPlaceholders('') ||
+    programs.placeholders.some((placeholder) => placeholder.name === name) ||
+    name.startsWith('_');
+  return Object.fromEntries(Object.entries(named).filter(([name]) => file === undefined || !isDerived(name)));
 }
 
 function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Unrendered<AttemptView> {

@@ -27,7 +27,9 @@ export function latestAttempts(
   most: number,
 ): LatestAttempts {
   const latest = { since, found: [] as AttemptRef[] };
-  let trimAt = 1.25 * most;
+  // Trimming sorts the attempts, so it is done only after this many more have been found.
+  const slack = most / 4;
+  let trimAt = most + slack;
   const chunks = tasks
     .jobs()
     .filter((job) => !isDeleted(job))
@@ -41,7 +43,7 @@ export function latestAttempts(
         if ((attempt.endedAt ?? Infinity) >= latest.since) latest.found.push({ job: chunk.job, task: index, attempt });
     if (latest.found.length > trimAt) {
       keepLatest(latest, most);
-      trimAt = latest.found.length + most / 4;
+      trimAt = latest.found.length + slack;
     }
   }
   if (latest.found.length > most) keepLatest(latest, most);
@@ -51,5 +53,5 @@ export function latestAttempts(
 function keepLatest(latest: { since: number; found: AttemptRef[] }, most: number): void {
   const ends = Float64Array.from(latest.found, endOf).sort();
   latest.since = ends.at(-most) ?? latest.since;
-  latest.found = latest.found.filter((each) => endOf(each) >= latest.since);
+  latest.found = latest.found.filter((found) => endOf(found) >= latest.since);
 }

@@ -1,3 +1,4 @@
+/** Collects a member's presence, settings and work from the logs and its own reports, for the status of machines and jobs. */
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Worker } from '../../../core/tasks/placement.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -27,7 +28,7 @@ export interface KnownMachine extends MachineFacts {
   readonly slotsOffered: number | null;
 }
 
-/** What is the same for all members, so that a pass over them reads it once. */
+/** The state that is the same for all members. It is read once for a pass over them. */
 export interface SwarmFacts {
   readonly state: ReturnType<Replica['state']>;
   readonly status: ReturnType<Replica['status']>;
@@ -57,7 +58,7 @@ export function machineState(peer: MachineFactSources, node: NodeId, swarm: Swar
       mayBePaused: report === null,
       unavailable: peer.hints.unavailabilityOf(node),
     };
-  // Only its settings will be the same when the machine is back.
+  // For an absent machine only the settings are shown, since its problems may be gone when it is back.
   const hasPauseEnded = (paused?.until ?? Infinity) <= peer.clock.wall();
   return { presence, paused: hasPauseEnded ? null : paused, problem: undefined, slots, unavailable: null };
 }
@@ -66,10 +67,11 @@ export function machineState(peer: MachineFactSources, node: NodeId, swarm: Swar
 export function machineFacts(peer: MachineFactSources & PhaseSources, node: NodeId, swarm: SwarmFacts): KnownMachine {
   const state = machineState(peer, node, swarm);
   const { presence, paused, problem, slots } = state;
-  const logged = swarm.state.sessions.ofNode(node)?.capacity.slots ?? null;
+  const loggedSlots = swarm.state.sessions.ofNode(node)?.capacity.slots ?? null;
+  const currentSlots = paused === null && problem === undefined ? slots : 0;
   return {
     ...state,
-    slotsOffered: presence !== 'online' ? logged : paused === null && problem === undefined ? slots : 0,
+    slotsOffered: presence === 'online' ? currentSlots : loggedSlots,
     ...(isPresent(presence) ? workOn(peer, node, Math.max(1, slots ?? 0)) : { tasks: 0, slotsUsed: 0, returning: 0 }),
   };
 }
@@ -85,7 +87,8 @@ function presenceOf(peer: MachineFactSources, node: NodeId, swarm: SwarmFacts): 
     return hints.absenceOf(node) ?? (wasSeen ? 'unreachable' : 'never-seen');
   }
   const { outdated, coordinator } = swarm.status;
-  if (node === peer.self ? outdated !== null : hints.supportsAtMost(node) < levels.level) return 'too-old';
+  const isTooOld = node === peer.self ? outdated !== null : hints.supportsAtMost(node) < levels.level;
+  if (isTooOld) return 'too-old';
   // Without a coordinator no session opens until there is a job.
   const needsSession = coordinator !== null && peer.membership.member(node)?.role !== 'observer';
   return worker === undefined && needsSession ? 'connecting' : 'online';
@@ -94,7 +97,10 @@ function presenceOf(peer: MachineFactSources, node: NodeId, swarm: SwarmFacts): 
 const hasProcess = ({ step }: TaskPhase): boolean =>
   step === 'running' || step === 'setting-up' || step === 'suspended';
 
-/** Tasks that wait on the machine for a slot do not count. Started ones do, even if it now offers fewer slots. */
+/**
+ * Counts a machine's tasks and the slots that they use. Tasks that wait there for a slot do not count. Started ones do,
+ * even if the machine now offers fewer slots.
+ */
 function workOn(
   peer: PhaseSources,
   node: NodeId,
@@ -107,9 +113,13 @@ function workOn(
   // A log without a writer does not record that tasks end, and releases up to 0.4 do not report it.
   const isStale = open.some(({ attempt }) => peer.jobs.stores.of(attempt.key.job)?.writer === null);
   const returning = isStale && peer.hints.reportOf(node) === null ? 0 : open.length - needSlots.length;
+  const countedMax = isStale ? peer.hints.load(node)?.running : undefined;
+
   const work = { tasks: returning, slotsUsed: 0, returning };
-  for (const { attempt, phase } of needSlots.slice(0, isStale ? peer.hints.load(node)?.running : undefined)) {
-    if (!hasProcess(phase) && work.tasks > returning && work.slotsUsed + attempt.takes.slots > slots) continue;
+  for (const { attempt, phase } of needSlots.slice(0, countedMax)) {
+    const isFirst = work.tasks === returning;
+    const fits = work.slotsUsed + attempt.takes.slots <= slots;
+    if (!hasProcess(phase) && !isFirst && !fits) continue;
     work.tasks += 1;
     work.slotsUsed += attempt.takes.slots;
   }

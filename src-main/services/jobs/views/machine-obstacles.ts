@@ -1,3 +1,4 @@
+/** Lists what keeps one machine from running a job, each with the step that would remove it. */
 import type { Advice } from '../../../../shared/contract/machine-status.ts';
 import {
   noLimits,
@@ -21,6 +22,7 @@ import { machineConditions, type MachineCondition, type MachineState } from '../
 /** A job, or the preview of one, which has no id. */
 export type PlaceableJob = Parameters<typeof whyIneligible>[0] & { readonly id?: JobId };
 
+/** A member that is considered for a job. */
 export interface Candidate {
   /** With the slots and permissions that its owner has set, as far as they are known. */
   readonly worker: Worker;
@@ -34,6 +36,7 @@ export interface Candidate {
   readonly isWakeable: boolean;
 }
 
+/** Something that a person can do to remove an obstacle. */
 export interface Step extends Pick<Advice, 'action'> {
   readonly text: Text;
   /** `manager` is the machine's owner, or an admin if the machine allows management. */
@@ -51,10 +54,10 @@ export interface Obstacle {
 /** Everything that keeps a machine from running a job, in the order in which to remove it. */
 export function obstaclesOn(job: PlaceableJob, candidate: Candidate, now: number): readonly Obstacle[] {
   const { worker, state } = candidate;
-  const isOwn = worker.node === job.submitter;
-  const willing = { ...withoutOwnerPolicy(worker), slots: Math.max(1, job.spec.slots) };
-  const conditions = machineConditions(isOwn ? { ...state, unavailable: null } : state, now);
-  const byPolicy = isOwn ? [] : [...permissionObstacles(job, candidate), ...limitObstacles(job, worker)];
+  const isSubmitter = worker.node === job.submitter;
+  const unrestricted = { ...withoutOwnerPolicy(worker), slots: Math.max(1, job.spec.slots) };
+  const conditions = machineConditions(isSubmitter ? { ...state, unavailable: null } : state, now);
+  const byPolicy = isSubmitter ? [] : [...permissionObstacles(job, candidate), ...limitObstacles(job, worker)];
   const found = [
     ...conditions.map(({ kind, text }) => ({ reason: text, step: stepAgainst(kind, job, candidate) })),
     ...(worker.slots > 0 && worker.slots < job.spec.slots
@@ -62,10 +65,12 @@ export function obstaclesOn(job: PlaceableJob, candidate: Candidate, now: number
       : []),
     ...byPolicy,
   ];
+
+  // Obstacles that no setting removes, such as a missing program, replace all others.
   // The log forgets a refusal when the machine's policy changes.
   const mayForget = byPolicy.length > 0 && !job.lacking.has(worker.node);
   const unfit =
-    whyIneligible(mayForget ? { ...job, rejectedBy: new Map() } : job, willing) ??
+    whyIneligible(mayForget ? { ...job, rejectedBy: new Map() } : job, unrestricted) ??
     (found.length === 0 ? candidate.refusal : null);
   // A machine that is too old has no attributes in the log to compare with the job's requirements.
   return unfit === null || state.presence === 'too-old' ? found : [{ reason: unfit }];
@@ -89,6 +94,7 @@ function setSlots({ spec }: PlaceableJob, { name }: Worker): Step {
   return setting('set-slots', text, '--slots', String(slots));
 }
 
+/** The step that ends a machine's condition; undefined if it ends by itself. */
 function stepAgainst(kind: MachineCondition['kind'], job: PlaceableJob, candidate: Candidate): Step | undefined {
   const { name, node } = candidate.worker;
   switch (kind) {
@@ -121,8 +127,8 @@ function stepAgainst(kind: MachineCondition['kind'], job: PlaceableJob, candidat
 
 function permissionObstacles({ submitter }: PlaceableJob, { worker, role, state, hasReported }: Candidate): Obstacle[] {
   const { name, node, accepts } = worker;
-  const isKnown = hasReported || (runsTasks(role) && state.unavailable === null);
-  // `--from` replaces the list, so it has to name those who are accepted already.
+  const isAcceptListKnown = hasReported || (runsTasks(role) && state.unavailable === null);
+  // `--from` replaces the list, so it has to name the members that are accepted already.
   const members = [...(accepts.from === 'listed' ? accepts.members : []), submitter].map((id) => ({ node: id }));
   return [
     ...obstacle(runsTasks(role) ? null : msg('machine.wrongRole'), {
@@ -132,7 +138,7 @@ function permissionObstacles({ submitter }: PlaceableJob, { worker, role, state,
       args: ['peer', 'role', { node }, 'worker'],
     }),
     ...obstacle(
-      isKnown && !isAccepted(submitter, worker) ? msg('placement.submitterNotAccepted') : null,
+      isAcceptListKnown && !isAccepted(submitter, worker) ? msg('placement.submitterNotAccepted') : null,
       setting('accept', msg('machine.accept', { name }), '--from', ...members),
     ),
   ];
@@ -161,6 +167,7 @@ function limitObstacles(job: PlaceableJob, { name, node, limits = noLimits }: Wo
   ];
 }
 
+/** The step that adds the job's program to the `--only` list of a machine, or lifts the list if that would not be enough. */
 function allowProgram(work: LimitedWork, only: readonly string[], name: string): Step {
   const [program = ''] = work.spec.argv;
   // `--only` splits at commas, and reads "any" as no restriction.

@@ -1,3 +1,4 @@
+/** Views of what machines are working on and how many slots they have free. */
 import type { Peer } from '../../../../shared/contract/peers.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { runsTasks } from '../../../../shared/domain/member.ts';
@@ -39,8 +40,8 @@ export function availableWorkers(
     const { presence, unavailable, slotsOffered, slotsUsed } = machineFacts(peer, node, swarm);
     const { accepts } = peer.hints.reportOf(node) ?? swarm.workers.get(node) ?? {};
     if (presence !== 'online' || !slotsOffered || accepts === undefined || role === 'observer') return [];
-    const isOpen = node === peer.self || (runsTasks(role) && unavailable === null);
-    return isOpen && isAccepted(peer.self, { node, accepts })
+    const takesTasks = node === peer.self || (runsTasks(role) && unavailable === null);
+    return takesTasks && isAccepted(peer.self, { node, accepts })
       ? { node, slotsFree: Math.max(0, slotsOffered - slotsUsed) }
       : [];
   });
@@ -64,18 +65,16 @@ export async function assignedTasks(
   const isReachable = peer.jobs.view.isConnected(node);
   const open = attemptsOn(peer, node);
   // One task of each job comes first, so that a large job does not hide whom else the machine works for.
-  const onePerJob = [...Map.groupBy(open, ({ attempt }) => attempt.key.job).values()].flatMap((same) =>
-    same.slice(0, 1),
-  );
-  const listed = [...new Set([...onePerJob, ...open])].slice(
-    0,
-    Math.max(listedTasksMax, Math.min(listedJobsMax, onePerJob.length)),
-  );
+  const byJob = Map.groupBy(open, ({ attempt }) => attempt.key.job);
+  const onePerJob = [...byJob.values()].flatMap((ofJob) => ofJob.slice(0, 1));
+  const listedCount = Math.max(listedTasksMax, Math.min(listedJobsMax, onePerJob.length));
+  const listed = [...new Set([...onePerJob, ...open])].slice(0, listedCount);
+
   const first = await Promise.all(
     listed.map(async ({ attempt: { key, state, submitter }, phase }) => {
       const progress = phase.step === 'running' ? peer.progress.of(key.job, key.index) : null;
       const job = tasks.job(key.job);
-      // A failing disk costs the label, not the list of machines.
+      // If the manifest cannot be read, the task is listed without its label.
       const manifest =
         job === null || job.taskCount === 1 ? null : await peer.manifests.read(job.manifest).catch(() => null);
       const item = manifest === null ? undefined : taskItemAt(manifest, key.index);

@@ -1,3 +1,4 @@
+/** Tells whether the results of this machine's jobs are still on their way to their folder, or are stuck. */
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { PendingResults } from '../../../../shared/domain/task-activity.ts';
 import { activityRowsMax, type OwedResults } from '../../../formats/owed-results.ts';
@@ -19,6 +20,7 @@ export function pendingResultsOf(peer: Sources, id: JobId): PendingResults | nul
   return error !== '' || isDeliveryStuck(peer, id) ? 'undelivered' : 'delivering';
 }
 
+/** The jobs with pending results, in the form in which this machine reports them to other members. */
 export const jobsWithPendingResults = (peer: Sources): OwedResults =>
   peer.delivery.pendingTasks(activityRowsMax).flatMap(([id, tasks]) => {
     const results = pendingResultsOf(peer, id);

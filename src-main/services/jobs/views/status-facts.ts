@@ -34,8 +34,8 @@ export function readTaskStatus(
     phase,
     waitReason,
     results: task.state === 'succeeded' ? resultsOfTask(peer, job, task) : null,
-    transfer: phase && peer.transferProgress.progressOf(job.id, task.index),
-    progress: phase && peer.progress.of(job.id, task.index),
+    transfer: phase === null ? null : peer.transferProgress.progressOf(job.id, task.index),
+    progress: phase === null ? null : peer.progress.of(job.id, task.index),
     nameOf: (node) => nodeRef(peer.membership, node).name,
   });
 }
@@ -45,18 +45,19 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
   const phases = phasesOfJob(peer, job);
   const [first] = phases.values();
   const isQueued = first !== undefined && kindOfPhase(first) === 'queued';
-  const only = job.taskCount === 1 && job.endedAt !== null ? tasks.task(job.id, 0) : null;
-  const sample = job.state === 'failed' && job.counts.succeeded === 0 ? tasks.task(job.id, 0) : null;
+  const onlyTask = job.taskCount === 1 && job.endedAt !== null ? tasks.task(job.id, 0) : null;
+  const firstOfFailedJob = job.state === 'failed' && job.counts.succeeded === 0 ? tasks.task(job.id, 0) : null;
   const delivery = job.state === 'succeeded' ? peer.delivery.stateOf(job.id) : null;
+  const memoryWait = isQueued ? describeMemoryWait({ tasks, workers: peer.jobs.view.workers(job) }, job) : null;
   return jobStatus(job, {
     state: shownStateOf(tasks, job),
     phases: [...phases.values()],
     waitReason,
     obstacle: unreachableReason(peer, job)?.reason ?? delivery?.error ?? '',
-    memoryWait: (isQueued ? describeMemoryWait({ tasks, workers: peer.jobs.view.workers(job) }, job) : null) ?? '',
+    memoryWait: memoryWait ?? '',
     timeLeft: peer.etaEstimator.format(job),
-    outcome: only === null ? '' : readTaskStatus(peer, job, only).text,
-    failure: sample?.state === 'failed' ? readTaskStatus(peer, job, sample).text : '',
+    outcome: onlyTask === null ? '' : readTaskStatus(peer, job, onlyTask).text,
+    failure: firstOfFailedJob?.state === 'failed' ? readTaskStatus(peer, job, firstOfFailedJob).text : '',
     results: resultsOf(peer, job),
     deferredOn: delivery?.deferred?.workers.map((node) => nodeRef(peer.membership, node).name) ?? [],
     files: filesOf(peer, job, phases),

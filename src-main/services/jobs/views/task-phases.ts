@@ -26,7 +26,7 @@ export interface PhaseSources {
 
 type LoggedAttempt = Pick<LiveAttempt, 'key' | 'node' | 'state' | 'submitter'>;
 
-/** Returns a function that gives the phase of an attempt on this machine. */
+/** Returns a function that gives the phase of an attempt on `node`. */
 function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) => TaskPhase {
   const machine = nodeRef(peer.membership, node).name;
   const isReachable = peer.jobs.view.isConnected(node);
@@ -34,15 +34,19 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
   return (attempt) => {
     const step = (isReachable ? peer.taskActivities.of(attempt) : null) ?? 'unreachable';
     if (step === 'unreachable') return { step, node, machine, absence: peer.hints.absenceOf(node) };
-    return (step === 'running' || step === 'setting-up') && unavailability !== null && attempt.submitter !== node
-      ? { step: 'suspended', node, machine, why: formatUnavailability(unavailability, peer.clock.wall()) }
-      : { step, node, machine, ...(step === 'installing' && { installs: installedBy(peer, attempt) }) };
+    // A machine that is unavailable suspends the processes of other members' tasks.
+    const hasProcess = step === 'running' || step === 'setting-up';
+    if (hasProcess && unavailability !== null && attempt.submitter !== node)
+      return { step: 'suspended', node, machine, why: formatUnavailability(unavailability, peer.clock.wall()) };
+    if (step === 'installing') return { step, node, machine, installs: installedBy(peer, attempt) };
+    return { step, node, machine };
   };
 }
 
 const installedBy = ({ replica, programs }: PhaseSources, { key }: Pick<LiveAttempt, 'key'>): string =>
   programs.titleOfPackages(replica.state().tasks.job(key.job)?.spec.environment?.packages ?? []);
 
+/** Lower for more active phases. Among queued tasks, those that wait for memory or disk space come first. */
 const rankOf = (phase: TaskPhase): number =>
   2 * taskStatusKinds.indexOf(kindOfPhase(phase)) + Number(phase.step === 'queued');
 
@@ -57,10 +61,14 @@ export function attemptsOn(
   const found = open.map((attempt) => ({ attempt, phase: phaseOf(attempt) }));
   // The start of a very short task is never logged, so the first ones in the queue stand for those that run.
   for (const [id, ofJob] of Map.groupBy(found, ({ attempt }) => attempt.key.job)) {
-    let unlogged =
-      peer.taskActivities.busyWith(id, node) - ofJob.filter(({ phase }) => phase.step === 'running').length;
-    for (const each of ofJob)
-      if (each.phase.step === 'queued' && unlogged-- > 0) each.phase = { ...each.phase, step: 'running' };
+    const logged = ofJob.filter(({ phase }) => phase.step === 'running').length;
+    let unlogged = peer.taskActivities.busyWith(id, node) - logged;
+    for (const entry of ofJob) {
+      if (unlogged <= 0) break;
+      if (entry.phase.step !== 'queued') continue;
+      entry.phase = { ...entry.phase, step: 'running' };
+      unlogged -= 1;
+    }
   }
   return found.sort((one, other) => rankOf(one.phase) - rankOf(other.phase));
 }
@@ -79,18 +87,15 @@ export function phasesOfJob(peer: PhaseSources, job: Job): ReadonlyMap<number, T
   const phases = new Map<number, TaskPhase>();
   if (job.endedAt !== null) return phases;
   const { tasks } = peer.jobs.stores.of(job.id)?.state ?? peer.replica.state();
-  const only = job.taskCount === 1 ? tasks.task(job.id, 0) : null;
-  if (only !== null) {
-    const phase = phaseOfTask(peer, job, only);
+  const onlyTask = job.taskCount === 1 ? tasks.task(job.id, 0) : null;
+  if (onlyTask !== null) {
+    const phase = phaseOfTask(peer, job, onlyTask);
     return phase === null ? phases : phases.set(0, phase);
   }
-  const attempts = [...job.where].flatMap((node) =>
-    attemptsOn(
-      peer,
-      node,
-      tasks.openOn(node).filter(({ key }) => key.job === job.id),
-    ),
-  );
+  const attempts = [...job.where].flatMap((node) => {
+    const open = tasks.openOn(node).filter(({ key }) => key.job === job.id);
+    return attemptsOn(peer, node, open);
+  });
   for (const { attempt, phase } of attempts.sort((one, other) => rankOf(one.phase) - rankOf(other.phase)))
     if (!phases.has(attempt.key.index)) phases.set(attempt.key.index, phase);
   return phases;

@@ -1,4 +1,4 @@
-/** The one status of a task, which every view shows. */
+/** Derives the status of a task, which every view shows. `status-facts.ts` supplies the input. */
 import { assertNever } from '../../../../shared/assert.ts';
 import { taskStatusOf, type TaskStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -59,7 +59,7 @@ export const kindOfPhase = ({ step }: TaskPhase): (typeof kinds)[TaskPhase['step
 export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, facts: TaskFacts): Unrendered<TaskStatus> {
   const { phase, waitReason, results, nameOf } = facts;
   if (phase !== null) {
-    const text = (phase.step === 'unreachable' && waitReason) || describePhase(phase, facts);
+    const text = phase.step === 'unreachable' && waitReason !== '' ? waitReason : describePhase(phase, facts);
     return { kind: kindOfPhase(phase), text };
   }
   const latest = task.attempts.at(-1);
@@ -70,10 +70,14 @@ export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, fact
       ? { kind: 'succeeded', text: msg('status.succeededOn', { machine }) }
       : { kind: results, text: msg('task.resultsPending', { machine }) };
   }
-  const own = describeDoubt(task, nameOf) ?? currentWording(task.reason);
+
+  const loggedReason = describeDoubt(task, nameOf) ?? currentWording(task.reason);
   if (task.state !== 'waiting')
-    return { kind: taskStatusOf(task).kind, text: own || formatAttemptOutcome(latest?.outcome ?? null) };
-  return { kind: job.arranged?.held === true ? 'held' : 'waiting', text: waitReason || own || msg('task.notStarted') };
+    return { kind: taskStatusOf(task).kind, text: loggedReason || formatAttemptOutcome(latest?.outcome ?? null) };
+  return {
+    kind: job.arranged?.held === true ? 'held' : 'waiting',
+    text: waitReason || loggedReason || msg('task.notStarted'),
+  };
 }
 
 export function describePhase(phase: TaskPhase, { transfer, progress }: Measurements): Text {
@@ -82,8 +86,8 @@ export function describePhase(phase: TaskPhase, { transfer, progress }: Measurem
   switch (step) {
     case 'running': {
       if (progress === null) return msg('task.running', { machine });
-      const far = msg('status.runningWithProgress', { machine, percent: progress.percent });
-      return progress.text === '' ? far : phrase`${far}: ${progress.text}`;
+      const running = msg('status.runningWithProgress', { machine, percent: progress.percent });
+      return progress.text === '' ? running : phrase`${running}: ${progress.text}`;
     }
     case 'installing':
       return withTransfer(msg('packages.installing', { names: phase.installs ?? '', machine }));

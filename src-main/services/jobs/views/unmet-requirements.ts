@@ -35,7 +35,7 @@ export function findUnmetRequirements(
 ): UnmetRequirements | null {
   const { spec } = job;
   const { needs, notOn, cores, memoryBytes } = spec;
-  if ([needs, notOn, cores, memoryBytes].every((asked) => asked === undefined)) return null;
+  if ([needs, notOn, cores, memoryBytes].every((requirement) => requirement === undefined)) return null;
   const { inventory } = peer.replica.state();
   const online = new Set(peer.jobs.view.workers().map(({ node }) => node));
   const candidates = peer.membership
@@ -53,9 +53,10 @@ export function findUnmetRequirements(
   return unmetRequirementsAmong(candidates);
 }
 
+/** Null if an online candidate meets all requirements. Otherwise names the candidate that comes closest. */
 export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetRequirements | null {
   const isFit = ({ lacks }: Candidate): boolean => lacks?.length === 0;
-  if (candidates.some((each) => each.isHere && isFit(each))) return null;
+  if (candidates.some((candidate) => candidate.isHere && isFit(candidate))) return null;
   const fit = candidates.find(isFit);
   if (fit !== undefined) return { words: msg('status.suitableMachineOffline', { name: fit.name }), isHopeless: false };
   const unknown = candidates.find(({ lacks }) => lacks === null);

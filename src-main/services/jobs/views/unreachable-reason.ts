@@ -43,29 +43,30 @@ function describeAbsence({ hints }: AbsenceDependencies, node: NodeId): Text {
 
 /** Why a job, or one of its tasks, waits for an unreachable machine or disk; null if it does not. */
 export function unreachableReason(peer: AbsenceDependencies, job: Job, task: Task | null = null): WaitReason | null {
-  const folder =
-    task === null || task.state === 'waiting' || job.taskCount === 1 ? peer.delivery.reasonOf(job.id) : null;
-  if (folder !== null) return folder;
+  const dependsOnFolder = task === null || task.state === 'waiting' || job.taskCount === 1;
+  const folderProblem = dependsOnFolder ? peer.delivery.reasonOf(job.id) : null;
+  if (folderProblem !== null) return folderProblem;
   if (job.endedAt !== null) return missingResults(peer, job);
+
+  const forWholeJob = fullDisk(peer, job) ?? missingWriter(peer, job);
+  if (forWholeJob !== null) return forWholeJob;
+  if (job.counts.waiting === 0) return null;
   return (
-    fullDisk(peer, job) ??
-    missingWriter(peer, job) ??
-    (job.counts.waiting === 0
-      ? null
-      : (peer.absentInputs.reasonOf(job) ??
-        automaticHold(peer, job) ??
-        earlierResults(peer, job) ??
-        missingMachine(peer, job, task)))
+    peer.absentInputs.reasonOf(job) ??
+    automaticHold(peer, job) ??
+    earlierResults(peer, job) ??
+    missingMachine(peer, job, task)
   );
 }
 
-/** Only the submitter knows which disk it holds a job for. */
+/** The reason for a job that another machine holds for a missing or full disk. Only that submitter knows the details. */
 export function automaticHold(peer: AbsenceDependencies, { id, submitter, arranged }: Job): WaitReason | null {
   if (arranged?.automatic !== true || submitter === peer.self) return null;
   const name = nameOf(peer, submitter);
   return { reason: msg('results.heldForDisk', { name }), hint: msg('results.seeSubmitter', { name, id }) };
 }
 
+/** The reason for a job whose dependencies have ended, but whose results have not been delivered yet. */
 function earlierResults(peer: AbsenceDependencies, job: Job): WaitReason | null {
   const jobs = { job: (id: JobId) => peer.jobs.stores.of(id)?.state.tasks.job(id) ?? null };
   if (job.blocked !== true || describeUnmetDependencies(jobs, job.spec) !== null) return null;
@@ -84,6 +85,7 @@ function fullDisk({ self, disk }: AbsenceDependencies, { submitter, counts }: Jo
   return reason === null ? null : { reason, hint: msg('files.freeSpace') };
 }
 
+/** The reason for a job whose log no reachable machine writes. */
 function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {
   const store = peer.jobs.stores.of(job.id);
   if (store === null || store.writer !== null) return null;
@@ -103,6 +105,7 @@ function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {
   };
 }
 
+/** Why no waiting task may start: an unreachable worker, the delay before a retry, or an absent submitter. */
 function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task | null): WaitReason | null {
   const { view, catchUp } = peer.jobs;
   const record = peer.jobs.stores.of(job.id)?.state.tasks.record(job.id);
@@ -117,8 +120,9 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
     if (task.attempts.length === 0) break;
   }
   if (first === null) return null;
-  const silent = first.attempts.findLast(isOpen);
-  if (silent !== undefined) return silentWorker(peer, job, first, silent.node);
+
+  const openAttempt = first.attempts.findLast(isOpen);
+  if (openAttempt !== undefined) return silentWorker(peer, job, first, openAttempt.node);
   if (first.index < startable)
     return {
       reason: msg('status.retryIn', {
@@ -137,6 +141,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
   };
 }
 
+/** The reason for a task whose open attempt is on an unreachable machine. */
 function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: NodeId): WaitReason {
   const { view, catchUp } = peer.jobs;
   const name = nameOf(peer, node);
@@ -160,6 +165,7 @@ function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: Nod
   return { reason: phrase`${silence}; ${next}`, hint: msg('status.turnOnOrWait', { name }) };
 }
 
+/** The reason for an ended job whose results are still on a worker. */
 function missingResults(peer: AbsenceDependencies, job: Job): WaitReason | null {
   const [task] = peer.delivery.awaited(job.id);
   const node = task?.attempts.at(-1)?.node;

@@ -10,6 +10,9 @@ import { obstaclesOn, type Candidate, type Obstacle, type PlaceableJob } from '.
 
 const machinesNamed = 3;
 
+/** How much trouble a step is, to choose the machine that the advice is about. */
+const efforts = { resume: 1, changeSetting: 3, byHand: 20, onOtherMachine: 1, reachMachine: 20 };
+
 export interface UnschedulableReason {
   /** The reasons why no machine is eligible for the job, the decisive one first. */
   readonly reason: Text;
@@ -39,9 +42,10 @@ export function unschedulableReason(job: PlaceableJob, viewpoint: Viewpoint, now
   const blocked = viewpoint.members
     .filter(({ worker, role }) => isJobAllowedOn(job.spec, worker.node) && (isBound || role !== 'observer'))
     .map((machine) => ({ machine, obstacles: obstaclesOn(job, machine, now) }))
-    .map((each) => ({ ...each, effort: effortOf(viewpoint, each) }))
+    .map((entry) => ({ ...entry, effort: effortOf(viewpoint, entry) }))
     .sort((a, b) => a.effort - b.effort || a.machine.worker.name.localeCompare(b.machine.worker.name));
   if (blocked.some(({ obstacles }) => obstacles.length === 0)) return null;
+
   const easiest = blocked.filter(({ effort }) => effort < Infinity && effort === blocked[0]?.effort);
   const best = easiest.find(({ machine }) => machine.worker.node === viewpoint.self) ?? easiest[0];
   const advice = best?.obstacles.flatMap(({ step }) => (step ? toAdvice(viewpoint, best.machine, step) : []));
@@ -59,23 +63,24 @@ const isConnected = ({ machine }: Blocked): boolean =>
 
 const awaitsApproval = ({ obstacles }: Blocked): boolean => obstacles.every(({ reason }) => awaitsConsent(reason));
 
-/** Ending a pause is less trouble than changing a setting, a command here less than one elsewhere, and that less than work by hand. */
+/** The trouble of removing all of a machine's obstacles; Infinity if one of them cannot be removed. */
 function effortOf(viewpoint: Viewpoint, blocked: Blocked): number {
   if (awaitsApproval(blocked)) return 0;
-  return blocked.obstacles.reduce(
-    (sum, { step }) => {
-      if (step === undefined) return Infinity;
-      const isHere = actorOf(viewpoint, blocked.machine, step).worker.node === viewpoint.self;
-      return sum + (step.args === undefined ? 20 : step.action === 'resume' ? 1 : 3) + (isHere ? 0 : 1);
-    },
-    isConnected(blocked) ? 0 : 20,
-  );
+  let effort = isConnected(blocked) ? 0 : efforts.reachMachine;
+  for (const { step } of blocked.obstacles) {
+    if (step === undefined) return Infinity;
+    if (step.args === undefined) effort += efforts.byHand;
+    else effort += step.action === 'resume' ? efforts.resume : efforts.changeSetting;
+    const isHere = actorOf(viewpoint, blocked.machine, step).worker.node === viewpoint.self;
+    if (!isHere) effort += efforts.onOtherMachine;
+  }
+  return effort;
 }
 
 function formatReason(blocked: readonly Blocked[], best: Blocked | undefined, isBound: boolean): Text {
-  const namesOf = (some: readonly Blocked[]): Text =>
+  const namesOf = (entries: readonly Blocked[]): Text =>
     joined(
-      some.map(({ machine }) => machine.worker.name),
+      entries.map(({ machine }) => machine.worker.name),
       ' or ',
     );
   if (isBound && blocked.length === 0) return msg('machine.requiredHasLeft');
@@ -83,10 +88,11 @@ function formatReason(blocked: readonly Blocked[], best: Blocked | undefined, is
     return isBound
       ? msg('status.requiredMachineOffline', { machines: namesOf(blocked) })
       : msg('status.noMachineOnline');
-  const asking = blocked.filter(awaitsApproval);
-  if (asking.length > 0) return msg('status.awaitingApproval', { names: namesOf(asking.slice(0, machinesNamed)) });
+  const awaitingApproval = blocked.filter(awaitsApproval);
+  if (awaitingApproval.length > 0)
+    return msg('status.awaitingApproval', { names: namesOf(awaitingApproval.slice(0, machinesNamed)) });
   const shown = blocked
-    .filter((each) => each === best || isConnected(each))
+    .filter((entry) => entry === best || isConnected(entry))
     .map(({ machine, obstacles }) => ({ name: machine.worker.name, why: formatObstacles(obstacles) }));
   if (shown[0] !== undefined && shown.length === 1) return msg('status.machineIneligible', shown[0]);
   const reasons = shown.slice(0, machinesNamed).map(({ name, why }) => phrase`${name}: ${why}`);

@@ -1,0 +1,54 @@
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
+import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts';
+import { checkpointNotices, describeUnseen, memoryNotices, unreturnedNotices } from './views/job-notices.ts';
+import { jobDetail, type TaskPage } from './views/jobs-view.ts';
+
+export interface ShowInput {
+  readonly brief?: boolean | undefined;
+  readonly selector: string;
+  readonly offset: number;
+  readonly limit: number;
+  readonly state?: TaskPage['state'] | undefined;
+  readonly failedFirst?: boolean | undefined;
+  readonly activeNext?: boolean | undefined;
+}
+
+/**
+ * The details of a job with a page of its tasks and all notices, for `tasks.show` and `tasks.watchOne`. Only with `asksPeers`
+ * are other machines asked for checkpoints.
+ */
+export async function showJob(
+  peer: TasksDependencies,
+  input: ShowInput,
+  { asksPeers, clock }: { readonly asksPeers: boolean; readonly clock: Clock },
+): Promise<Unrendered<JobDetail>> {
+  const { job, index } = resolveSelector(peer, input.selector);
+  const { offset, limit, state = null, failedFirst = false, activeNext = false } = input;
+  const isBrief = input.brief === true && job.endedAt === null;
+  const page: TaskPage = { offset, limit, state, failedFirst, activeNext, index, isBrief };
+  const detail = jobDetail(peer, job, page, await peer.manifests.read(job.manifest));
+
+  const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
+  const record = peer.replica.state().tasks.record(job.id);
+  const isOwnFailedJob = job.submitter === peer.self && job.counts.failed > 0;
+  const unseen = isOwnFailedJob ? (await peer.submissions.read(job.manifest))?.unseen : undefined;
+  const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;
+  const notices = [
+    ...(unseen === undefined ? [] : [describeUnseen(unseen)]),
+    ...peer.hooks.failuresOf(job.manifest),
+    ...unreturnedNotices(job, detail.tasks),
+    ...memoryNotices(record),
+    ...describeLeftOut(job, nameOf),
+    ...describeSoleFailing(record, nameOf),
+    ...checkpoints,
+  ];
+
+  const withNotices = notices.length > 0 ? { ...detail, notices } : detail;
+  if (record?.counts.succeeded !== job.taskCount) return withNotices;
+  return { ...withNotices, succeededOn: successfulWorkers(record).map((node) => nodeRef(peer.membership, node)) };
+}

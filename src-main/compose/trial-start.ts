@@ -6,6 +6,7 @@ import { PolicyFile } from '../services/swarm/owner-policy.ts';
 import { openMembership } from '../swarm/membership-file.ts';
 import { createSkein, type Skein } from './compose.ts';
 
+export { stopFileWorkers } from '../adapters/disk/blobs/file-worker-pool.ts';
 export { followParent, replaceProcess } from '../adapters/process/replace-process.ts';
 export { runToEnd } from '../adapters/process/run-to-end.ts';
 

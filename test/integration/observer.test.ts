@@ -62,7 +62,7 @@ it('an observer can read everything, and its writes are refused with a reason', 
     });
   }
   await expect(api.table.put({ name: 'menu', value: 'x' })).rejects.toThrow(
-    'Observers can read notes but cannot publish',
+    'Observers can read records but cannot publish',
   );
   expect((await ada.api.kv.get({ key: 'k' })).entry?.value).toBe('kept');
   expect((await ada.api.locks.show({ name: 'door' })).view.holders).toHaveLength(1);

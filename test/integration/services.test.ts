@@ -284,10 +284,13 @@ except skein.SkeinError as error:
 it('a command whose call without input is cut off does not run again, and no client invites a retry', async () => {
   const ledger = join(swarm.folder, 'paid');
   // Each run kills its `skein serve`, whose process id it reads from a file.
-  const script = 'echo paid >>"$0"; kill -9 "$(cat "$1")"';
+  const script = `const [, ledger, pidFile] = process.argv;
+    fs.appendFileSync(ledger, 'paid\\n');
+    process.kill(Number(fs.readFileSync(pidFile)), 'SIGKILL');`;
   for (const node of [nodeAt(1), nodeAt(2)]) {
     const pidFile = join(swarm.folder, `${node.name}.serve`);
-    await writeFile(pidFile, String(skein(node, 'serve', 'pay', '--', 'sh', '-c', script, ledger, pidFile).pid));
+    const { pid } = skein(node, 'serve', 'pay', '--', process.execPath, '-e', script, ledger, pidFile);
+    await writeFile(pidFile, String(pid));
   }
   await waitForInstances('pay', ['ben', 'cleo']);
   const [code, , error] = await call(nodeAt(0), '', '-n', 'pay', '--json');

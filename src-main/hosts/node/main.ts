@@ -21,7 +21,7 @@ import { parseNodeOptions, type NodeOptions } from './node-options.ts';
 import { saveStateMs } from '../../../shared/domain/task.ts';
 import { installationAt } from '../../../shared/domain/installation.ts';
 import { homeFiles, homeActions } from '../home-folder.ts';
-import { followParent, replaceProcess } from '../../compose/trial-start.ts';
+import { followParent, replaceProcess, stopFileWorkers } from '../../compose/trial-start.ts';
 import { trimLog } from './trim-log.ts';
 import { RecentLog } from './recent-log.ts';
 import { deleteData, refuseIfNeeded } from './delete-data.ts';
@@ -77,12 +77,18 @@ async function run(options: NodeOptions): Promise<void> {
   // If the installation has changed again since its check, the running version stays.
   while (restart !== null && restart.checkedStamp !== installed.stamp)
     restart = await runOnce(restart.options, log, recent, stop);
-  await Promise.allSettled(programCopies().map(removeTree));
+  await removeProgramCopies();
   await claim.release();
   if (restart !== null && (await Promise.race([stop.promise, Promise.resolve(null)])) === null)
     await replaceProcess([...installed.command, ...argumentsFor(restart.options)], stop.promise);
   // Exit explicitly, so that leftover handles cannot keep a stopped node alive.
   process.exit(0);
+}
+
+async function removeProgramCopies(): Promise<void> {
+  if (programCopies().length === 0) return;
+  await stopFileWorkers();
+  await Promise.allSettled(programCopies().map(removeTree));
 }
 
 /** Starts the node and runs it until it stops. Returns the restart, if one was requested. */

@@ -82,7 +82,7 @@ export class OwnDhtRecords {
 
   async put(name: string, value: string): Promise<OwnDhtRecord> {
     if (!this.#options.mayPublish())
-      throw failureError('not-authorised', msg('messaging.observersMayNotPutNotes'), msg('node.askForOtherRole'));
+      throw failureError('not-authorised', msg('messaging.observersMayNotPutRecords'), msg('node.askForOtherRole'));
     unwrapResult(this.#checkLimits(name, value));
     const record = { value, at: this.#nextSequence(name) };
     this.#removals.delete(name);
@@ -93,7 +93,7 @@ export class OwnDhtRecords {
     if (!published.ok && (await this.#publishRemovals())) published = await this.#publish(name, record);
     if (published.ok) return record;
     this.#renewAfter(retryAfterMs);
-    throw new FailureError({ ...published.failure, code: 'unknown-outcome', hint: msg('messaging.noteWillBeRetried') });
+    throw new FailureError({ ...published.failure, code: 'unknown-outcome', hint: msg('messaging.recordWillBeRetried') });
   }
 
   /** `published` is false if no other machine has stored the removal yet. */
@@ -110,7 +110,7 @@ export class OwnDhtRecords {
   #checkLimits(name: string, value: string): Result<null> {
     const bytes = Buffer.byteLength(value);
     if (bytes > dhtValueBytesMax)
-      return fail('limit-reached', msg('messaging.noteTooLarge', { bytes, max: dhtValueBytesMax }));
+      return fail('limit-reached', msg('messaging.recordTooLarge', { bytes, max: dhtValueBytesMax }));
     const hint = msg('messaging.removeRecord');
     const max = this.recordsMax;
     if (!this.#records.has(name) && this.#records.size >= max) {

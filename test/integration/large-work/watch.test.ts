@@ -47,14 +47,14 @@ it('leaves its own results alone, runs changed files again, and retries failures
 
 it('runs a command once the results are there, and calls a webhook until it answers', async () => {
   const bodies: unknown[] = [];
-  const server = createServer(
-    (request, response) =>
-      void json(request).then((body) => response.writeHead(bodies.push(body) < 2 ? 503 : 204).end()),
-  );
+  const server = createServer((request, response) => {
+    if (request.headers.authorization !== `Basic ${btoa('ada:100%sure!')}`) return void response.writeHead(401).end();
+    void json(request).then((body) => response.writeHead(bodies.push(body) < 2 ? 503 : 204).end());
+  });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
   const { sh } = await folder();
-  const hooks = `--webhook http://127.0.0.1:${(server.address() as AddressInfo).port}/ --on-end 'echo "$SKEIN_JOB_NAME" $SKEIN_JOB_STATE $(cat x) >> ended'`;
+  const hooks = `--webhook http://ada:100%sure%21@127.0.0.1:${(server.address() as AddressInfo).port}/ --on-end 'echo "$SKEIN_JOB_NAME" $SKEIN_JOB_STATE $(cat x) >> ended'`;
   await sh(`skein submit --name '$(a)' --on bob --stdout x ${hooks} -- echo hi`);
   await expect.poll(() => bodies, { timeout: 30_000 }).toHaveLength(2);
   expect(bodies[1]).toMatchObject({ job: { name: '$(a)', state: 'succeeded' } });

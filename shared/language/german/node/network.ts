@@ -17,14 +17,14 @@ export const network: Record<keyof typeof english, string> = {
   'network.notRunning': 'Das Netz läuft nicht.',
   'network.recordTooLarge': 'Ein signierter Eintrag hat höchstens {max} Bytes.',
   'network.noPeerForRecord': 'Kein anderer Rechner hat „{name}“ gespeichert: Keiner ist verbunden.',
-  'network.recordNotStored': 'Die Notiz {name} wurde nicht gespeichert: <t>{reason}</t>.',
+  'network.recordNotStored': 'Der Eintrag {name} wurde nicht gespeichert: <t>{reason}</t>.',
   'network.recordRefused': 'Kein anderer Rechner hat „{name}“ gespeichert: Sie haben abgelehnt oder nicht geantwortet.',
   'network.lookupTimedOut':
-    'Ob es eine Notiz {name} gibt, ist nicht bekannt: Die Tabelle hat nicht rechtzeitig geantwortet.',
+    'Ob es einen Eintrag {name} gibt, ist nicht bekannt: Die Tabelle hat nicht rechtzeitig geantwortet.',
   'network.noHolderReached':
-    'Ob es eine Notiz „{name}“ gibt, ist nicht bekannt: Kein Rechner, der sie speichern würde, hat geantwortet.',
+    'Ob es einen Eintrag „{name}“ gibt, ist nicht bekannt: Kein Rechner, der ihn speichern würde, hat geantwortet.',
   'network.providersUnknown': 'Wer diesen Inhalt hat, ist nicht bekannt: Kein anderer Rechner hat geantwortet.',
-  'network.recordNotFound': 'Eine Notiz {name} von {owner} fand sich nicht.',
+  'network.recordNotFound': 'Ein Eintrag {name} von {owner} fand sich nicht.',
   'network.announceFailed': 'Niemand hat vom Inhalt {content} erfahren: <t>{reason}</t>.',
   'network.portOnHost': 'Port {port} auf {host}',
   'network.addressInUse': 'Ein anderes Programm benutzt <t>{where}</t>.',

@@ -25,6 +25,16 @@ const resourceLimits = { maxYoungGenerationSizeMb: 24 };
 const threadScript = (): string =>
   join(programFolder(import.meta.dirname), import.meta.url.endsWith('.ts') ? './file-worker.ts' : './file-worker.js');
 
+const runningWorkers = new Set<Worker>();
+
+/**
+ * Ends the threads of all pools, once the node has stopped. That unloads their native modules, whose files Windows
+ * cannot delete before.
+ */
+export async function stopFileWorkers(): Promise<void> {
+  await Promise.all([...runningWorkers].map((worker) => worker.terminate()));
+}
+
 /** Worker threads for hashing and for operations on many small files. They start on demand and stop when idle. */
 export class FileWorkerPool {
   readonly #pending = new Map<number, PendingRequest>();
@@ -70,6 +80,7 @@ export class FileWorkerPool {
     thread.worker.on('error', (error: Error) => this.#onWorkerExit(thread, error));
     thread.worker.on('exit', () => this.#onWorkerExit(thread, new Error('a file worker thread exited')));
     this.#threads.push(thread);
+    runningWorkers.add(thread.worker);
     return thread;
   }
 
@@ -90,6 +101,7 @@ export class FileWorkerPool {
   }
 
   #onWorkerExit(thread: Thread, error: Error): void {
+    runningWorkers.delete(thread.worker);
     this.#threads = this.#threads.filter((other) => other !== thread);
     for (const [id, asked] of this.#pending) {
       if (asked.thread !== thread) continue;

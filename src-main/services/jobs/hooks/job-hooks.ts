@@ -1,3 +1,4 @@
+import { unescape } from 'node:querystring';
 import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../shared/domain/failure.ts';
@@ -192,7 +193,8 @@ export class JobHooks {
     }
     // `fetch` refuses addresses with a user name, so the credentials move to a header.
     if (url.username !== '') {
-      const credentials = decodeURIComponent(`${url.username}:${url.password}`);
+      // Unlike `decodeURIComponent`, this accepts a lone `%`, as URLs do.
+      const credentials = unescape(`${url.username}:${url.password}`);
       headers.set('authorization', `Basic ${Buffer.from(credentials).toString('base64')}`);
     }
     url.password = '';

@@ -3,6 +3,7 @@ import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
 import type { TopicPost } from '../../core/topics/topic-order-buffer.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
 import { requests } from '../../formats/requests.ts';
+import { postSourcesMax } from '../../formats/swarm-requests.ts';
 import type { LastPosts } from './last-posts.ts';
 import type { OwnPosts } from './own-posts.ts';
 import { encodePost, messageOf } from './post-codec.ts';
@@ -24,12 +25,27 @@ export function marksToSend(table: TopicTable): Marks {
   const entries: [topic: string, marks: Readonly<Record<string, number>>][] = [];
   let bytes = JSON.stringify({ marks: {} }).length;
   for (const name of names) {
-    const marks = table.catchUpMarksOf(name);
+    const marks = limitedMarksOf(table, name);
     bytes += Buffer.byteLength(JSON.stringify([name, marks]));
     if (bytes > requests.missedPosts.request.bytesMax) break;
     entries.push([name, marks]);
   }
   return Object.fromEntries(entries);
+}
+
+/**
+ * A topic's marks, for at most `postSourcesMax` sources: the receiver ignores all of them if there are more. Sources with
+ * posts in the history are preferred, since other machines are likely to have those posts too, and then the newest ones.
+ * The posts of the sources that are left out are sent again, and the order buffer discards them as duplicates.
+ */
+function limitedMarksOf(table: TopicTable, name: string): Readonly<Record<string, number>> {
+  const marks = table.catchUpMarksOf(name);
+  const entries = Object.entries(marks);
+  if (entries.length <= postSourcesMax) return marks;
+
+  const lastPositions = new Map(postsInHistory(table, name).map(({ source }, position) => [source, position]));
+  const rankOf = (source: string): number => lastPositions.get(source) ?? -1;
+  return Object.fromEntries(entries.toSorted(([a], [b]) => rankOf(a) - rankOf(b)).slice(-postSourcesMax));
 }
 
 /** Whether a member's marks show that it has published posts which this machine wants and has not read. */
@@ -69,10 +85,14 @@ export function messagesAfter(stores: PostStores, memberMarks: Marks): object[] 
  * and then the stored posts that still wait to enter it. A post may occur more than once.
  */
 function retainedPosts({ table, ownPosts, lastPosts }: PostStores, topic: string): readonly TopicPost[] {
-  const items = table.retained.get(topic)?.history.items ?? [];
-  const inHistory = items.flatMap((item) => (item.type === 'post' && item.post !== null ? [item.post] : []));
+  const inHistory = postsInHistory(table, topic);
   const firstInHistory = new Map(inHistory.toReversed().map(({ source, number }) => [source, number]));
   const stored = [...ownPosts.messageEnds(topic), ...lastPosts.of(topic)];
   const older = stored.filter(({ source, number }) => number < (firstInHistory.get(source) ?? Infinity));
   return [...older, ...inHistory, ...stored];
+}
+
+function postsInHistory(table: TopicTable, topic: string): readonly TopicPost[] {
+  const items = table.retained.get(topic)?.history.items ?? [];
+  return items.flatMap((item) => (item.type === 'post' && item.post !== null ? [item.post] : []));
 }

@@ -20,6 +20,9 @@ export const retainedResultMsMax = 30 * unusedMsMax;
 /** How long files uploaded from a browser are retained after a job last used them, so that it can be rerun. */
 export const uploadedMsMax = 7 * unusedMsMax;
 
-/** Makes blobs expire in an hour unless they are used again. For results that have already been delivered. */
+/**
+ * Makes blobs expire in an hour unless they are used again. For results that have already been delivered. Blobs of up to
+ * `smallBytesMax` stay for six more days, because a small result is recognised as unchanged by comparing it with its blob.
+ */
 export const expireSoon = (store: ContentStore, hashes: Iterable<ContentHash>): Promise<void> =>
   store.age(hashes, unusedMsMax - hourMs);

@@ -6,7 +6,13 @@ import { failureSchema, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSc
 /** Names are lower-cased so that registration and lookup always match. */
 export const serviceNameSchema = z
   .string()
-  .check(z.toLowerCase(), z.regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, 'takes letters, digits and . _ -, up to 63 of them'));
+  .check(
+    z.toLowerCase(),
+    z.regex(
+      /^[a-z0-9][a-z0-9._-]{0,62}$/,
+      'takes up to 63 letters, digits and . _ -, and starts with a letter or digit',
+    ),
+  );
 
 const machineText = z.string().check(z.minLength(1), z.maxLength(200));
 const portSchema = z.int().check(z.gte(1), z.lte(65_535));

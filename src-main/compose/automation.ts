@@ -30,7 +30,7 @@ export async function openAutomationParts(
     clock: systemClock,
     logger,
     home: jobUploadsOf(home),
-    planned: () => planStore.list().map(({ submission }) => submission.cwd),
+    scheduledFolders: () => planStore.list().map(({ submission }) => submission.cwd),
   });
   const plans = new PlanScheduler({
     self,
@@ -43,7 +43,7 @@ export async function openAutomationParts(
     submit: (submission, options) =>
       submitJob(peer(), withoutRemovedMachines(submission, membership, options.isDetached), {
         ...options,
-        readings: new InputReadProgress(systemClock),
+        readProgress: new InputReadProgress(systemClock),
       }),
     isDelivering: (id) => files.delivery.isDelivering(id),
     tasksOf: (job) => ledgerTasksOf(peer(), job),
@@ -57,7 +57,7 @@ export async function openAutomationParts(
     clock: systemClock,
     logger,
     home: home.hooks,
-    isOwed: (job) => files.delivery.owedJobs().some((id) => id === job),
+    mayStillGetResults: (job) => files.delivery.jobsWithUndeliveredResults().some((id) => id === job),
     viewOf: (job) => jobView(peer(), job),
     report: (text) => activity.record('task', text),
   });

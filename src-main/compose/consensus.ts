@@ -29,7 +29,7 @@ import { NodeReplica } from '../services/replica/node-replica.ts';
 import { ActivityFeed } from '../services/swarm/activity-feed.ts';
 import { loadTopic } from '../services/swarm/peer-hints.ts';
 import { outdatedFailure } from '../services/swarm/version-messages.ts';
-import { postsTopic } from '../services/topics/topics.ts';
+import { postsTopic } from '../services/topics/post-publisher.ts';
 import { autosaveMembership, saveMembership } from '../swarm/membership-file.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { MachineContext } from './machine.ts';

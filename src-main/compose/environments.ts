@@ -32,7 +32,7 @@ export function createEnvironmentParts(
     programs,
     programPath: inventory.programPath,
     runTool,
-    takes: (bytes: number) => disk.canAccept(bytes),
+    hasSpaceFor: (bytes: number) => disk.canAccept(bytes),
   };
   const downloader = new PackageDownloader({
     ...common,

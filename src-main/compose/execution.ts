@@ -55,7 +55,7 @@ export function createExecutionParts(
     view: parts.jobs.view,
     attemptsHome: home.attempts,
     services: new TaskServices(localSockets, (...wanted) => peer().serviceRegistrar.register(...wanted), logger),
-    takes: (bytes) => disk.canAccept(bytes),
+    hasSpaceFor: (bytes) => disk.canAccept(bytes),
     swarm: membership.swarm,
     runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
     meter: runner,
@@ -63,7 +63,7 @@ export function createExecutionParts(
     clock: systemClock,
     killGraceMs: parts.sessionManager.graceMs,
     policy: () => effectivePolicy(policy.current, systemClock.wall()),
-    rest: () => sharing.rest,
+    unavailability: () => sharing.rest,
     checkAvailability: () => sharing.refresh(),
   });
   return { executor, attachedTasks, bulk, runTool, gpus, graphics };

@@ -93,7 +93,7 @@ export async function openFileParts(
       return (levels.canOn(node) ?? levels.can).pacedTransfers;
     },
     bulk: rateLimitedConnections(traffic.watch(stayAwake.watchTransfers(bulk)), limits),
-    table: network.dht,
+    dht: network.dht,
     ping: (id) => network.ping(id),
     level: () => replica.state().levels.level,
     jobs: () => replica.state().tasks.jobs(),
@@ -113,12 +113,12 @@ export async function openFileParts(
     const job = replica.state().tasks.job(id);
     return job !== null && !jobs.view.isSubmitterPresent(job);
   };
-  const takes = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
+  const hasSpaceFor = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
   const environmentParts = createEnvironmentParts(machine, stack, exchange);
   const tools = withDownloadedTools({ ...environmentParts, self, runTool, runner, env: baseEnvironment });
   const pieces = new Pieces({ ...common, home: home.pieces, runTool: tools, formats: machine.programs.formats });
   const absentInputs = new AbsentInputs(common);
-  const inputReader = new InputReader({ ...common, signer: identity, pieces, absent: absentInputs, takes });
+  const inputReader = new InputReader({ ...common, signer: identity, pieces, absentInputs: absentInputs, hasSpaceFor });
   const parts = new ManifestParts({
     ...common,
     stored: submissions.parts,
@@ -142,17 +142,17 @@ export async function openFileParts(
     pieces,
     ...common,
     isRemoved,
-    takes,
+    hasSpaceFor,
     reportNoSpace: () => disk.reportNoSpace(),
-    areOnTheWay: (job) => resultForwarder.areOnTheWay(job),
-    keptBesides: async (attempt) =>
+    hasReachableCopies: (job) => resultForwarder.hasReachableCopies(job),
+    retainedBlobsExcept: async (attempt) =>
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),
     changed: () => {
       taskActivities.refresh();
       changes.changed();
     },
     delivered: (job) => recorder.changed(job),
-    completed: (job) => jobs.reconciler.delivered(job),
+    completed: (job) => jobs.reconciler.onDelivered(job),
     folderCreated,
     dropped: (job, count) => stack.activity.record('refused', msg('results.dropped', { job, count })),
     forgotten: (job) => recorder.release(job).then(() => tails.forget(job)),
@@ -164,14 +164,17 @@ export async function openFileParts(
     exchange,
     transferProgress,
     tails,
-    takes,
-    waits: (job, reason) => delivery.waits(job, reason),
+    hasSpaceFor,
+    setWaitReason: (job, reason) => delivery.setWaitReason(job, reason),
     received: (key) => delivery.received(key),
   });
   const uploader: ResultUploader = new ResultUploader({
     ...common,
     limit: limits.out,
-    meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => resultForwarder.keep(...results) },
+    whileSubmitterOffline: {
+      isAway: (job) => jobs.keepsResults(job),
+      keep: (...results) => resultForwarder.keep(...results),
+    },
     defer: (...results) => resultForwarder.defer(...results),
   });
   const copying = {
@@ -179,12 +182,12 @@ export async function openFileParts(
     exchange,
     isRemoved,
     connected,
-    isHome: (job: JobId) => jobs.stores.of(job) !== null && !isAway(job),
+    isSubmitterReady: (job: JobId) => jobs.stores.of(job) !== null && !isAway(job),
   };
   const replicator = new Replicator({
     ...copying,
-    takes,
-    takesPart: (node) => (membership.member(node)?.role ?? 'observer') !== 'observer',
+    hasSpaceFor,
+    isFullMember: (node) => (membership.member(node)?.role ?? 'observer') !== 'observer',
     workersFor: (job) =>
       jobs.view.workers().flatMap((worker) => (whyIneligible(job, worker) === null ? worker.node : [])),
   });

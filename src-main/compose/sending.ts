@@ -37,7 +37,7 @@ export async function createSendingParts(
     transfers,
     outbox: new TransferOutbox({
       ...common,
-      takes: (bytes) => disk.canAccept(bytes),
+      hasSpaceFor: (bytes) => disk.canAccept(bytes),
       level: () => replica.state().levels.level,
       isConnected: (id) => network.transport.connected().includes(id),
     }),
@@ -45,8 +45,9 @@ export async function createSendingParts(
       ...common,
       spaceAt: readDiskSpace,
       runsWindows: (node) => runsWindows(replica.state(), node),
-      takes: (bytes) => disk.canAccept(bytes),
-      kept: async () => classifyRetainedBlobs(await findRetentionReasons({ ...common, records: submissions, tasks })),
+      hasSpaceFor: (bytes) => disk.canAccept(bytes),
+      retainedBlobs: async () =>
+        classifyRetainedBlobs(await findRetentionReasons({ ...common, records: submissions, tasks })),
     }),
   };
 }

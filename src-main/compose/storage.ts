@@ -112,12 +112,12 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
     logger,
     changed: () => changes.changed(),
     clean: async (bytes) => {
-      const freed = await copies.makeRoom(bytes, (rest) => retention.freeSpace(rest));
+      const freed = await copies.freeSpace(bytes, (rest) => retention.freeSpace(rest));
       const cached = freed + (await workspaces.evict(bytes - freed));
       return cached + (await undo.evict(bytes - cached));
     },
     evictBlobs: (bytes) =>
-      bytes > store.bytes ? Promise.resolve(0) : copies.makeRoom(bytes, (rest) => retention.evictBlobs(rest)),
+      bytes > store.bytes ? Promise.resolve(0) : copies.freeSpace(bytes, (rest) => retention.evictBlobs(rest)),
     restart: (suspect) => lifecycle().restart(suspect),
   });
   return { store, retention, workspaces, copies, undo, blobQuota, disk };

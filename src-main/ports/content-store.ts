@@ -76,7 +76,7 @@ export interface PlacingOptions {
    * The blobs that must remain in the store. A large blob not among them may be moved out to become the file, which
    * saves a copy; `placed` completes the move.
    */
-  readonly kept?: (() => Promise<RetainedBlobs>) | undefined;
+  readonly retainedBlobs?: (() => Promise<RetainedBlobs>) | undefined;
 }
 
 /** A small file within a possibly shared blob, and the path to copy it to. */
@@ -210,7 +210,11 @@ export interface ContentStore {
    * Writes private files under their temporary names, and reads the blob only once. They need not be synced, and may be left
    * behind on a failure. See `PlacingOptions` for `kept`.
    */
-  extract(hash: ContentHash, files: readonly ExtractedFile[], kept?: PlacingOptions['kept']): Promise<Result<null>>;
+  extract(
+    hash: ContentHash,
+    files: readonly ExtractedFile[],
+    kept?: PlacingOptions['retainedBlobs'],
+  ): Promise<Result<null>>;
   /**
    * Reports that the files made from these blobs are in place and recorded, so the blobs will not be requested again
    * after a crash.

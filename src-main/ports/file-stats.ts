@@ -10,7 +10,7 @@ export interface FileStat extends FileStamp {
 export interface FolderListing {
   readonly names: readonly string[];
   /** The stat of each name; null for an entry that disappeared while the folder was read. */
-  readonly founds: readonly (FileStat | null)[];
+  readonly entryStats: readonly (FileStat | null)[];
 }
 
 /** Stats local files in batches. Paths and names are encoded as in `shared/domain/file-name-encoding.ts`. */

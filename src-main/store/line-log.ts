@@ -8,7 +8,7 @@ import { removeFile } from '../os/single-files.ts';
 interface Batch {
   readonly lines: Buffer[];
   bytes: number;
-  mustStay: boolean;
+  sync: boolean;
   /** Resolves with the batch's offset in the file once it is written. */
   readonly written: Promise<number>;
 }
@@ -52,15 +52,15 @@ export class LineLog {
     await removeFile(this.#path);
   }
 
-  /** Returns the record's offset once it is written, and synced to disk if `mustStay`. */
-  async append(record: string, mustStay: boolean): Promise<number> {
+  /** Returns the record's offset once it is written, and synced to disk if `sync`. */
+  async append(record: string, sync: boolean): Promise<number> {
     const batch = (this.#next ??= this.#startBatch());
     // Start with a newline, in case a crash cut the previous record short.
     const at = batch.bytes + 1;
     const line = Buffer.from(`\n${record}\n`);
     batch.lines.push(line);
     batch.bytes += line.length;
-    batch.mustStay ||= mustStay;
+    batch.sync ||= sync;
     return (await batch.written) + at;
   }
 
@@ -91,18 +91,18 @@ export class LineLog {
         throw new FailureError(writeFailure(this.#path, cause), { cause });
       });
     });
-    const batch: Batch = { lines: [], bytes: 0, mustStay: false, written };
+    const batch: Batch = { lines: [], bytes: 0, sync: false, written };
     this.#last = written.catch(() => undefined);
     return batch;
   }
 
-  async #write({ lines, mustStay }: Batch): Promise<number> {
+  async #write({ lines, sync }: Batch): Promise<number> {
     const opened = (this.#opened ??= await this.#open());
     const { file, bytes: at, closing } = opened;
     const text = Buffer.concat(lines);
     try {
       await file.appendFile(text);
-      if (mustStay) await file.datasync();
+      if (sync) await file.datasync();
     } catch (error) {
       // After a failed write the file's length is unknown, so reopen it next time.
       await this.#close();

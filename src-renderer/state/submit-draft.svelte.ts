@@ -1,4 +1,5 @@
 import { SvelteSet } from 'svelte/reactivity';
+import { asList } from '../../shared/domain/as-list.ts';
 import type { ScheduleTime } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
@@ -142,7 +143,7 @@ export class SubmitDraft {
     this.overwrite = submission.overwrite === true;
     this.newOnly = submission.newOnly === true;
     this.firstOnly = submission.firstOnly === true;
-    this.on = [submission.on ?? []].flat().join(', ');
+    this.on = asList(submission.on).join(', ');
     this.timeoutMinutes = timeoutMs === undefined ? '' : String(timeoutMs / 60_000);
     Object.assign(this, { retries, slots, lock, priority, policy });
     this.copied = copiedFieldsOf(submission);
@@ -152,8 +153,8 @@ export class SubmitDraft {
     this.after = (submission.after ?? []).join(', ');
     this.gather = (submission.gather ?? []).join(', ');
     this.needs = submission.needs ?? '';
-    this.notOn = [submission.notOn ?? []].flat().join(', ');
-    this.prefer = [submission.prefer ?? []].flat().join(', ');
+    this.notOn = asList(submission.notOn).join(', ');
+    this.prefer = asList(submission.prefer).join(', ');
     this.#fillEach(each);
     if (schedule === undefined) return;
     this.when = schedule.when.type;

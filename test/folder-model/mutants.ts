@@ -52,8 +52,8 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'logs a step only after it has been taken': {
     file: 'writer/folder-writer.ts',
-    from: 'const logged = await this.#logSteps(batch);\n      await stageFiles(batch, this.#store, kept);\n      await this.#commit(batch);',
-    to: 'await stageFiles(batch, this.#store, kept);\n const open = withoutOutcome(batch).map((each) => ({ ...each }));\n await this.#commit(batch);\n await this.#logSteps(open);\n const logged = [];',
+    from: 'const logged = await this.#logSteps(batch);\n      await stageFiles(batch, this.#store, retainedBlobs);\n      await this.#commit(batch);',
+    to: 'await stageFiles(batch, this.#store, retainedBlobs);\n const open = withoutOutcome(batch).map((each) => ({ ...each }));\n await this.#commit(batch);\n await this.#logSteps(open);\n const logged = [];',
   },
   'keeps one copy of files with the same content': {
     file: 'writer/copies.ts',

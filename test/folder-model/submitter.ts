@@ -84,7 +84,7 @@ export class Submitter {
       read: async (wanted: string) => this.#all().find(({ manifest }) => manifest === wanted)?.files,
     };
     const placer = new ResultPlacer({
-      followedFiles: { arrived: async () => undefined },
+      followedFiles: { recordReturned: async () => undefined },
       store,
       records,
       ledger,

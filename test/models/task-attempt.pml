@@ -16,7 +16,7 @@
  *   apply_end     apply-sessions.ts endSession, task-table.ts endSession
  *   apply_finish  task-table.ts finish, reported: number, token and session of the live attempt
  *   apply_cancel  task-table.ts cancel
- *   SEE, BEGIN    services/jobs/run/attempt-supervisor.ts: a worker knows the log up to some entry, starts the
+ *   SEE, BEGIN    services/jobs/run/supervise/attempt-supervisor.ts: a worker knows the log up to some entry, starts the
  *                 attempts assigned to it there, and stops the others
  *   END           attempt-supervisor.ts run, attempt-reporter.ts: the report names attempt and token, and is sent until it is answered
  *   RESTART       a new run of the machine opens a new session, which ends the old one (core/locks/sessions.ts open)

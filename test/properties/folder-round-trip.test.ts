@@ -86,7 +86,7 @@ beforeAll(async () => {
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({
-    followedFiles: { arrived: async () => undefined },
+    followedFiles: { recordReturned: async () => undefined },
     undo: undoStoreIn(root, here.store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),
@@ -94,11 +94,11 @@ beforeAll(async () => {
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },
-    takes: async () => true,
+    hasSpaceFor: async () => true,
     ...here,
     ledger: openLedger({ ...here, home: root }),
     changed: () => undefined,
-    keptBesides: nothingRetained,
+    retainedBlobsExcept: nothingRetained,
     forgotten: async () => undefined,
   });
   delivery.start();
@@ -157,7 +157,7 @@ async function roundTrip(cwd: string): Promise<void> {
   await rename(join(folder.work, 'in'), join(folder.work, 'out'));
   const hold = theirs.hold();
   const outputs = unwrapResult(
-    await storeOutputs(folder, ['out'], { store: theirs, hold, level, inputs, complete: true }),
+    await storeOutputs(folder, ['out'], { store: theirs, hold, level, inputs, needsEveryPattern: true }),
   );
   const work = { key, session, submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
   const brought = await uploader.deliver(work, outputs, hold, never);

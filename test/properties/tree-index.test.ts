@@ -70,7 +70,7 @@ function withSlowClock(reader: TreeReader) {
     stat: async (paths) => (await reader.stat(paths)).map(rounded),
     list: () => expect.unreachable('an index lists folders together'),
     listAll: async (folders) =>
-      (await reader.listAll(folders)).map(({ names, founds }) => ({ names, founds: founds.map(rounded) })),
+      (await reader.listAll(folders)).map(({ names, entryStats }) => ({ names, entryStats: entryStats.map(rounded) })),
     keepsFolderTimes: () => true,
   };
   return { slow, clock: { wall: () => wallTime(now + 1) }, tick: () => void (now += 1_000) };

@@ -142,10 +142,10 @@ export class LivenessScenarios {
     }
     // An older version is not told that it keeps its seat, and goes when it gives up waiting.
     const olderGoAt = world.queue.now + departureMs / 2;
-    const givesUp = ({ id }: SimNode): boolean =>
+    const shouldGiveUp = ({ id }: SimNode): boolean =>
       world.versions.supportedBy(id) < level38 && world.queue.now >= olderGoAt;
     const areGone = this.#until(() => {
-      for (const node of [...waiting].filter((each) => mayGo(each) || givesUp(each))) {
+      for (const node of [...waiting].filter((each) => mayGo(each) || shouldGiveUp(each))) {
         waiting.delete(node);
         if (sleeps) {
           node.clock.sleep(100 * patienceMs);

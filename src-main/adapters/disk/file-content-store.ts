@@ -348,12 +348,20 @@ class FileContentStore implements ContentStore {
     return this.#output.placeTogether(hash, files);
   }
 
-  extract(hash: ContentHash, files: readonly ExtractedFile[], kept?: PlacingOptions['kept']): Promise<Result<null>> {
+  extract(
+    hash: ContentHash,
+    files: readonly ExtractedFile[],
+    kept?: PlacingOptions['retainedBlobs'],
+  ): Promise<Result<null>> {
     return this.#output.extract(hash, files, kept);
   }
 
   /** Moves a blob that is no longer needed to `to` by hard link. Returns false if the blob must be copied instead. */
-  async #exportByLink({ hash, bytes }: StoredBlob, to: string, kept: PlacingOptions['kept']): Promise<boolean> {
+  async #exportByLink(
+    { hash, bytes }: StoredBlob,
+    to: string,
+    kept: PlacingOptions['retainedBlobs'],
+  ): Promise<boolean> {
     // A blob not verified since the node started has to be read anyway, so it is copied.
     if (kept === undefined || bytes < movedFileBytesMin || !this.#verified.has(hash)) return false;
     return this.#holds.deferReleases(async () => {

@@ -49,14 +49,14 @@ export interface FileFacts {
   /** The task returned the file under a name that differs only in letter case, which this disk ignores. */
   readonly isRespelled?: boolean;
   /** The task deleted a folder that is not empty here. */
-  readonly isFolderInUse?: boolean;
+  readonly isNonEmptyFolder?: boolean;
   /** Another task deleted a file with the same content, and neither task returned any results. */
   readonly isTwin?: boolean;
   /**
    * The task may have moved the file out of the folder that was sent: the command names a folder outside it, and no
    * result has the file's content or base name.
    */
-  readonly mayHaveLeft?: boolean;
+  readonly mayHaveMovedOutside?: boolean;
   /** The user has run `skein apply`. */
   readonly isConfirmed?: boolean;
 }
@@ -242,10 +242,10 @@ export const deletionRules: readonly Rule[] = [
   },
   {
     when: 'the command names a folder outside the one that was sent, no result has the file’s content or its name with another ending, and you have not run `skein apply`',
-    holds: (facts) => facts.mayHaveLeft && !facts.isConfirmed,
+    holds: (facts) => facts.mayHaveMovedOutside && !facts.isConfirmed,
     fate: keep('moved-outside'),
   },
-  { when: 'it is a folder that is not empty here', holds: (facts) => facts.isFolderInUse, fate: keep('not-empty') },
+  { when: 'it is a folder that is not empty here', holds: (facts) => facts.isNonEmptyFolder, fate: keep('not-empty') },
   { when: 'otherwise', holds: () => true, fate: act('delete') },
 ];
 

@@ -131,6 +131,6 @@ export type TaskCommand =
       readonly attempts: readonly Pick<AttemptKey, 'index' | 'attempt'>[];
       readonly reason: string;
     }
-  /** Holds, releases or reprioritises an existing job. Supported from feature level 32 on. */
   | { readonly type: 'job-deleted'; readonly job: JobId; readonly submitter: NodeId }
+  /** Holds, releases or reprioritises an existing job. Supported from feature level 32 on. */
   | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & Omit<JobOverrides, 'automatic'>);

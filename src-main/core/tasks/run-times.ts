@@ -193,7 +193,8 @@ export class RunTimes {
     const { command, program } = commandKindOf(spec);
     const ofCommand = this.#commands.get(command);
     const own = this.#jobs.get(id);
-    const others = [ofCommand ?? [], [...new Set(this.#programs.get(program)?.values())].reverse()].flat();
+    const ofProgram = [...new Set(this.#programs.get(program)?.values())].reverse();
+    const others = [...(ofCommand === undefined ? [] : [ofCommand]), ...ofProgram];
     return new ExpectedRunTime(own ?? ofCommand, others, (times, node) => {
       const stats = times.get(node);
       return times !== own && stats !== undefined && !isTrusted(times, stats, submittedAt ?? stats.at);

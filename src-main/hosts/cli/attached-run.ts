@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { asList } from '../../../shared/domain/as-list.ts';
 import type { JobDetail } from '../../../shared/contract/job-views.ts';
 import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
@@ -119,7 +120,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
       const unseen = code !== exitCodes.done || context.world.stderr.isTTY === true ? submitted.unseen : undefined;
-      for (const notice of new Set([...(detail.notices ?? []), unseen ?? []].flat())) context.note(notice);
+      for (const notice of new Set([...asList(detail.notices), ...asList(unseen)])) context.note(notice);
       return whole || code !== exitCodes.done
         ? code
         : reportFailure(context, job, 'has output that is missing here', exitCodes.runBroken);

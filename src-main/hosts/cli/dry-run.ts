@@ -1,3 +1,4 @@
+import { asList } from '../../../shared/domain/as-list.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
@@ -33,7 +34,7 @@ export async function dryRun(context: CliContext, steps: readonly RequestedStep[
 const predecessorsOf = ({ after, submission }: RequestedStep): readonly string[] => [
   ...after,
   ...(submission.gather ?? []),
-  ...[submission.eachResult ?? []].flat(),
+  ...asList(submission.eachResult),
 ];
 
 /** Returns null for a step that depends on results that earlier steps have not produced yet. */

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { asList } from '../../../shared/domain/as-list.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
@@ -60,7 +61,7 @@ export async function followJob(
   const detail = await waitForJob(context, job, null);
   await reportJobOutcome(context, {
     ...detail,
-    notices: [...new Set([...(detail.notices ?? []), unseen ?? []].flat())],
+    notices: [...new Set([...asList(detail.notices), ...asList(unseen)])],
   });
   if (joblog !== undefined)
     await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {

@@ -90,12 +90,12 @@ export class EnvironmentSnapshot {
 
   async #list(folder: string): Promise<{ readonly path: string; readonly stat: FileStat }[]> {
     const absolute = join(this.#folder, folder);
-    const { names, founds } = await withReadFailure(absolute, () =>
+    const { names, entryStats } = await withReadFailure(absolute, () =>
       this.#statReader.list(absolute, Number.MAX_SAFE_INTEGER),
     );
     return names.flatMap((name, at) => {
       const path = `${folder}/${name}`;
-      const stat = founds[at];
+      const stat = entryStats[at];
       return stat && this.#covers(path) ? { path, stat } : [];
     });
   }

@@ -78,7 +78,7 @@ export interface EnvironmentsOptions {
   readonly downloader: Pick<PackageDownloader, 'installedMicromamba'>;
   readonly programPath: ExecutableResolver;
   readonly rpc: PeerRpc;
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   /** The version of the C library; null if it is not glibc. */
   readonly glibc: () => string | null;
   readonly clock: Clock;
@@ -247,13 +247,13 @@ export class Environments {
   }
 
   async #install(workspace: Workspace, request: EnvironmentRequest, signal: AbortSignal) {
-    const { store, cache, downloader, programPath, takes, glibc } = this.#options;
+    const { store, cache, downloader, programPath, hasSpaceFor, glibc } = this.#options;
     const needed = request.build.glibc;
     const own = request.build.glibc && glibc();
     if (needed !== undefined && !(own && satisfiesVersion(own, { sign: '>=', version: needed })))
       throw new InstallError(makeFailure('precondition-failed', msg('packages.needsGlibc', { version: needed })));
     const bytes = (unpackedFactor + 1) * totalBytes(request.build.packages);
-    if (!(await takes(bytes)))
+    if (!(await hasSpaceFor(bytes)))
       throw new InstallError(makeFailure('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })));
     const micromamba = await downloader.installedMicromamba();
     const hold = store.hold();

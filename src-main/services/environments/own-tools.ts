@@ -1,3 +1,4 @@
+import { asList } from '../../../shared/domain/as-list.ts';
 import { toResult, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -27,7 +28,7 @@ export const withDownloadedTools =
   async (command, options) => {
     const result = await runTool(command, options);
     if (result.ok || result.failure.code !== 'not-found' || ownPlatform === null) return result;
-    const [program = ''] = [command].flat();
+    const [program = ''] = asList(command);
     const specs = programs.packagesFor(program);
     const build = packages.lockedBuilds(specs, [ownPlatform])?.find(({ platform }) => platform === ownPlatform);
     if (build === undefined) return result;

@@ -33,7 +33,7 @@ export interface PackageDownloaderOptions {
   readonly cache: PackageCache;
   readonly programPath: ExecutableResolver;
   readonly runTool: RunTool;
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   readonly clock: Clock;
 }
 
@@ -80,12 +80,13 @@ export class PackageDownloader {
 
   /** Brings packages, or files of micromamba, into the cache. */
   download(pins: readonly Pin[], platform: Platform, hold: BlobPin, signal: AbortSignal): Promise<void> {
-    const { cache, takes } = this.#options;
+    const { cache, hasSpaceFor } = this.#options;
     return this.#run(async () => {
       const found = await cache.find(pins, hold);
       const missing = pins.filter((_, at) => found[at] === null);
       const bytes = (unpackedFactor + 2) * totalBytes(missing);
-      if (!(await takes(bytes))) throw failureError('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) }));
+      if (!(await hasSpaceFor(bytes)))
+        throw failureError('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) }));
       const installer = installerFiles[platform].filter((file) => missing.some(({ sha256 }) => sha256 === file.sha256));
       for (const file of installer) await this.#downloadInstaller(file, platform, hold, signal);
       const packages = missing.filter((pin) => !installer.some(({ sha256 }) => sha256 === pin.sha256));

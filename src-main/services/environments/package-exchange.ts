@@ -231,9 +231,9 @@ export class PackageExchange {
     if (pins.length === 0) return;
     const lengths = new Map(pins.map(({ hash, bytes }) => [hash, bytes]));
     hold.keep(lengths.keys());
-    const givesUp = (_: Failure, stalledMs: number): boolean => stalledMs >= stalledMsMax;
+    const shouldGiveUp = (_: Failure, stalledMs: number): boolean => stalledMs >= stalledMsMax;
     unwrapResult(
-      await this.#options.exchange.fetch([...lengths.keys()], { sources: () => [node], signal, lengths, givesUp }),
+      await this.#options.exchange.fetch([...lengths.keys()], { sources: () => [node], signal, lengths, shouldGiveUp }),
     );
     await this.#options.cache.addBlobs(pins);
   }

@@ -15,12 +15,12 @@ import { withListFileRead } from './submit/parse/read-task-list.ts';
 import { checkFirstOnly } from './submit/plan/first-task-only.ts';
 import { planWarnings } from './submit/plan/plan-warnings.ts';
 import { filesOfPlan } from './submit/plan/planned-files.ts';
-import { checkAssigner, type SubmissionPlan } from './submit/plan/submission-plan.ts';
+import { checkAssignOption, type SubmissionPlan } from './submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from './submit/plan/task-values.ts';
 import { withCurrentList } from './submit/reuse/current-inputs.ts';
 import { previewQueueMessages } from './submit/select/claimed-messages.ts';
 import { withSampleFile } from './submit/select/handed-files.ts';
-import { planFor } from './submit/steps/plan-job.ts';
+import { planJob } from './submit/steps/plan-job.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
 import { missingExecutables, outlookWarnings, probePlacementOutlook } from './views/executable-probe.ts';
 import { describeUnseen } from './views/job-notices.ts';
@@ -34,11 +34,11 @@ const previewTasks = 5;
 /** The plan of a submission, without storing a file or claiming a message. */
 export async function planOnly(peer: TasksDependencies, submission: CheckedSubmission): Promise<SubmissionPlan> {
   const input = await withListFileRead(await withCurrentList(peer, submission));
-  checkAssigner(input);
+  checkAssignOption(input);
   checkFirstOnly(input);
   await requireResultsDisk(peer.ledger, input);
   const sample = input.eachResult === undefined ? input : withSampleFile(input);
-  return planFor(peer, sample, previewQueueMessages(peer, input));
+  return planJob(peer, sample, previewQueueMessages(peer, input));
 }
 
 const firstPaths = (paths: readonly string[]): { paths: string[]; count: number } => ({
@@ -89,7 +89,7 @@ export async function preview(
     }),
     offer,
     withheld: plan.withheld,
-    obstacle: unschedulable?.words ?? obstacle?.reason,
+    obstacle: unschedulable?.reason ?? obstacle?.reason,
     advice: obstacle?.advice,
     ...(unschedulable?.isHopeless === true ? { hopeless: true } : {}),
     ...(notFound === null ? {} : { lacksProgram: true }),

@@ -4,7 +4,7 @@ import type { Job } from '../../core/tasks/job.ts';
 import { parseJobSelector } from '../common/name-resolution.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
 import type { StdinStreams } from './inputs/stdin-streams.ts';
-import type { UnaskedFilesDependencies } from './output/uncollected-files.ts';
+import type { UncollectedFilesDependencies } from './output/uncollected-files.ts';
 import type { AllUpToDateError } from './submit/reuse/skip-up-to-date.ts';
 import type { SubmitDependencies } from './submit/steps/submit-request.ts';
 import type { ExplainDependencies } from './views/explain-job.ts';
@@ -12,7 +12,7 @@ import type { JobViewDependencies } from './views/jobs-view.ts';
 
 /** The parts of a running peer that the `tasks` API uses. */
 export interface TasksDependencies
-  extends SubmitDependencies, JobViewDependencies, ExplainDependencies, UnaskedFilesDependencies {
+  extends SubmitDependencies, JobViewDependencies, ExplainDependencies, UncollectedFilesDependencies {
   readonly stdinStreams: StdinStreams;
   readonly taskFiles: TaskFiles;
   readonly plans: { recordUpToDate(outcome: AllUpToDateError): void };

@@ -52,7 +52,7 @@ export function createTasksService(
   recentFolders: RecentFolders,
   clock: Clock,
 ): SkeinServices['tasks'] {
-  const readings = new InputReadProgress(clock);
+  const readProgress = new InputReadProgress(clock);
   const watchers = new SubmissionWatchers();
   const frame = <View>(peer: TasksDependencies, view: View): Frame<View> => changes.frame(jobsProvenance(peer), view);
   const listFrame = (): Frame<ReturnType<typeof jobsView>> => {
@@ -95,10 +95,10 @@ export function createTasksService(
 
   const submit: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
-    const numbered = watchers.announcerFor(input.ticket);
-    const send = () => submitJob(peer, input, { signal, readings, numbered });
+    const onJobNumber = watchers.announcerFor(input.ticket);
+    const send = () => submitJob(peer, input, { signal, readProgress, onJobNumber });
     const answer = await peer.copyDelays.whileSubmitting(send).catch((error: unknown) => {
-      void numbered?.(null);
+      void onJobNumber?.(null);
       if (error instanceof AllUpToDateError) peer.plans.recordUpToDate(error);
       throw error;
     });
@@ -115,7 +115,7 @@ export function createTasksService(
       await requirePeer(holder).stdinStreams.feed(jobId(job), { offset, bytes: Buffer.from(base64, 'base64'), ended });
       return {};
     },
-    reading: async ({ ticket }) => ({ transfer: readings.of(ticket) }),
+    reading: async ({ ticket }) => ({ transfer: readProgress.of(ticket) }),
     preview: async (input) => preview(requirePeer(holder), input),
     dryRun: async (input) => dryRunOf(await planOnly(requirePeer(holder), input)),
     list: async () => listFrame(),

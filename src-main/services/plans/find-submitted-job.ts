@@ -5,7 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import { isLegacyLog } from '../jobs/log/legacy-jobs.ts';
-import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /**
@@ -13,7 +13,11 @@ import type { Replica } from '../replica/replica.ts';
  * and does not count. Throws if that cannot be determined yet.
  */
 export async function findSubmittedJob(
-  { replica, self, peer }: { readonly replica: Replica; readonly self: NodeId; readonly peer: () => ResultsPeer },
+  {
+    replica,
+    self,
+    peer,
+  }: { readonly replica: Replica; readonly self: NodeId; readonly peer: () => ResultLookupDependencies },
   { manifest, submission }: StoredPlan,
   signal: AbortSignal,
 ): Promise<JobId | null> {

@@ -28,7 +28,7 @@ import { runIdOf } from '../files/ledger/runs.ts';
 import { pathWithin } from '../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../files/paths/real-path.ts';
 import { appendRuleFor } from '../files/results/appended-results.ts';
-import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.ts';
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
 import { findWrittenFiles } from '../jobs/submit/guess/written-files.ts';
@@ -48,7 +48,7 @@ const vanishedMax = 20_000;
 /** The names that browsers and office programs use while they write. */
 const unfinishedName = /\.(part|partial|crdownload|download|tmp)$|(^|\/)~\$[^/]*$/i;
 
-export interface WatchPeer extends ResultsPeer {
+export interface WatchPeer extends ResultLookupDependencies {
   readonly runTool: RunTool;
 }
 
@@ -71,9 +71,9 @@ export async function watchedFiles(
   const options = {
     cwd,
     inputs: new InputPatterns(cwd, { ...submission, gitignore: await gitRulesFor(peer.runTool, submission) }),
-    foldersWhole: false,
+    includesFolderContents: false,
     filesMax: tasksPerJobMax,
-    mayMiss: true,
+    allowsNoMatch: true,
   };
   const { entries } = unwrapResult(await selectFiles([pattern], { ...options, statReader: peer.store.statReader }));
   const [root, results] = await Promise.all([

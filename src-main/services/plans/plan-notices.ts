@@ -8,13 +8,13 @@ import { isSameText, type Text, type Unrendered } from '../../../shared/language
 import { msg } from '../../../shared/language/msg.ts';
 import { gitRulesFor } from '../files/inputs/git-rules.ts';
 import { literalFolderHint } from '../files/inputs/input-patterns.ts';
-import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import { findSuperseded } from '../jobs/submit/record/result-index.ts';
 import { selectInputs, skippedFilesRemarks } from '../jobs/submit/select/input-files.ts';
 import type { WatchPeer } from './folder-feed.ts';
 
 /** Adds the remarks on a run's results. Returns the same run if there is nothing new, as when its job has left the log. */
-export function withNotices({ delivery }: ResultsPeer, run: Unrendered<PlanRun>): Unrendered<PlanRun> {
+export function withNotices({ delivery }: ResultLookupDependencies, run: Unrendered<PlanRun>): Unrendered<PlanRun> {
   const notices = (run.job === null ? null : delivery.stateOf(jobId(run.job)))?.remarks ?? [];
   return notices.every((notice, at) => isSameText(notice, run.notices?.[at])) ? run : { ...run, notices };
 }
@@ -29,7 +29,7 @@ export async function skippedByWatch(
   const { listSkipped, cwd, exclude } = submission;
   try {
     const gitignore = await gitRulesFor(peer.runTool, submission);
-    const options = { statReader: peer.store.statReader, cwd, exclude, gitignore, mayMiss: true };
+    const options = { statReader: peer.store.statReader, cwd, exclude, gitignore, allowsNoMatch: true };
     const files = (await selectInputs([when.text], 'each', options)).entries.filter((entry) => entry.type === 'file');
     const superseded = [...(await findSuperseded(peer, files))].map(({ path }) => path);
     return [

@@ -1,3 +1,4 @@
+import { asList } from '../../../shared/domain/as-list.ts';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
@@ -25,9 +26,9 @@ export function withoutRemovedMachines(
   const result = { ...submission };
   // The machines of an earlier swarm need no excluding.
   if (isDetached)
-    result.notOn &&= [result.notOn].flat().filter((name) => matchMachines(membership.members(), name).length > 0);
+    result.notOn &&= asList(result.notOn).filter((name) => matchMachines(membership.members(), name).length > 0);
   for (const field of ['on', 'notOn', 'prefer'] as const) {
-    const names = [result[field] ?? []].flat();
+    const names = asList(result[field]);
     const [first] = names.flatMap(removed);
     if (first === undefined) continue;
     const remaining = names.filter((name) => removed(name).length === 0);

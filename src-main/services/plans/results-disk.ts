@@ -11,7 +11,7 @@ import { existingPartOf, hasEntries } from '../files/paths/existence.ts';
 import { isMountPoint, mountPointOf } from '../files/paths/mount-points.ts';
 import { resultsFolderOf, whyAbsent, type Destination } from '../files/results/destination.ts';
 import { createFolder } from '../files/writer/create-folder.ts';
-import { missingDiskOf, whyInputsAway } from '../jobs/submit/check/missing-disks.ts';
+import { missingDiskOf, unpluggedInputDiskMessage } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';
 
 /** After a failed read, a plan keeps what it remembers and creates nothing. Its next run asks again. */
@@ -51,7 +51,7 @@ export async function whyFilesAway({ peer }: DiskOptions, plan: StoredPlan | nul
   if (plan === null) return null;
   const { ledger } = peer();
   const { submission, shown } = plan;
-  const inputs = await whyInputsAway(ledger, submission);
+  const inputs = await unpluggedInputDiskMessage(ledger, submission);
   if (inputs !== null || (submission.newOnly !== true && shown.step === undefined)) return inputs;
   const mount = await missingDiskOf(ledger, resultsFolderOf(submission));
   return (await whyAbsent(mount === undefined ? await destinationOf(plan) : { mount }))?.reason ?? null;

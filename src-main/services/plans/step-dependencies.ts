@@ -1,3 +1,4 @@
+import { asList } from '../../../shared/domain/as-list.ts';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { parseAfterOption } from '../../../shared/domain/job-dependencies.ts';
 import { returnsFiles } from '../../../shared/domain/created-files.ts';
@@ -46,10 +47,7 @@ export function resolveStepDependencies(
   const indexByName = new Map(steps.map(({ name }, index) => [name, index]));
   if (indexByName.size < steps.length)
     throw usageError(msg('schedule.duplicateStepName'), msg('schedule.useUniqueNames'));
-  const gathered = steps.flatMap(({ submission }) => [
-    ...(submission.gather ?? []),
-    ...[submission.eachResult ?? []].flat(),
-  ]);
+  const gathered = steps.flatMap(({ submission }) => [...(submission.gather ?? []), ...asList(submission.eachResult)]);
   const ended = gathered.find((text) => text.includes(':'));
   if (ended !== undefined)
     throw usageError(msg('schedule.nothingToGather', { dependency: ended }), msg('schedule.gatherNeedsSuccess'));

@@ -26,7 +26,7 @@ export interface Submitted {
   readonly warnings?: Text[] | undefined;
 }
 
-interface RunOptions extends Required<Pick<SubmitOptions, 'signal' | 'timeoutMs' | 'destination' | 'recorded'>> {
+interface RunOptions extends Required<Pick<SubmitOptions, 'signal' | 'timeoutMs' | 'destination' | 'onStored'>> {
   readonly isDetached: boolean | undefined;
 }
 
@@ -71,7 +71,7 @@ async function submitAsPlanned(
   if (absence !== null) throw failureError('not-found', absence);
   // Fetching may take a long time, so check that the step is still wanted.
   if (signal.aborted || store.get(plan.shown.id) === null) throw failureError('cancelled', msg('schedule.stepStopped'));
-  const recorded = async (manifest: ContentHash, reused: ReusedTasks): Promise<void> => {
+  const onStored = async (manifest: ContentHash, reused: ReusedTasks): Promise<void> => {
     // An earlier job may have created the folder meanwhile.
     const latest = await destinationOf(store.get(plan.shown.id) ?? plan);
     await store.change(plan.shown.id, { manifest, ...latest, ...(plan.shown.step && { reused }) });
@@ -85,6 +85,6 @@ async function submitAsPlanned(
       : steps.submission(plan, handed.length === 0 ? undefined : handed.flat());
   return submit(
     { ...submission, skipOwnResults: plan.batch === undefined },
-    { signal, timeoutMs: noTimeoutMs, recorded, destination, isDetached: plan.isDetached },
+    { signal, timeoutMs: noTimeoutMs, onStored, destination, isDetached: plan.isDetached },
   );
 }

@@ -33,7 +33,7 @@ interface Options {
   readonly signal: AbortSignal;
   readonly store: ContentStore;
   /** Returns the blobs that the store must retain. */
-  readonly kept: () => Promise<RetainedBlobs>;
+  readonly retainedBlobs: () => Promise<RetainedBlobs>;
   /** Set if the files are not in the store. Writes them into the staging folder, which then outlasts a failure. */
   readonly download?: (files: readonly StagedFile[], folder: string) => Promise<void>;
 }
@@ -44,7 +44,7 @@ interface Options {
  */
 export async function placeDownloads(
   sent: readonly StagedEntry[],
-  { key, signal, store, kept, download }: Options,
+  { key, signal, store, retainedBlobs, download }: Options,
 ): Promise<PlacedDownloads> {
   const folder = await downloadsFolder();
   const stagingFolder = await stagingFolderOf(key);
@@ -61,7 +61,8 @@ export async function placeDownloads(
     const large = stored.filter(isLarge);
     const others = stored.filter((entry) => !isLarge(entry));
     // Placing a large file needs no extra disk space, unless another file has already taken its blob.
-    for (const file of large) unwrapResult(await store.place(file, join(stagingFolder, file.path), { ...file, kept }));
+    for (const file of large)
+      unwrapResult(await store.place(file, join(stagingFolder, file.path), { ...file, retainedBlobs }));
     unwrapResult(await store.unpack(others, stagingFolder));
     await flush(filesOf(others).map(({ path }) => join(stagingFolder, path)));
     signal.throwIfAborted();

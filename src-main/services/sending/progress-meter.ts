@@ -6,14 +6,14 @@ import type { TransferStore } from './transfer-store.ts';
 export class ProgressMeter implements RateSample {
   bytes = 0;
   bytesPerSecond = 0;
-  rated: RateSample['rated'];
+  lastSample: RateSample['lastSample'];
   readonly #context: { readonly transfers: TransferStore; readonly clock: Clock };
   readonly #id: number;
 
   constructor(context: { readonly transfers: TransferStore; readonly clock: Clock }, id: number) {
     this.#context = context;
     this.#id = id;
-    this.rated = { at: context.clock.now(), bytes: 0 };
+    this.lastSample = { at: context.clock.now(), bytes: 0 };
   }
 
   add(bytes: number): void {
@@ -22,10 +22,10 @@ export class ProgressMeter implements RateSample {
 
   setBytes(bytes: number): void {
     const { transfers, clock } = this.#context;
-    const before = this.rated;
+    const before = this.lastSample;
     this.bytes = bytes;
     updateTransferRate(this, clock.now());
     const { bytesPerSecond } = this;
-    if (this.rated !== before) void transfers.change(this.#id, { arrived: bytes, bytesPerSecond });
+    if (this.lastSample !== before) void transfers.change(this.#id, { arrived: bytes, bytesPerSecond });
   }
 }

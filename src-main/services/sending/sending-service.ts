@@ -109,7 +109,7 @@ async function resolvePayload(
   content: Content,
 ): Promise<TransferPayload> {
   if (content.type === 'text') return content;
-  const options = { statReader: store.statReader, foldersWhole: true, filesMax: sentFilesMax, byName: true };
+  const options = { statReader: store.statReader, includesFolderContents: true, filesMax: sentFilesMax, byName: true };
   if (content.type === 'upload') {
     const cwd = browserUploads.folderOf(content.upload);
     const selection = unwrapResult(

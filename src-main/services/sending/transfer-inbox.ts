@@ -66,10 +66,10 @@ export interface TransferInboxOptions {
   readonly nameOf: (node: NodeId) => string;
   readonly runsWindows: (node: NodeId) => boolean;
   /** Whether the disk has space for `bytes` from other machines. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   readonly spaceAt: (folder: string) => Promise<Result<DiskSpace>>;
   /** Returns the blobs that the store must retain for jobs. */
-  readonly kept: () => Promise<RetainedBlobs>;
+  readonly retainedBlobs: () => Promise<RetainedBlobs>;
 }
 
 /**
@@ -269,7 +269,7 @@ export class TransferInbox {
     { from, key, list }: { readonly from: NodeId; readonly key: string; readonly list: ContentHash },
     signal: AbortSignal,
   ): Promise<void> {
-    const { transfers, store, exchange, kept } = this.#options;
+    const { transfers, store, exchange, retainedBlobs } = this.#options;
     const entries = await this.#fetchFileList(from, list);
     const files = filesOf(entries);
     const hashes = files.map(({ hash }) => hash);
@@ -281,7 +281,7 @@ export class TransferInbox {
         arrived?.(bytes);
         progress.add(bytes);
       };
-      const fetched = await exchange.fetch(some, { sources: () => [from], signal, lengths, arrived: count });
+      const fetched = await exchange.fetch(some, { sources: () => [from], signal, lengths, onProgress: count });
       // A sender that reads in place lacks the files for as long as their disk is unplugged.
       if (!fetched.ok && fetched.failure.code === 'not-found')
         throw new FailureError({ ...fetched.failure, code: 'peer-unreachable' });
@@ -298,7 +298,7 @@ export class TransferInbox {
         const usable = isFromWindows ? await withPosixModes(entries, store) : entries;
         // A blob without holds can become the file without being copied.
         large.release();
-        return placeDownloads(usable, { key, store, kept, signal });
+        return placeDownloads(usable, { key, store, retainedBlobs, signal });
       });
       for (const hold of [small, large]) hold.release();
       const download = (wanted: readonly StagedFile[], folder: string): Promise<void> =>
@@ -311,7 +311,7 @@ export class TransferInbox {
       const withFolderModes = (entry: StagedEntry): StagedEntry =>
         isFromWindows && entry.type === 'folder' ? { ...entry, mode: posixMode(entry.mode, 'folder') } : entry;
       const { paths, remarks } =
-        placed ?? (await placeDownloads(entries.map(withFolderModes), { key, store, kept, signal, download }));
+        placed ?? (await placeDownloads(entries.map(withFolderModes), { key, store, retainedBlobs, signal, download }));
       const end = { arrived: totalFileBytes(entries), bytesPerSecond: 0, note: joined(remarks, ' ') };
       await transfers.change(id, { state: 'done', paths: [...paths], ...end });
       store.placed(hashes);

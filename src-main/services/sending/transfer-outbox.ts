@@ -54,7 +54,7 @@ export interface TransferOutboxOptions {
   /** The swarm's feature level. */
   readonly level: () => number;
   /** Whether the disk has space for `bytes`. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
 
 /** The content of a transfer: a text, or files on this machine. */
@@ -166,7 +166,7 @@ export class TransferOutbox {
     id: number,
     { selection, spare }: TransferPayload & { readonly type: 'files' },
   ): Promise<void> {
-    const { transfers, store, level, takes } = this.#options;
+    const { transfers, store, level, hasSpaceFor } = this.#options;
     const hold = store.hold();
     const reading = this.#newAbortController(id);
     const meter = new ProgressMeter(this.#options, id);
@@ -190,7 +190,7 @@ export class TransferOutbox {
             settled.filter((entry) => entry.type === 'file'),
             hold,
           );
-      const isCopied = !canAt(options.level).trees || (await takes(bytes));
+      const isCopied = !canAt(options.level).trees || (await hasSpaceFor(bytes));
       const inPlace = isCopied ? null : await referenceEntries(settled, store, { ...options, progress });
       const entries =
         inPlace?.entries ?? (await storeEntries(settled, store, { ...options, progress, onUnstableFile }));

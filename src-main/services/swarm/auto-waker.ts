@@ -8,7 +8,7 @@ import { hasCapacityFor, whyIneligible } from '../../core/tasks/placement.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { JobManager } from '../jobs/assign/job-manager.ts';
-import { asFirstWaiting, workersFor } from '../jobs/views/jobs-view.ts';
+import { narrowToFirstWaitingTask, workersFor } from '../jobs/views/jobs-view.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Waker } from './waker.ts';
 
@@ -73,7 +73,7 @@ export class AutoWaker {
     let wanted: NodeId | null = null;
     for (const job of peer.replica.state().tasks.jobs()) {
       if (!isOurs(peer, job) || !isRunnable(peer, job)) continue;
-      const asking = asFirstWaiting(peer, job);
+      const asking = narrowToFirstWaitingTask(peer, job);
       const eligible = workersFor(peer, job).filter((worker) => whyIneligible(asking, worker) === null);
       const { tasks } = peer.replica.state();
       if (eligible.some((worker) => hasCapacityFor(job, worker, tasks.takenOn(worker.node)))) continue;

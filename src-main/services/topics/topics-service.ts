@@ -40,7 +40,7 @@ export function createTopicsService(
     }),
     listeners: async ({ topic }) => {
       const { topics, membership } = requirePeer(holder);
-      const machines = await topics.listeners.query(topic);
+      const machines = await topics.subscriberCounts.query(topic);
       return { machines: machines.map(({ node, count }) => ({ ...nodeRef(membership, node), count })) };
     },
     subscribe: (request, { signal }) => {

@@ -25,8 +25,6 @@ import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
 import { TopicTable } from './topic-table.ts';
 import { TotalOrderPosts } from './total-order-posts.ts';
 
-export { postsTopic };
-
 export interface TopicsOptions {
   readonly signer: Signer;
   readonly swarm: SwarmId;
@@ -52,7 +50,7 @@ export interface TopicsOptions {
  * the broadcast, from this machine's `PostPublisher`, from the `CatchUpPoller` and from `TotalOrderPosts`.
  */
 export class Topics {
-  readonly listeners: SubscriberCounts;
+  readonly subscriberCounts: SubscriberCounts;
   readonly #options: TopicsOptions;
   readonly #subscriptions = new Set<Subscription>();
   readonly #table = new TopicTable((name) => this.#subscribersOf(name));
@@ -96,7 +94,7 @@ export class Topics {
       return { posts: messagesAfter({ table, ownPosts: this.#ownPosts, lastPosts: this.#lastPosts }, marks) };
     });
     const countHere = (name: string): number => this.#subscribersOf(name).length;
-    this.listeners = new SubscriberCounts({ self, rpc, connected, countHere });
+    this.subscriberCounts = new SubscriberCounts({ self, rpc, connected, countHere });
   }
 
   /** Puts the posts of earlier runs into the history. */

@@ -1,3 +1,4 @@
+import { asList } from '../../../shared/domain/as-list.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { namingPlan, submitJob } from '../../../shared/contract/submit-job.ts';
 import { fileDefaults } from '../../../shared/domain/job-fields.ts';
@@ -63,7 +64,7 @@ export async function withoutShellLess(
   const lacking = machines.flatMap(({ node, missing }) => (missing?.includes(shell) === true ? node : []));
   if (lacking.length === 0) return submission;
   notices.good(t('newJob.lacksShell', { shell, names: formatNameSummary(lacking.map(({ name }) => name)) }));
-  return { ...submission, notOn: [submission.notOn ?? [], lacking.map(({ id }) => id)].flat() };
+  return { ...submission, notOn: [...asList(submission.notOn), ...lacking.map(({ id }) => id)] };
 }
 
 /** Adds a schedule or a watched folder, and shows a confirmation. */

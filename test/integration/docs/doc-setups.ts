@@ -55,7 +55,7 @@ export const replacements: readonly (readonly [RegExp, string])[] = [
   [/\b(81|JOB)\b/g, '$$JOB'],
   [/ --port \d+/, ''],
   [/\bTASK\b/, '0'],
-  [/undo last$/, 'undo last --yes'],
+  [/skein undo$/, 'skein undo --yes'],
 ];
 
 /**
@@ -142,7 +142,7 @@ export const setups: readonly Setup[] = [
   { for: /\b(81|JOB)\b/, before: 'job --wait -- true' },
   { for: /^skein submit .*old.* --apply /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
   {
-    for: /^skein undo last/,
+    for: /^skein undo( --yes)?\s*(#|$)/,
     before: "job --each-file 'old/*.log' --apply --wait -- gzip {file}",
     after: 'test -e old/may.log; test ! -e old/may.log.gz',
   },

@@ -8,7 +8,7 @@ import {
   pruneAttemptFoldersToSize,
   removeStaleWorkFolders,
 } from '../../../src-main/services/files/task-folders/attempt-folder-retention.ts';
-import { deletedBytes, withDeletionNote } from '../../../src-main/services/files/task-folders/deleted-output.ts';
+import { deletedBytes, withDeletionRecord } from '../../../src-main/services/files/task-folders/deleted-output.ts';
 import { silentLogger } from './fakes.ts';
 import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 
@@ -56,7 +56,7 @@ it('tells deleted output from silence after overlapping clean-ups, even if the n
   await mkdir(obstacle);
   await Promise.all(
     names.map((name) =>
-      withDeletionNote(home, [name], async () => {
+      withDeletionRecord(home, [name], async () => {
         await rm(join(home, name), { recursive: true });
         if (name === '1.1024.1') await rm(obstacle, { recursive: true });
       }),

@@ -43,7 +43,7 @@ beforeAll(async () => {
       logger: silentLogger,
       level: () => supportedLevel,
       jobs: () => [],
-      table: {
+      dht: {
         provide: () => Promise.resolve(ok(null)),
         providers: () => Promise.resolve({ nodes: [], isAnswered: true }),
       },
@@ -56,10 +56,10 @@ beforeAll(async () => {
 });
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-const fetchNew = async (text: string, isLittle = true): Promise<boolean> => {
+const fetchNew = async (text: string, isSmallTransfer = true): Promise<boolean> => {
   const { hash }: { hash: ContentHash } = unwrapResult(await from.putBytes(Buffer.from(text)));
   const signal = AbortSignal.timeout(10_000);
-  return (await to.fetch([hash], { sources: () => [submitter], signal, isLittle })).ok;
+  return (await to.fetch([hash], { sources: () => [submitter], signal, isSmallTransfer })).ok;
 };
 
 it('reuses a connection for small documents until it goes idle or breaks', async () => {

@@ -67,7 +67,7 @@ describe('a large blob', () => {
       logger: silentLogger,
       level: () => supportedLevel,
       jobs: () => [],
-      table: {
+      dht: {
         provide: async (hash) => {
           told.push([self, hash]);
           return ok(null);
@@ -117,8 +117,10 @@ describe('a large blob', () => {
   it('is fetched from a single source without duplicate pieces, which are costly on a slow link', async () => {
     const { exchange } = await machine(nodeId('ada'));
     const came: number[] = [];
-    const arrived = (bytes: number): unknown => came.push(bytes);
-    expect((await exchange.fetch([staged.hash], { sources: () => [submitter], signal: never, arrived })).ok).toBe(true);
+    const onProgress = (bytes: number): unknown => came.push(bytes);
+    expect((await exchange.fetch([staged.hash], { sources: () => [submitter], signal: never, onProgress })).ok).toBe(
+      true,
+    );
     expect(given.get(submitter)).toBeLessThan(content.length + pieceBytes / 2);
     // Progress is reported in smaller steps than whole pieces.
     expect(Math.max(...came)).toBeLessThan(pieceBytes / 2);
@@ -132,7 +134,7 @@ describe('a large blob', () => {
       await exchange.fetch([staged.hash], {
         sources: () => [submitter],
         signal: never,
-        arrived: (bytes) => (sum += bytes),
+        onProgress: (bytes) => (sum += bytes),
       });
       return sum;
     };

@@ -32,7 +32,7 @@ it('counts only the files that a task created, not its inputs, against the outpu
   const folders = new WorkFolders({ store, clock: new ManualClock(), logger: silentLogger });
   await folders.prepare(folder, { submitter: nodeId('ada'), shared: inputs, own: [] });
   await writeFile(join(folder.work, 'new'), 'new');
-  const options = { store, hold: store.hold(), level: 4, inputs, complete: true };
+  const options = { store, hold: store.hold(), level: 4, inputs, needsEveryPattern: true };
   expect(unwrapResult(await storeOutputs(folder, ['*'], options)).entries.map(({ path }) => path)).toEqual(['new']);
   expect(await storeOutputs(folder, ['*'], { ...options, inputs: inputs.slice(0, 1) })).toMatchObject({
     ok: false,
@@ -55,7 +55,7 @@ it('restores access to folders that a task made unreadable, and returns the othe
     if (isClosed || path.endsWith('barred')) throw Object.assign(new Error('closed'), { code: 'EACCES' });
     return testFileStats.list(path, most);
   });
-  const options = { store, hold: store.hold(), level: supportedLevel, inputs: [], complete: true };
+  const options = { store, hold: store.hold(), level: supportedLevel, inputs: [], needsEveryPattern: true };
   const { entries, remarks } = unwrapResult(await storeOutputs(folder, ['*'], options));
   expect(entries.map(({ path }) => path)).toEqual(['barred', 'closed', 'closed/inside', 'open']);
   expect(english(remarks)).toEqual(['The folder barred could not be read.']);
@@ -75,8 +75,8 @@ it('returns the files that a task created or changed, and those requested by exa
   await mkdir(join(folder.work, 'new'));
   await writeFile(join(folder.work, 'new', 'one'), 'new');
   const options = { store, hold: store.hold(), level: 4, inputs };
-  const paths = async (patterns: string[], complete: boolean) =>
-    unwrapResult(await storeOutputs(folder, patterns, { ...options, complete })).entries.map(
+  const paths = async (patterns: string[], needsEveryPattern: boolean) =>
+    unwrapResult(await storeOutputs(folder, patterns, { ...options, needsEveryPattern })).entries.map(
       ({ type, path }) => `${type} ${path}`,
     );
   expect((await paths(['*', 'named'], true)).filter((entry) => entry.startsWith('file'))).toEqual([
@@ -86,6 +86,6 @@ it('returns the files that a task created or changed, and those requested by exa
     'file new/one',
   ]);
   expect(await paths(['same*', 'd'], true)).toEqual([]);
-  expect(await storeOutputs(folder, ['missing'], { ...options, complete: true })).toMatchObject({ ok: false });
+  expect(await storeOutputs(folder, ['missing'], { ...options, needsEveryPattern: true })).toMatchObject({ ok: false });
   expect(await paths(['missing', 'edited'], false)).toEqual(['file edited']);
 });

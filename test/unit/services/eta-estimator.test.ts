@@ -52,16 +52,16 @@ describe('the progress of a task', () => {
       worker.follow({ key: { job, index }, folder, argv: ['pytest'], isPrivate }),
     );
     await clock.advance(1_000);
-    expect([submitter.of(job, 0)?.text, submitter.of(job, 1)?.text]).toEqual(['page 3', '']);
-    expect([submitter.of(job, 1)?.percent, worker.of(job, 1)?.text]).toEqual([30, 'page 3']);
+    expect([submitter.progressOf(job, 0)?.text, submitter.progressOf(job, 1)?.text]).toEqual(['page 3', '']);
+    expect([submitter.progressOf(job, 1)?.percent, worker.progressOf(job, 1)?.text]).toEqual([30, 'page 3']);
     texts.set('progress', '').set('stdout', 'test_a.py ....    [ 42%]\r\ntest_b.py ..');
     await clock.advance(3_000);
     texts.set('stdout', 'a traceback');
     await clock.advance(9_000);
-    expect(submitter.of(job, 0)).toEqual({ percent: 42, text: '' });
+    expect(submitter.progressOf(job, 0)).toEqual({ percent: 42, text: '' });
     for (const end of ends) end();
     await clock.advance(10_000);
-    expect(submitter.of(job, 0)).toBeNull();
+    expect(submitter.progressOf(job, 0)).toBeNull();
   });
 });
 
@@ -90,7 +90,7 @@ describe('the time left for a job', () => {
     const times = new EtaEstimator({
       tasks: () => state.tasks,
       progress: {
-        of: (_job, index) => (said.has(index) ? { percent: said.get(index) ?? 0, text: '' } : null),
+        progressOf: (_job, index) => (said.has(index) ? { percent: said.get(index) ?? 0, text: '' } : null),
       },
       clock,
     });

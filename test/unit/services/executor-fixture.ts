@@ -39,7 +39,7 @@ interface Fixture {
   readonly owner: () => {
     accepts: AcceptPolicy;
     limits: AcceptLimits;
-    rest: Unavailability | null;
+    unavailability: Unavailability | null;
     hasProgram: boolean;
     slots?: number;
   };
@@ -101,7 +101,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     manifests: new ManifestStore(store),
     parts: new ManifestParts({ ...common, stored: records.parts, jobOf: () => null, read: async () => null }),
     disk: { state: 'ready', wasFullSince: async () => false, reportNoSpace: async () => false },
-    takes: async () => true,
+    hasSpaceFor: async () => true,
     transferProgress: quietTransfers(clock),
     taskActivities: { refresh: () => undefined, set: () => undefined },
     progress: { follow: () => () => undefined },
@@ -110,7 +110,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       readMemory: () => ({ totalBytes: 2 ** 40, availableBytes: 2 ** 40, swapBytes: 0 }),
       onMemorySample: () => () => undefined,
     },
-    memoryReports: { offer: () => undefined },
+    memoryReports: { publishIfDue: () => undefined },
     sandboxPolicy: { isOn: false, strictness: 0, refusal: () => null, wrapRunner: () => programs },
     hasProgram: async () => owner().hasProgram,
     programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
@@ -122,8 +122,8 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     tailSender: { send: () => undefined, flush: () => undefined },
     killGraceMs: 7,
     policy: () => ({ accepts: owner().accepts, limits: owner().limits, slots: owner().slots ?? 2 }),
-    rest: () => owner().rest,
-    checkAvailability: async () => owner().rest,
+    unavailability: () => owner().unavailability,
+    checkAvailability: async () => owner().unavailability,
     roleOf: (node) => roles.get(node) ?? null,
     connected: () => [nodeId('other')],
   });

@@ -11,7 +11,7 @@ const systemError = (code: string): Error => Object.assign(new Error(code), { co
 test('only "not found" means absent, and only for its own path', async () => {
   const file = { type: 'file', mode: 0, device: 1, inode: 2, bytes: 3, modifiedMs: 4, changedMs: 5 } as const;
   const reader: FileStatReader = {
-    list: async () => ({ names: [], founds: [] }),
+    list: async () => ({ names: [], entryStats: [] }),
     stat: (paths) =>
       Promise.all(paths.map(async (path) => (path === 'file' ? file : Promise.reject(systemError(path))))),
   };

@@ -49,7 +49,7 @@ export async function chosenFiles(...paths: readonly string[]): Promise<readonly
 }
 
 /** A disk space check that accepts everything. */
-export const unlimitedDiskSpace = { takes: () => Promise.resolve(true), waits: () => undefined };
+export const unlimitedDiskSpace = { hasSpaceFor: () => Promise.resolve(true), setWaitReason: () => undefined };
 
 /** A holder whose running peer is never replaced. */
 export const holderOf = <Peer extends { readonly self: NodeId }>(peer: Peer): PeerHolder<Peer> => ({
@@ -59,8 +59,8 @@ export const holderOf = <Peer extends { readonly self: NodeId }>(peer: Peer): Pe
 });
 
 /** A distributed hash table with no records. */
-export const emptyTable: Pick<BlobProvidersOptions, 'table' | 'ping'> = {
-  table: {
+export const emptyTable: Pick<BlobProvidersOptions, 'dht' | 'ping'> = {
+  dht: {
     provide: () => Promise.resolve(ok(null)),
     providers: () => Promise.resolve({ nodes: [], isAnswered: true }),
   },

@@ -17,7 +17,7 @@ it('stores one piece for each slot at once, and the others when a task has start
       return { pieces: [] };
     },
   };
-  const options = { pieces, signal: new AbortController().signal, turn: Promise.resolve() };
+  const options = { pieces, signal: new AbortController().signal, previousCut: Promise.resolve() };
   const cut = new FileCut(
     { absolute: 'film.mp4' } as never,
     { slots: 2 } as never,

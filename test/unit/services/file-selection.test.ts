@@ -26,9 +26,13 @@ describe('a selection of files', () => {
   afterEach(() => rm(root, { recursive: true, force: true }));
 
   const whole = async (...patterns: string[]) =>
-    unwrapResult(await selectFiles(patterns, { statReader: testFileStats, cwd, foldersWhole: true, filesMax: 100 }));
+    unwrapResult(
+      await selectFiles(patterns, { statReader: testFileStats, cwd, includesFolderContents: true, filesMax: 100 }),
+    );
   const each = async (...patterns: string[]) =>
-    unwrapResult(await selectFiles(patterns, { statReader: testFileStats, cwd, foldersWhole: false, filesMax: 100 }));
+    unwrapResult(
+      await selectFiles(patterns, { statReader: testFileStats, cwd, includesFolderContents: false, filesMax: 100 }),
+    );
   const describeEntries = (entries: readonly SelectedEntry[]): string[] =>
     entries.map((entry) =>
       entry.type === 'link' ? `${entry.path} -> ${entry.target}` : `${entry.type} ${entry.path}`,
@@ -81,7 +85,7 @@ describe('a selection of files', () => {
 
   it('leaves out what a linked folder leads to, if it must stay inside', async () => {
     await symlink('..', join(cwd, 'up'));
-    const options = { statReader: testFileStats, cwd, foldersWhole: true, filesMax: 100, staysInside: true };
+    const options = { statReader: testFileStats, cwd, includesFolderContents: true, filesMax: 100, staysInside: true };
     const { entries, remarks } = unwrapResult(await selectFiles(['up/outside.txt', 'in/d/real'], options));
     expect(describeEntries(entries)).toEqual(['file in/d/real']);
     expect(english(remarks)).toEqual([expect.stringContaining('up/outside.txt')]);

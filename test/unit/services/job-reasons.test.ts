@@ -35,7 +35,7 @@ const peerWith = (hints = {}) =>
         connected: () => new Set([cleo.id]),
       },
     },
-    taskActivities: { of: () => 'running', busyWith: () => 0 },
+    taskActivities: { activityOf: () => 'running', runningCountOf: () => 0 },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
     clock: systemClock,
     jobInfo: { sourceOf: none },

@@ -68,7 +68,7 @@ describe('results', () => {
         runTool,
         formats: testPrograms.formats,
       }),
-      takes: async () => false,
+      hasSpaceFor: async () => false,
     });
     const texts = ['a', 'b', 'a'].map((letter) => letter.repeat(2e6));
     const splits = [{ first: 0, count: 3, source: { absolute: '', bytes: 0, modifiedMs: 0 } }];
@@ -88,7 +88,7 @@ describe('results', () => {
         runTool,
         formats: testPrograms.formats,
       }),
-      takes: async () => false,
+      hasSpaceFor: async () => false,
     });
     await delivery.stop();
     restart(withFullHome());
@@ -177,14 +177,14 @@ describe('results', () => {
     );
     const job = await deliver([[await file('a.txt', 'a')]], { folder: inner, existing: folder, delivered: 0 });
     await until(() => delivery.reasonOf(job) !== null);
-    expect([existsSync(inner), delivery.owedJobs()]).toEqual([false, [job]]);
+    expect([existsSync(inner), delivery.jobsWithUndeliveredResults()]).toEqual([false, [job]]);
   });
 
   it('that wait for disk space are reported on their job', async () => {
     const job = await deliver([[await file('a.txt', 'a')]]);
-    delivery.waits(job, 'no room');
+    delivery.setWaitReason(job, 'no room');
     expect(english(delivery.stateOf(job)?.error)).toBe('no room');
-    delivery.waits(job, '');
+    delivery.setWaitReason(job, '');
     expect(english(delivery.stateOf(job)?.error)).toBe('');
   });
 
@@ -424,7 +424,7 @@ describe('results', () => {
       const swarm = { isRemoved: false, hasCopy: false };
       const { job, sweep } = await awaitResults({
         isRemoved: () => swarm.isRemoved,
-        areOnTheWay: async () => swarm.hasCopy,
+        hasReachableCopies: async () => swarm.hasCopy,
       });
       await sweep();
       Object.assign(swarm, { isRemoved: true, hasCopy: true });

@@ -27,7 +27,7 @@ beforeEach(async () => {
   kept = new JobUploads({
     home: join(root, 'kept'),
     browserUploads,
-    planned: () => planned,
+    scheduledFolders: () => planned,
     clock,
     logger: silentLogger,
   });

@@ -86,7 +86,7 @@ it.each([
   expect((await stat(table)).size).toBeLessThan(160_000);
   expect(await jobOf('first')).toBe(first);
   expect(await (await find('first'))[0]?.shared?.read()).toHaveLength(1);
-  expect((await ledger.files.at([join(home, 'kept')])).size).toBe(1);
+  expect((await ledger.files.resultsAt([join(home, 'kept')])).size).toBe(1);
 });
 
 it('ignores an entry that a crash has cut short, and goes on after it', async () => {

@@ -31,7 +31,7 @@ it('lists the files that a task created or changed, ignoring inputs whose modifi
   for (const name of names) await write(name, `as ${name} was`);
   const store = unwrapResult(await openContentStore(join(root, 'store')));
   const hold = store.hold();
-  const selecting = { statReader: testFileStats, cwd: folder.work, foldersWhole: true, filesMax: 10 };
+  const selecting = { statReader: testFileStats, cwd: folder.work, includesFolderContents: true, filesMax: 10 };
   const { entries } = unwrapResult(await selectFiles(names, selecting));
   const inputs = await storeEntries(entries, store, { hold, filesMax: 10, level: supportedLevel });
   const later = new Date(Date.now() + 3_600_000);

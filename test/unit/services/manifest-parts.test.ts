@@ -52,7 +52,11 @@ async function swarmWith(part: SignedPart, spec = {}) {
   start(ada);
   const ask = async (asker: Signer, source: Signer) => {
     const answer = start(asker)
-      .inputsOf(job, manifest, 0, { sources: () => [source.id], signal: new AbortController().signal, keeps: true })
+      .inputsOf(job, manifest, 0, {
+        sources: () => [source.id],
+        signal: new AbortController().signal,
+        storesPart: true,
+      })
       .catch((error: unknown) => toFailure(error).code);
     while ((await Promise.race([answer, turn(null)])) === null) await clock.advance(100);
     return answer;

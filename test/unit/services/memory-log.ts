@@ -17,10 +17,10 @@ export class MemoryLog implements Log {
     for (const { 0: line, index } of this.text.matchAll(/[^\n]+/g)) yield { at: index, line: Buffer.from(line) };
   }
 
-  async append(record: string, mustStay: boolean): Promise<number> {
+  async append(record: string, sync: boolean): Promise<number> {
     this.writes += 1;
     await this.disk();
-    if (mustStay) this.text += `\n${record}\n`;
+    if (sync) this.text += `\n${record}\n`;
     return 0;
   }
 

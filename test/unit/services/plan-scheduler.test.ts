@@ -31,7 +31,7 @@ const arriving = new Set<number>();
  */
 const deferred = new Map<number, Failure | null>();
 
-const missingFor = vi.fn(async () => undefined);
+const unpluggedMountOf = vi.fn(async () => undefined);
 const stateOf = vi.fn((): { remarks: string[] } | null => null);
 
 /** Creates and starts the scheduler, as a node does at start-up. */
@@ -41,18 +41,18 @@ async function start(): Promise<void> {
       readList: () => expect.unreachable('no step hands on results'),
       release: () => expect.unreachable('nothing is held'),
     },
-    peer: () => ({ ledger: { disks: { missingFor } }, delivery: { stateOf } }) as never,
+    peer: () => ({ ledger: { disks: { unpluggedMountOf } }, delivery: { stateOf } }) as never,
     self: replica.self,
     replica,
     clock,
     logger: silentLogger,
     store: await PlanStore.open(home, silentLogger),
-    submit: async (asked, { signal, recorded }) => {
+    submit: async (asked, { signal, onStored }) => {
       if (refusal !== null) throw new FailureError(refusal);
       if (asked.newOnly === true) throw new AllUpToDateError(2, [{ job: 7, tasks: [0, 2] }]);
       submitted.push(asked);
       const manifest = contentHash(String(++lists).padStart(64, '0'));
-      await recorded(manifest, [{ job: 0, run: `run ${submitted.length}` }]);
+      await onStored(manifest, [{ job: 0, run: `run ${submitted.length}` }]);
       const job = { submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
       const answer = unwrapResult(await replica.propose({ type: 'job-submitted', ...job }, { signal }));
       return answer.type === 'job-accepted' ? answer : expect.unreachable('a job');
@@ -78,7 +78,7 @@ beforeEach(async () => {
   refusal = null;
   submitted = [];
   deferred.clear();
-  missingFor.mockReset();
+  unpluggedMountOf.mockReset();
   stateOf.mockReset();
   await start();
 });
@@ -143,11 +143,11 @@ describe('a schedule', () => {
 
   it('waits and says why while the ledger cannot be read', async () => {
     await add({ submission: { ...submission, inputs: ['a'] } });
-    missingFor.mockRejectedValue(new Error('EIO'));
+    unpluggedMountOf.mockRejectedValue(new Error('EIO'));
     await until('2026-12-21T01:00Z');
     await expect.poll(() => runs()[0]?.[2]).toMatch(/Could not check whether the disk.*EIO/);
     expect(jobs()).toHaveLength(0);
-    missingFor.mockReset();
+    unpluggedMountOf.mockReset();
     await expect.poll(() => clock.advance(5_000).then(jobs)).toHaveLength(1);
   });
 

@@ -40,7 +40,7 @@ it.each([
   '{T,t}op.*',
   '.rc',
 ])('accepts every file that a worker selects with %s', async (pattern) => {
-  const options = { statReader: testFileStats, cwd: work, foldersWhole: true, filesMax: 100 };
+  const options = { statReader: testFileStats, cwd: work, includesFolderContents: true, filesMax: 100 };
   const { entries } = unwrapResult(await selectFiles([expandPattern(pattern, item)], options));
   const links = entries.map(({ path }) => link(path));
   expect(links.length).toBeGreaterThan(0);

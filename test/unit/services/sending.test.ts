@@ -67,7 +67,7 @@ describe('the folder for downloads', () => {
     await writeFile(join(downloads, 'photo (2).jpg'), 'old');
     await symlink(join(root, 'elsewhere'), join(downloads, 'secret'));
     const sent = [...names.map(file), folder, file('trip.2026/day one')];
-    const { paths } = await placeDownloads(sent, { key: 'k', signal: never, store, kept: nothingRetained });
+    const { paths } = await placeDownloads(sent, { key: 'k', signal: never, store, retainedBlobs: nothingRetained });
     const long = `${'ä'.repeat(120)} (2).txt`;
     const expected = ['photo (3).jpg', 'backup (2).tar.gz', 'secret (2)', long, 'trip.2026 (2)'];
     expect(paths.toSorted()).toEqual(expected.map((name) => join(downloads, name)).toSorted());
@@ -134,7 +134,7 @@ describe('between two machines', () => {
 
   async function machine(
     self: NodeId,
-    change: { roles?: Record<string, Role>; takes?: () => Promise<boolean>; hasLargeDisk?: boolean } = {},
+    change: { roles?: Record<string, Role>; hasSpaceFor?: () => Promise<boolean>; hasLargeDisk?: boolean } = {},
   ) {
     const home = join(root, self);
     const store = unwrapResult(await openContentStore(join(home, 'store')));
@@ -163,18 +163,18 @@ describe('between two machines', () => {
       level: () => supportedLevel,
       jobs: () => [],
     });
-    const takes = change.takes ?? (() => Promise.resolve(true));
+    const hasSpaceFor = change.hasSpaceFor ?? (() => Promise.resolve(true));
     const inbox = new TransferInbox({
       ...common,
       ...people,
       exchange,
-      takes,
+      hasSpaceFor,
       spaceAt: async () => ok({ totalBytes: 1e12, freeBytes: change.hasLargeDisk === true ? 1e12 : 0 }),
-      kept: nothingRetained,
+      retainedBlobs: nothingRetained,
       runsWindows: () => false,
     });
     const outbox = new TransferOutbox({
-      takes,
+      hasSpaceFor,
       ...common,
       ...people,
       self,
@@ -190,7 +190,7 @@ describe('between two machines', () => {
 
   async function note(): Promise<TransferPayload> {
     await writeFile(join(root, 'note.txt'), 'a note');
-    const options = { statReader: testFileStats, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
+    const options = { statReader: testFileStats, cwd: root, includesFolderContents: true, filesMax: 10, byName: true };
     return { type: 'files', selection: unwrapResult(await selectFiles(['note.txt'], options)) };
   }
 
@@ -203,7 +203,7 @@ describe('between two machines', () => {
 
   describe('with files that fit neither home', () => {
     const bytes = randomBytes(pieceBytes + 1);
-    const full = { takes: () => Promise.resolve(false), hasLargeDisk: true };
+    const full = { hasSpaceFor: () => Promise.resolve(false), hasLargeDisk: true };
 
     async function offered() {
       const here = await machine(ada, full);
@@ -212,7 +212,13 @@ describe('between two machines', () => {
       await mkdir(join(root, 'disk'));
       await writeFile(join(root, 'disk/film'), bytes);
       await writeFile(join(root, 'disk/photo'), bytes.subarray(0, 100_000));
-      const options = { statReader: testFileStats, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
+      const options = {
+        statReader: testFileStats,
+        cwd: root,
+        includesFolderContents: true,
+        filesMax: 10,
+        byName: true,
+      };
       await here.outbox.send(ben, { type: 'files', selection: unwrapResult(await selectFiles(['disk'], options)) });
       await waitForState(there.transfers, 'asked');
       here.outbox.stop();
@@ -243,7 +249,7 @@ describe('between two machines', () => {
 
   it('files wait for disk space, and the recipient is asked again', async () => {
     let hasRoom = false;
-    const there = await machine(ben, { takes: () => Promise.resolve(hasRoom) });
+    const there = await machine(ben, { hasSpaceFor: () => Promise.resolve(hasRoom) });
     there.inbox.start();
     const here = await machine(ada);
     await here.outbox.send(ben, await note());

@@ -43,7 +43,7 @@ beforeEach(async () => {
   submissions = new SubmissionRecords(join(home, 'submissions'));
   ledger = openLedger({ clock: systemClock, home, store, logger: silentLogger });
   delivery = new ResultDelivery({
-    followedFiles: { arrived: async () => undefined },
+    followedFiles: { recordReturned: async () => undefined },
     undo: undoStoreIn(home, store),
     ledger,
     pieces: {
@@ -52,7 +52,7 @@ beforeEach(async () => {
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },
-    takes: async () => true,
+    hasSpaceFor: async () => true,
     self: replica.self,
     replica,
     store,
@@ -61,7 +61,7 @@ beforeEach(async () => {
     clock: new ManualClock(),
     logger: silentLogger,
     changed: () => undefined,
-    keptBesides: () => expect.unreachable('these tasks have no results'),
+    retainedBlobsExcept: () => expect.unreachable('these tasks have no results'),
     forgotten: (job) => recorder.release(job),
   });
   recorder = new JobRecorder({ ...peer(), clock: new ManualClock(), logger: silentLogger });

@@ -237,7 +237,7 @@ describe('files between submitter and worker', () => {
     await records.write(work.manifest, { folder, perTask: false });
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
-        followedFiles: { arrived: async () => undefined },
+        followedFiles: { recordReturned: async () => undefined },
         undo: undoStoreIn(root, own),
         pieces: {
           join: () => expect.unreachable('nothing is split'),
@@ -245,7 +245,7 @@ describe('files between submitter and worker', () => {
           canJoin: async () => true,
           spill: () => expect.unreachable('nothing is split'),
         },
-        takes: async () => true,
+        hasSpaceFor: async () => true,
         ledger: openLedger({ clock: systemClock, home: root, store: own, logger: silentLogger }),
         manifests: new ManifestStore(own),
         self: replica.self,
@@ -255,7 +255,7 @@ describe('files between submitter and worker', () => {
         clock: systemClock,
         logger: silentLogger,
         changed: () => undefined,
-        keptBesides: nothingRetained,
+        retainedBlobsExcept: nothingRetained,
         forgotten: async () => undefined,
       });
     const delivery = deliveryOf();
@@ -377,8 +377,8 @@ describe('files between submitter and worker', () => {
     let free = 50_000;
     const said: string[] = [];
     collector({
-      takes: (bytes) => Promise.resolve(bytes <= free),
-      waits: (job, reason) => {
+      hasSpaceFor: (bytes) => Promise.resolve(bytes <= free),
+      setWaitReason: (job, reason) => {
         said.push(`${job}: ${english(reason)}`);
         free = 150_000;
       },

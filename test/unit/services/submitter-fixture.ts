@@ -56,7 +56,7 @@ export function useSubmitter(): void {
 
 const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
   new ResultDelivery({
-    followedFiles: { arrived: async () => undefined },
+    followedFiles: { recordReturned: async () => undefined },
     undo: undoStoreIn(root, store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),
@@ -64,7 +64,7 @@ const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery 
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },
-    takes: async () => true,
+    hasSpaceFor: async () => true,
     ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
     manifests: new ManifestStore(store),
     self: replica.self,
@@ -74,7 +74,7 @@ const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery 
     clock: systemClock,
     logger: silentLogger,
     changed: () => undefined,
-    keptBesides: nothingRetained,
+    retainedBlobsExcept: nothingRetained,
     forgotten: async () => undefined,
     ...other,
   });

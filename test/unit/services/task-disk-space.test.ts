@@ -12,7 +12,7 @@ const isPending = (work: Promise<unknown>) => Promise.race([work.then(() => fals
 function diskOf100() {
   const clock = new ManualClock();
   const spec = {};
-  const space = new TaskDiskSpace({ clock, takes: async (bytes) => bytes <= 100 * mib });
+  const space = new TaskDiskSpace({ clock, hasSpaceFor: async (bytes) => bytes <= 100 * mib });
   return { clock, space, first: { spec } as AttemptWork, second: { spec } as AttemptWork };
 }
 

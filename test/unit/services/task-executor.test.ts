@@ -44,7 +44,7 @@ describe('the executor', () => {
 
   let accepts: AcceptPolicy;
   let limits: AcceptLimits;
-  let rest: Unavailability | null;
+  let unavailability: Unavailability | null;
   let hasProgram: boolean;
   let slots: number;
   const alice = createSigner();
@@ -64,10 +64,10 @@ describe('the executor', () => {
     programs = new FakeProcessRunner();
     accepts = { from: 'everyone' };
     limits = noLimits;
-    rest = null;
+    unavailability = null;
     slots = 2;
     hasProgram = true;
-    const owner = () => ({ accepts, limits, rest, hasProgram, slots });
+    const owner = () => ({ accepts, limits, unavailability, hasProgram, slots });
     ({ sessionManager, executor } = startExecutor({
       root,
       clock,
@@ -363,7 +363,7 @@ describe('the executor', () => {
     const guest = await assign(wide, nodeId('friend'));
     await until('the program starts', () => programs.started.length === 1);
     expect(programs.started[0]?.request.yields).toBe(true);
-    rest = { why: 'person' };
+    unavailability = { why: 'person' };
     executor.updateSuspension();
     expect([programs.holds, executor.suspendedSlots]).toEqual([[true], 2]);
     await sessionManager.announceCapacity();
@@ -407,7 +407,7 @@ describe('the executor', () => {
     await assign({}, nodeId('friend'));
     await until('the program starts', () => programs.started.length === 1);
     for (const now of [{ why: 'person' }, { why: 'battery' }, null] as const) {
-      rest = now;
+      unavailability = now;
       executor.updateSuspension();
     }
     expect([programs.holds, executor.suspendedSlots]).toEqual([[true, false], 0]);

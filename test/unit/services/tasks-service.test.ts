@@ -65,11 +65,11 @@ describe('a submission', () => {
       browserUploads,
       clock,
       logger: silentLogger,
-      planned: () => [],
+      scheduledFolders: () => [],
     });
     // The parts of a peer that submitting needs.
     const kept = {
-      delivery: { forgottenTasks: () => [], owedJobs: () => [] },
+      delivery: { forgottenTasks: () => [], jobsWithUndeliveredResults: () => [] },
       store,
       manifests,
       submissions,

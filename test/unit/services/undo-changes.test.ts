@@ -105,7 +105,7 @@ async function deliveredJob() {
     /** Opens everything anew, as after a restart. */
     async run(action: 'apply' | 'undo') {
       const opened = undoStoreIn(home, store).logOf(jobId(7), manifest, folder);
-      const run = new ChangeRun(opened, await FolderHistory.of(opened), {
+      const run = new ChangeRun(opened, await FolderHistory.read(opened), {
         store,
         mutex: new KeyedMutex(),
         isPreview: false,

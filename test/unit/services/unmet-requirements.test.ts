@@ -9,7 +9,7 @@ import {
 import { unmetRequirementsAmong } from '../../../src-main/services/jobs/views/unmet-requirements.ts';
 import { plainJob } from './fakes.ts';
 
-const machine = (name: string, isHere: boolean, lacks: readonly string[] | null) => ({ name, isHere, lacks });
+const machine = (name: string, isOnline: boolean, lacks: readonly string[] | null) => ({ name, isOnline, lacks });
 
 it('distinguishes a job that can never run from one that waits for an offline machine, and names the closest match', () => {
   const ada = machine('ada', true, ['has no graphics card', 'has 8 of 32 GiB memory']);

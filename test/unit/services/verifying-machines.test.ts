@@ -4,7 +4,7 @@ import { english } from '../../../shared/language/message.ts';
 import { canAt } from '../../../src-main/core/levels/feature-levels.ts';
 import type { OutlookDependencies } from '../../../src-main/services/jobs/views/executable-probe.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
-import { onVerifyingMachines } from '../../../src-main/services/jobs/submit/plan/verification.ts';
+import { restrictToVerifyingMachines } from '../../../src-main/services/jobs/submit/plan/verification.ts';
 import { level35, level36 } from '../../released-levels.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
@@ -25,7 +25,7 @@ it.each([
   ['says nothing if it is excluded anyway', [older], [], [older], /^$/],
 ])('a verified job %s', async (_, notOn, missing, expected, remark) => {
   const asked = { spec: spec({ notOn }), items: [], remarks: [] } as unknown as SubmissionPlan;
-  const plan = await onVerifyingMachines(peer, asked, new Map([[newer, missing]]));
+  const plan = await restrictToVerifyingMachines(peer, asked, new Map([[newer, missing]]));
   expect(plan.spec.notOn).toEqual(expected);
   expect(english(plan.remarks).join()).toMatch(remark);
 });

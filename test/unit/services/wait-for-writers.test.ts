@@ -23,8 +23,9 @@ describe('a file that is still being written', () => {
   afterEach(() => rm(cwd, { recursive: true, force: true }));
 
   const selected = async () =>
-    unwrapResult(await selectFiles(['data'], { statReader: testFileStats, cwd, foldersWhole: false, filesMax: 1 }))
-      .entries;
+    unwrapResult(
+      await selectFiles(['data'], { statReader: testFileStats, cwd, includesFolderContents: false, filesMax: 1 }),
+    ).entries;
   const age = (seconds: number) => utimes(path, Date.now() / 1_000 - seconds, Date.now() / 1_000 - seconds);
 
   it('is reported if it never stops growing, but not if its writer finishes', async () => {

@@ -23,7 +23,7 @@ import { toFileTime } from './file-time.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
 import { copyBlobOut } from './verified-copy.ts';
 
-type Kept = PlacingOptions['kept'];
+type Kept = PlacingOptions['retainedBlobs'];
 
 interface BlobOutputOptions {
   /** Keeps this store's temporary files apart from those of other machines in a shared folder. */
@@ -47,13 +47,13 @@ export class BlobOutput {
   }
 
   async place(file: StoredFile, path: string, options: PlacingOptions): Promise<Result<null>> {
-    const { mode, modifiedMs, kept, needsFolder } = options;
+    const { mode, modifiedMs, retainedBlobs, needsFolder } = options;
     const { hash, at, bytes } = file;
     if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs, needsFolder }]);
     const temporary = this.#temporaryBeside(path);
     try {
       if (needsFolder !== true) await mkdir(toFsPath(dirname(path)), { recursive: true });
-      const extracted = await this.#extractLarge(file, temporary, kept);
+      const extracted = await this.#extractLarge(file, temporary, retainedBlobs);
       if (!extracted.ok) return extracted;
       if (modifiedMs !== null) await utimes(toFsPath(temporary), toFileTime(modifiedMs), toFileTime(modifiedMs));
       await chmod(toFsPath(temporary), mode);

@@ -15,7 +15,7 @@ export interface HashedFile extends Omit<FileStamp, 'device'> {
 /** Where the lines are kept. */
 export interface HashLog {
   lines(): AsyncIterable<{ readonly line: Buffer }>;
-  append(line: string, mustStay: boolean): Promise<unknown>;
+  append(line: string, sync: boolean): Promise<unknown>;
   replace(text: string): Promise<void>;
 }
 

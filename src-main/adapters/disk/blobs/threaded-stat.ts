@@ -42,7 +42,7 @@ export class ThreadedStat implements TreeReader {
   }
 
   async list(folder: string, most: number): Promise<FolderListing> {
-    const [listing = { names: [], founds: [] }] = await this.#list([folder], most);
+    const [listing = { names: [], entryStats: [] }] = await this.#list([folder], most);
     return listing;
   }
 
@@ -63,11 +63,11 @@ export class ThreadedStat implements TreeReader {
     const listings: FolderListing[] = [];
     const results = await this.#pool.run({ type: 'list', folders, most });
     for (const [index, { names, rows }] of results.entries()) {
-      const founds =
+      const entryStats =
         rows === null
           ? await this.stat(pathsOf(folders[index] ?? '', names))
           : names.map((_, at) => decodeStatRow(rows, at));
-      listings.push({ names, founds });
+      listings.push({ names, entryStats });
     }
     return listings;
   }

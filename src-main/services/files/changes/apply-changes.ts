@@ -39,7 +39,7 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
     await applyMoves(run, await deletionPolicy());
     await redo((name) => moveTargets.has(name));
     const hasWrittenResults = await writeUnmovedResults(run, writeResults);
-    if (hasWrittenResults) run.history = await FolderHistory.of(run.log);
+    if (hasWrittenResults) run.history = await FolderHistory.read(run.log);
 
     await finishFolders(run, redone);
     await removeBesideFiles(run, edits);

@@ -12,7 +12,7 @@ import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
 import { respellAll } from './spellings.ts';
 import { type RemovedFolder, removeSystemFiles } from './remove-system-files.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
   const vacated = await vacatedFiles(run, ({ files }) => files);
@@ -46,7 +46,7 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
 }
 
 /** Emptying a folder changes its modification time. The log gets the time that the folder was sent with, so that undo restores that. */
-function foundWithOriginalTime(run: ChangeRun, { path, given }: VacatedFile['file']): Found {
+function foundWithOriginalTime(run: ChangeRun, { path, given }: VacatedFile['file']): PathState {
   const { stat, version } = run.found(path);
   if (version?.type !== 'folder' || given.type !== 'folder') return { stat, version };
   return { stat, version: { ...version, modifiedMs: given.modifiedMs } };

@@ -12,7 +12,7 @@ import type { PathStat } from '../../../ports/user-files.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
-import { type Found, isAt, likelyHash, readPaths, unreadable } from '../history/read-paths.ts';
+import { type PathState, hasVersion, likelyHash, readPaths, unreadable } from '../history/read-paths.ts';
 import { readdir } from '../paths/read-only-fs.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
 import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
@@ -44,7 +44,7 @@ export class ChangeRun {
   readonly isPreview: boolean;
   history: FolderHistory;
   readonly #mutex: KeyedMutex;
-  readonly #found = new Map<string, Found>();
+  readonly #found = new Map<string, PathState>();
   /** The paths whose hash was taken from their size and time. */
   readonly #assumed = new Set<string>();
   /** The versions that the simulated steps of a preview have given their paths. */
@@ -100,14 +100,14 @@ export class ChangeRun {
   }
 
   /** What the latest `read` found at a path. A path that has not been read, or lies behind a link, counts as unreadable. */
-  found(name: string): Found {
+  found(name: string): PathState {
     const previewed = this.#previewed.get(name);
     return previewed === undefined ? (this.#found.get(name) ?? unreadable) : { stat: null, version: previewed };
   }
 
   /** Whether the latest `read` found this version at a path. Null asks whether the path is free. */
   hasVersion(name: string, version: Version | null): boolean {
-    return isAt(this.found(name), version);
+    return hasVersion(this.found(name), version);
   }
 
   /** The names at which nothing exists. Unlike `read`, this hashes no files. */

@@ -1,6 +1,6 @@
 /** Helpers that `apply` and `undo` share to build the writer's steps, each with the lines that it adds to the change log. */
 import type { ChangeLine, Version } from '../../../formats/change-log.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 
@@ -20,7 +20,13 @@ export const undoLine: LineMaker = (path, before) => ({ kind: 'undone', path, fr
  * The step that changes a path from `expected` to the version `to`, or deletes it if that is null. If the undo store has no copy of `to`,
  * the writer tries the start of the file named `fallback`.
  */
-export function stepTo(name: string, expected: Found, to: Version | null, line: LineMaker, fallback?: string): Step {
+export function stepTo(
+  name: string,
+  expected: PathState,
+  to: Version | null,
+  line: LineMaker,
+  fallback?: string,
+): Step {
   const lines = [line(name, expected.version, to)];
   if (to === null) return { type: 'delete', name, expected, lines };
   const content = { type: 'copy', fallback } as const;

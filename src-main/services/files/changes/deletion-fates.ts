@@ -93,9 +93,9 @@ export async function fatesOfVacated(
       isOpenDatabase: areOpen[index] === true,
       isStillNeeded: file.isShared && !hasJobSucceeded,
       isTwin,
-      mayHaveLeft: file.outsideFolder !== undefined,
+      mayHaveMovedOutside: file.outsideFolder !== undefined,
       isConfirmed,
-      isFolderInUse: version?.type === 'folder' && !(await hasOnlySystemFiles(run, file.path)),
+      isNonEmptyFolder: version?.type === 'folder' && !(await hasOnlySystemFiles(run, file.path)),
     });
     fates.set(vacated, fate);
   }

@@ -21,14 +21,14 @@ interface Candidate {
 export async function latestChangeIn(cwd: string, undo: UndoStore, store: ContentStore): Promise<JobId | null> {
   let latest: Candidate | null = null;
   for (const { job, log, writtenAt } of await undo.list()) {
-    const history = await FolderHistory.of(log);
+    const history = await FolderHistory.read(log);
     if (history.undo === 'ended' || changedPaths(history).length === 0) continue;
     const isInterrupted = history.undo === 'started';
     const changedAt = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
     const candidate = { job, isInterrupted, changedAt };
     if (latest !== null && !takesPrecedence(candidate, latest)) continue;
 
-    const located = await locateFolder(log, history, store, { cwd, isUnnamed: true });
+    const located = await locateFolder(log, history, store, { cwd, isJobGuessed: true });
     if (located === null || !concerns(cwd, located, history)) continue;
     if (history.undo !== 'unfinished' || (await canUndoMore(located, history, store))) latest = candidate;
   }

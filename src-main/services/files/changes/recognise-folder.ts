@@ -27,7 +27,7 @@ interface LocationHints {
   /** The mount point of the disk that the job's folder was on. */
   readonly mount?: string | undefined;
   /** `skein undo` was run without a job, so the user has not implied that `cwd` is this job's folder. More evidence is needed. */
-  readonly isUnnamed?: boolean;
+  readonly isJobGuessed?: boolean;
 }
 
 /** A file that should be in the job's folder, with one of these versions. */
@@ -48,7 +48,7 @@ export async function locateFolder(
   { userFiles }: ContentStore,
   hints: LocationHints = {},
 ): Promise<ChangeLog | null> {
-  const recorded = log.at(history.folder?.path ?? log.folder);
+  const recorded = log.withFolder(history.folder?.path ?? log.folder);
   const [stat] = await userFiles.inspect([recorded.folder]);
   const createdMs = history.folder?.createdMs;
   const recordedExists = stat?.type === 'folder';
@@ -60,7 +60,7 @@ export async function locateFolder(
   const isSameFolder = (other: PathStat | null | undefined): boolean =>
     Boolean(createdMs) && other?.createdMs === createdMs && other?.inode === history.folder?.inode;
   const renamed = above.find((_, index) => isSameFolder(statsAbove[index]));
-  if (renamed !== undefined) return log.at(renamed);
+  if (renamed !== undefined) return log.withFolder(renamed);
 
   const witnesses = witnessesOf(history);
   const { landmarks } = history;
@@ -72,14 +72,15 @@ export async function locateFolder(
     const hasAllLandmarks = landmarks.length > 0 && landmarkCount === landmarks.length;
     const hasEvidence = witnesses.length > 0 ? isMost(witnessCount, witnesses) : hasAllLandmarks;
     if (!hasEvidence) return false;
-    if (hints.isUnnamed !== true || candidate.folder === recorded.folder) return true;
+    if (hints.isJobGuessed !== true || candidate.folder === recorded.folder) return true;
     // One matching file is too little evidence, because it may have been copied to any folder.
     const [found] = await userFiles.inspect([candidate.folder]);
     return witnessCount + landmarkCount > 1 || !createdMs || found?.createdMs === createdMs;
   };
   const candidates = recordedExists ? [recorded.folder] : [];
   candidates.push(...[log.folder, ...above].filter((folder) => folder !== ''));
-  for (const folder of new Set(candidates)) if (await hasJobsFiles(log.at(folder))) return log.at(folder);
+  for (const folder of new Set(candidates))
+    if (await hasJobsFiles(log.withFolder(folder))) return log.withFolder(folder);
   if (!recordedExists) return null;
 
   // If the creation time shows that the recorded path has another folder now, most files must match, as they do in a restored backup.
@@ -172,12 +173,12 @@ export async function recordLandmarks({ log, history, store, isPreview }: Change
   const folders = new Set(['.', ...[...deleted].map((name) => posix.dirname(name))]);
   const files: LineOf<'landmarks'>['files'] = [];
   for (const folder of [...folders].slice(0, landmarkFoldersMax)) {
-    const { names, founds } = await store.statReader
+    const { names, entryStats } = await store.statReader
       .list(log.pathOf(folder), entriesListedMax)
-      .catch(() => ({ names: [], founds: [] }));
+      .catch(() => ({ names: [], entryStats: [] }));
     const neighbours = names.flatMap((name, index) => {
       const path = posix.join(folder, name);
-      const stat = founds[index];
+      const stat = entryStats[index];
       const isLandmark = stat?.type === 'file' && stat.bytes > 0 && !name.startsWith('.');
       return isLandmark && !deleted.has(path) && !history.paths.has(path) ? { path, bytes: stat.bytes } : [];
     });

@@ -27,10 +27,10 @@ export interface CopyRulesOptions {
   readonly clock: Clock;
   readonly connected: () => readonly NodeId[];
   /** Whether a machine is a member other than an observer. */
-  readonly takesPart: (node: NodeId) => boolean;
+  readonly isFullMember: (node: NodeId) => boolean;
   readonly isRemoved: (node: NodeId) => boolean;
   /** Whether the submitter is reachable and has caught up with its job's progress. */
-  readonly isHome: (job: JobId) => boolean;
+  readonly isSubmitterReady: (job: JobId) => boolean;
   readonly workersFor: (job: Job) => readonly NodeId[];
 }
 
@@ -56,7 +56,7 @@ export class CopyRules {
 
   mayRead(set: KeptSet, node: NodeId): boolean {
     const job = this.jobOf(set);
-    return this.#options.takesPart(node) && (job === null ? set.kind === 'message' : mayReadJob(job, node));
+    return this.#options.isFullMember(node) && (job === null ? set.kind === 'message' : mayReadJob(job, node));
   }
 
   /** Whether to accept a set from `node`. Results must come from the task's worker or match the hash in the log, which checkpoints lack. */
@@ -104,7 +104,7 @@ export class CopyRules {
   }
 
   /** How many machines should keep the set, including this one. With 1, it never leaves this machine. */
-  wanted(set: KeptSet): number {
+  copiesWanted(set: KeptSet): number {
     // Even with a single voter another machine has a copy of the log, so a message's body gets a second copy too.
     if (set.kind === 'message') return Math.max(2, this.messageCopiesRequired);
     const job = this.jobOf(set);
@@ -125,12 +125,12 @@ export class CopyRules {
     if (job === null) return set.kind === 'results' && isPermanent;
     if (isPermanent) return job.submitter !== this.#options.self;
     if (set.kind === 'results') return set.isDeferred !== true;
-    return set.kind === 'checkpoint' ? job.endedAt === null : this.wanted(set) > 1;
+    return set.kind === 'checkpoint' ? job.endedAt === null : this.copiesWanted(set) > 1;
   }
 
   /** Results whose submitter is reachable are on their way to it, and more copies would only slow them down. */
   isWorthRepair(copy: Copy): boolean {
-    return this.isNeeded(copy) && !(copy.set.kind === 'results' && this.#options.isHome(copy.set.key.job));
+    return this.isNeeded(copy) && !(copy.set.kind === 'results' && this.#options.isSubmitterReady(copy.set.key.job));
   }
 
   /** Whether the copy can be deleted. */

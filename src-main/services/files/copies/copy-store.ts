@@ -191,7 +191,7 @@ export class CopyStore {
   }
 
   /** Frees disk space with `evict`, and gives up inputs if that is not enough. Returns the bytes freed. */
-  async makeRoom(bytes: number, evict: (bytes: number) => Promise<number>): Promise<number> {
+  async freeSpace(bytes: number, evict: (bytes: number) => Promise<number>): Promise<number> {
     const freed = await evict(bytes);
     if (freed >= bytes || this.#inputs.bytes === 0) return freed;
     this.evictInputs(bytes - freed);

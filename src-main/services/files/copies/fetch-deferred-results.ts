@@ -27,7 +27,7 @@ export async function fetchDeferredResults(
   const answers = await Promise.all(
     workers.map(async (worker) => {
       const hasResults = await resultForwarder.request(worker, job, signal).catch(() => null);
-      return { worker, hasResults, tasks: hasResults === true ? delivery.expect(job, worker) : 0 };
+      return { worker, hasResults, tasks: hasResults === true ? delivery.expectDeferredFrom(job, worker) : 0 };
     }),
   );
   const missing = answers.find(({ hasResults }) => hasResults !== true);

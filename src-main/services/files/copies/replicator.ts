@@ -40,7 +40,7 @@ export type ReplicatorOptions = CopyRulesOptions & {
   readonly copies: CopyStore;
   readonly exchange: Pick<BlobExchange, 'fetch'>;
   /** Whether the disk has space for `bytes` from other machines. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 };
 
 export interface Transfer {
@@ -132,7 +132,10 @@ export class Replicator {
   async keep(set: KeptSet, { priority, signal }: Pick<Transfer, 'priority'> & Partial<Transfer>): Promise<NodeId[]> {
     const copy = await this.#options.copies.put(set);
     this.#postponeRepair(copy);
-    await this.#replicate(copy, this.rules.wanted(set) - 1, { priority, signal: signal ?? this.#stopping.signal });
+    await this.#replicate(copy, this.rules.copiesWanted(set) - 1, {
+      priority,
+      signal: signal ?? this.#stopping.signal,
+    });
     return [...copy.holders];
   }
 
@@ -143,12 +146,12 @@ export class Replicator {
     const priority = (): TransferPriority => (this.isHurried(owner) ? 'urgent' : options.priority);
     const claim = copies.claim(files, onEvicted);
     const download = (onReservedArrived: (bytes: number) => void) => {
-      const arrived = (bytes: number): void => {
+      const onProgress = (bytes: number): void => {
         onReservedArrived(bytes);
-        options.arrived?.(bytes);
+        options.onProgress?.(bytes);
       };
       const lengths = new Map(files.map(({ hash, bytes }) => [hash, bytes]));
-      return exchange.fetch(claim.hashes, { ...options, priority, lengths, arrived });
+      return exchange.fetch(claim.hashes, { ...options, priority, lengths, onProgress });
     };
     try {
       const isAwaited = options.priority === 'urgent' || options.priority === 'awaited';
@@ -169,11 +172,11 @@ export class Replicator {
   /** Fetches a set's blobs from its holders, and pins them with `hold`. Throws a FailureError. */
   async fetchSet(set: KeptSet, from: readonly NodeId[], hold: BlobPin, { priority, signal }: Transfer): Promise<void> {
     const { self, copies, exchange, store } = this.#options;
-    const givesUp = (_: unknown, stalledMs: number): boolean => stalledMs > stalledMsMax;
-    const options = { sources: () => from, signal, givesUp, isPublic: set.kind === 'message' };
+    const shouldGiveUp = (_: unknown, stalledMs: number): boolean => stalledMs > stalledMsMax;
+    const options = { sources: () => from, signal, shouldGiveUp, isPublic: set.kind === 'message' };
     if (set.kind !== 'message') hold.keep([set.list]);
     if (set.kind !== 'message' && !(await store.has(set.list))) {
-      unwrapResult(await exchange.fetch([set.list], { ...options, isLittle: true }));
+      unwrapResult(await exchange.fetch([set.list], { ...options, isSmallTransfer: true }));
       this.#fetchedLists.add(this.#fetchedListKey(set));
       const [oldest = ''] = this.#fetchedLists;
       if (this.#fetchedLists.size > fetchedListsMax) this.#fetchedLists.delete(oldest);
@@ -207,13 +210,13 @@ export class Replicator {
    * one reachable holder is enough. A machine that leaves the swarm makes the full number of copies, and also counts offline holders.
    */
   async handOver(signal: AbortSignal): Promise<readonly Copy[]> {
-    const { copies, connected, takesPart } = this.#options;
+    const { copies, connected, isFullMember } = this.#options;
     const needed = () =>
       copies.all().filter((copy) => !this.rules.isObsolete(copy) && this.rules.isNeeded(copy, this.isLeaving));
-    const movable = needed().filter(({ set }) => this.rules.wanted(set) > 1);
-    const othersWanted = ({ set }: Copy): number => (this.isLeaving ? this.rules.wanted(set) : 1);
+    const movable = needed().filter(({ set }) => this.rules.copiesWanted(set) > 1);
+    const othersWanted = ({ set }: Copy): number => (this.isLeaving ? this.rules.copiesWanted(set) : 1);
     await this.#repair(movable, othersWanted, { priority: 'urgent', signal });
-    const countsAsHolder = this.isLeaving ? takesPart : (node: NodeId) => connected().includes(node);
+    const countsAsHolder = this.isLeaving ? isFullMember : (node: NodeId) => connected().includes(node);
     return needed().filter(({ holders }) => ![...holders].some(countsAsHolder));
   }
 
@@ -311,18 +314,18 @@ export class Replicator {
     for (const copy of due) this.#postponeRepair(copy);
     const transfer = { priority: 'copy', signal: this.#stopping.signal } as const;
     try {
-      await this.#repair(due, ({ set }) => this.rules.wanted(set) - 1, transfer);
+      await this.#repair(due, ({ set }) => this.rules.copiesWanted(set) - 1, transfer);
     } finally {
       this.#isRepairing = false;
     }
   }
 
   #underReplicated(): readonly Copy[] {
-    const { copies, clock, connected, takesPart } = this.#options;
+    const { copies, clock, connected, isFullMember } = this.#options;
     const previouslyPresent = [...this.#seenAt.keys()].join();
     for (const node of connected()) this.#seenAt.set(node, clock.now());
     for (const [node, seenAt] of this.#seenAt)
-      if (clock.now() - seenAt > absenceMsMax || !takesPart(node)) this.#seenAt.delete(node);
+      if (clock.now() - seenAt > absenceMsMax || !isFullMember(node)) this.#seenAt.delete(node);
     const present = [...this.#seenAt.keys()];
     // When machines come or go, a repair that failed may succeed, so the backoff starts anew.
     if (present.join() !== previouslyPresent) this.#retries = new WeakMap();
@@ -330,7 +333,7 @@ export class Replicator {
     return copies.all().filter((copy) => {
       if (clock.now() < (this.#retries.get(copy)?.at ?? -Infinity) || !this.rules.isWorthRepair(copy)) return false;
       const otherHolders = present.filter((node) => copy.holders.has(node)).length;
-      return otherHolders < Math.min(present.length, this.rules.wanted(copy.set) - 1);
+      return otherHolders < Math.min(present.length, this.rules.copiesWanted(copy.set) - 1);
     });
   }
 }

@@ -21,7 +21,7 @@ const pollMs = 1_000;
 
 interface Options extends Pick<
   ReplicatorOptions,
-  'rpc' | 'replica' | 'store' | 'copies' | 'clock' | 'logger' | 'isHome' | 'connected'
+  'rpc' | 'replica' | 'store' | 'copies' | 'clock' | 'logger' | 'isSubmitterReady' | 'connected'
 > {
   readonly replicator: Replicator;
   /** No more results are deferred while the deferred ones take this many bytes. */
@@ -93,7 +93,7 @@ export class ResultForwarder {
   }
 
   /** Whether a reachable machine is about to deliver results of a job of this machine. */
-  async areOnTheWay(job: JobId): Promise<boolean> {
+  async hasReachableCopies(job: JobId): Promise<boolean> {
     const { rpc, connected } = this.#options;
     const answers = await rpc.askAll(requests.listCopies, connected(), { ask: 'list', prefix: resultsIdPrefix(job) });
     return [...answers.values()].some(({ versions }) => versions.length > 0);
@@ -109,13 +109,13 @@ export class ResultForwarder {
 
   /** Offers each result once to its submitter, if that is reachable. Never rejects. */
   flush(): Promise<void> {
-    const { copies, isHome, logger } = this.#options;
+    const { copies, isSubmitterReady, logger } = this.#options;
     return this.#flushing.run(async () => {
       const queue = copies.all().values();
       const deliverQueued = async (): Promise<void> => {
         for (const copy of queue) {
           const { set } = copy;
-          if (set.kind !== 'results' || set.isDeferred === true || !isHome(set.key.job)) continue;
+          if (set.kind !== 'results' || set.isDeferred === true || !isSubmitterReady(set.key.job)) continue;
           if (!(await this.#deliver(set))) continue;
           await copies
             .drop(copy)

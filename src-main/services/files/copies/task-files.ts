@@ -90,8 +90,8 @@ export class TaskFiles {
   /** Reads a list of intermediate results without fetching the files. Throws a FailureError if no holder is reachable. */
   async readList(list: ContentHash, signal: AbortSignal): Promise<readonly StagedEntry[]> {
     const { exchange, connected, store } = this.#options;
-    const givesUp = (_: unknown, stalledMs: number): boolean => stalledMs > listStalledMsMax;
-    unwrapResult(await exchange.fetch([list], { sources: connected, isLittle: true, givesUp, signal }));
+    const shouldGiveUp = (_: unknown, stalledMs: number): boolean => stalledMs > listStalledMsMax;
+    unwrapResult(await exchange.fetch([list], { sources: connected, isSmallTransfer: true, shouldGiveUp, signal }));
     return readOutputList(store, list);
   }
 

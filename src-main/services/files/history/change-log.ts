@@ -57,7 +57,7 @@ export class ChangeLog {
   }
 
   /** The same log, with its names resolved against another folder. Used when the job's folder has moved. */
-  at(folder: string): ChangeLog {
+  withFolder(folder: string): ChangeLog {
     return new ChangeLog(folder, this.#options);
   }
 

@@ -52,7 +52,7 @@ export class FolderHistory {
     return this.paths.size + this.edits.size + this.deletions.size === 0;
   }
 
-  static async of(log: ChangeLog): Promise<FolderHistory> {
+  static async read(log: ChangeLog): Promise<FolderHistory> {
     const history = new FolderHistory();
     for (const line of await effectiveLines(log)) history.add(line);
     return history;

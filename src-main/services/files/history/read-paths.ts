@@ -6,24 +6,24 @@ import type { PathStat, UserFiles } from '../../../ports/user-files.ts';
 import { isSameVersion } from './versions.ts';
 
 /** The state of a path when it was read. */
-export interface Found {
+export interface PathState {
   /** Null if nothing is there, and undefined if the path cannot be read. */
   readonly stat: PathStat | null | undefined;
   readonly version: Version | null;
 }
 
 /** Whether the path was readable and had the `wanted` version. Null asks whether it was free. */
-export const isAt = ({ stat, version }: Found, wanted: Version | null): boolean =>
+export const hasVersion = ({ stat, version }: PathState, wanted: Version | null): boolean =>
   stat !== undefined && isSameVersion(version, wanted);
 
-export const unreadable: Found = { stat: undefined, version: null };
+export const unreadable: PathState = { stat: undefined, version: null };
 
 /** A file is hashed unless `knownHash` returns its hash. */
 export async function readPaths(
   files: UserFiles,
   paths: readonly string[],
   knownHash: (stat: PathStat, index: number) => ContentHash | undefined = () => undefined,
-): Promise<readonly Found[]> {
+): Promise<readonly PathState[]> {
   const stats = await files.inspect(paths);
   const hashes = stats.map((stat, index) => (stat?.type === 'file' ? knownHash(stat, index) : undefined));
   const unhashed = paths.flatMap((path, index) => {
@@ -32,11 +32,11 @@ export async function readPaths(
   });
   const computed = await files.hash(unhashed);
   for (const [position, { index }] of unhashed.entries()) hashes[index] = computed[position] ?? undefined;
-  return stats.map((stat, index) => foundOf(stat, hashes[index]));
+  return stats.map((stat, index) => pathStateOf(stat, hashes[index]));
 }
 
 /** A file without a hash counts as unreadable. */
-export function foundOf(stat: PathStat | null | undefined, hash: ContentHash | undefined): Found {
+export function pathStateOf(stat: PathStat | null | undefined, hash: ContentHash | undefined): PathState {
   if (!stat) return { stat, version: null };
   const { mode, owner, bytes, modifiedMs, createdMs, specialBits, attributes } = stat;
   if (stat.target !== undefined) return { stat, version: { type: 'link', target: stat.target } };

@@ -81,7 +81,7 @@ export class UndoStore {
     for (const name of await listKeys(this.#folder, records.parkedFiles)) {
       const log = this.#open(name, '');
       const parked = await log.parked.read();
-      if (parked !== null) logs.push(log.at(parked.folder));
+      if (parked !== null) logs.push(log.withFolder(parked.folder));
     }
     return logs;
   }
@@ -165,8 +165,11 @@ export class UndoStore {
     const measure = async (): Promise<void> => {
       for (const name of await listOwn(this.#folder)) {
         if (!name.endsWith(copiesSuffix)) continue;
-        const { founds } = await this.#options.store.statReader.list(join(this.#folder, name), Number.MAX_SAFE_INTEGER);
-        const bytes = founds.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0);
+        const { entryStats } = await this.#options.store.statReader.list(
+          join(this.#folder, name),
+          Number.MAX_SAFE_INTEGER,
+        );
+        const bytes = entryStats.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0);
         this.#addBytes(name.slice(0, -copiesSuffix.length), bytes);
       }
     };

@@ -6,7 +6,7 @@ import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { Exclusions } from './exclusions.ts';
 import { selectFiles } from './file-selection.ts';
 import { InputPatterns } from './input-patterns.ts';
-import { findUnsearchedPaths, litter } from './unsearched-paths.ts';
+import { findUnsearchedPaths, metadataPatterns } from './unsearched-paths.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /**
@@ -22,14 +22,21 @@ export async function expandDropped(
 
   async function addFiles(patterns: readonly string[]): Promise<ReadonlySet<string>> {
     const inputs = new InputPatterns(cwd, { exclude: ['.*', ...systemFolders] });
-    const options = { statReader, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: true, mayMiss: true };
+    const options = {
+      statReader,
+      cwd,
+      inputs,
+      filesMax: tasksPerJobMax,
+      includesFolderContents: true,
+      allowsNoMatch: true,
+    };
     for (const { type, path } of unwrapResult(await selectFiles(patterns, options)).entries)
       if (type === 'file' && !isSystemFile(path)) files.add(path);
     return inputs.excluded;
   }
 
   const excluded = await addFiles(paths);
-  const litterRules = new Exclusions(cwd, { exclude: litter });
+  const litterRules = new Exclusions(cwd, { exclude: metadataPatterns });
   const hidden = new Set<string>();
   for (const path of paths) {
     const absolute = resolve(cwd, path);

@@ -32,10 +32,10 @@ export interface FileSelectionOptions {
   /** The absolute folder that patterns are relative to. */
   readonly cwd: string;
   /** Whether a matched folder is selected with everything below it. */
-  readonly foldersWhole: boolean;
+  readonly includesFolderContents: boolean;
   readonly filesMax: number;
   /** Whether patterns may match nothing. */
-  readonly mayMiss?: boolean;
+  readonly allowsNoMatch?: boolean;
   /**
    * Whether `cwd` is a task's folder. Messages do not name such a folder, because its path means nothing to the user.
    */
@@ -75,7 +75,7 @@ export async function selectFiles(
   patterns: readonly string[],
   options: FileSelectionOptions,
 ): Promise<Result<FileSelection>> {
-  const { statReader, cwd, foldersWhole, filesMax, inputs } = options;
+  const { statReader, cwd, includesFolderContents, filesMax, inputs } = options;
   const entries = new Map<string, SelectedEntry>();
   const remarks: Text[] = [];
   // The pattern or path that is named if reading fails.
@@ -99,8 +99,8 @@ export async function selectFiles(
 
     const walk: WalkOptions = {
       statReader,
-      selectedRoots: new Map(foldersWhole ? [...roots.values()].map(({ real, path }) => [real, path]) : []),
-      filesOnly: !foldersWhole,
+      selectedRoots: new Map(includesFolderContents ? [...roots.values()].map(({ real, path }) => [real, path]) : []),
+      filesOnly: !includesFolderContents,
       within,
       take: (entry) => {
         throwOnCollision(entries.get(entry.path), entry);
@@ -145,7 +145,7 @@ export async function selectFiles(
       // A pattern whose matches are all excluded is acceptable if other patterns have selected something.
       return entries.size === 0 || inputs?.hasExcluded(pattern) !== true;
     };
-    const unmatched = options.mayMiss === true ? undefined : patterns.find(isUnmatched);
+    const unmatched = options.allowsNoMatch === true ? undefined : patterns.find(isUnmatched);
     if (unmatched === undefined) return ok({ entries: [...entries.values()], remarks });
     return await failUnmatched(unmatched, matches.get(unmatched) ?? [], remarks, options);
   } catch (error) {
@@ -174,13 +174,13 @@ async function failUnmatched(
 async function sortedMatches(
   pattern: string,
   isOnlyPattern: boolean,
-  { cwd, filesMax, foldersWhole, inputs }: FileSelectionOptions,
+  { cwd, filesMax, includesFolderContents, inputs }: FileSelectionOptions,
 ): Promise<readonly string[]> {
   if (inputs === undefined) return expandPathPattern(pattern, cwd, 2 * filesMax);
   const matches = await inputs.matchesOf(pattern, 2 * filesMax, isOnlyPattern);
   // Only the order of tasks is visible to users. The order of shared inputs is compared with the manifests of earlier
   // jobs.
-  return foldersWhole ? matches.toSorted(compareText) : sortedNaturally(matches);
+  return includesFolderContents ? matches.toSorted(compareText) : sortedNaturally(matches);
 }
 
 /** Returns the path in the task's folder for an absolute path below one of the roots. */
@@ -198,12 +198,12 @@ function isBehindSymlink(path: string, entries: ReadonlyMap<string, SelectedEntr
 async function explainNoMatch(
   pattern: string,
   matches: readonly string[],
-  { cwd, foldersWhole, inputs }: FileSelectionOptions,
+  { cwd, includesFolderContents, inputs }: FileSelectionOptions,
 ): Promise<readonly Text[]> {
   const excluded = inputs?.exampleExcludedFrom(pattern);
   if (excluded !== undefined)
     return [msg('files.excluded', { path: readableName(pathWithin(cwd, excluded) ?? excluded) })];
-  if (matches.length > 0 && !foldersWhole) return [msg('files.onlyFolders', { pattern })];
+  if (matches.length > 0 && !includesFolderContents) return [msg('files.onlyFolders', { pattern })];
   const parent = dirname(resolve(cwd, pattern));
   if (!basename(pattern).startsWith('*')) return [];
   const names = await readdir(toFsPath(parent)).catch(() => []);
@@ -223,7 +223,7 @@ async function selectRoot({ real, path, found }: Root, walk: WalkOptions, rulesO
 /** Returns the roots by absolute path, omitting matches inside a folder that is selected whole. */
 async function resolveRoots(
   matches: ReadonlySet<string>,
-  { statReader, cwd, foldersWhole, byName = false }: FileSelectionOptions,
+  { statReader, cwd, includesFolderContents, byName = false }: FileSelectionOptions,
 ): Promise<Map<string, Root>> {
   // A match inside `cwd` keeps its relative path. Any other match gets a top-level name that is not yet taken.
   const relativeToCwd = (path: string): string | null => (path === cwd ? '' : pathWithin(cwd, path));
@@ -234,7 +234,7 @@ async function resolveRoots(
 
   const realFolders = new Map<string, string>();
   const roots = new Map<string, Root>();
-  const chosen = [...matches].filter((absolute) => !foldersWhole || !hasMatchedAncestor(absolute, matches));
+  const chosen = [...matches].filter((absolute) => !includesFolderContents || !hasMatchedAncestor(absolute, matches));
   const found = await statReader.stat(chosen);
   for (const [index, absolute] of chosen.entries()) {
     const folder = dirname(absolute);

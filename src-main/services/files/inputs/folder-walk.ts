@@ -128,7 +128,7 @@ async function walkFolder(
   const listed = await listing;
   const rules = rulesOf(folder, listed.names);
   const { names } = listed;
-  const includedStats = listed.founds.map((found, index) => {
+  const includedStats = listed.entryStats.map((found, index) => {
     const isExcluded = rules !== null && rules.excludedBy(names[index] ?? '', found?.type === 'folder') !== null;
     return isExcluded ? null : found;
   });

@@ -21,7 +21,7 @@ export interface JobUploadsOptions {
   readonly home: string;
   readonly browserUploads: BrowserUploads;
   /** The working folders of the jobs that schedules and workflows will submit later. */
-  readonly planned: () => readonly string[];
+  readonly scheduledFolders: () => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -113,7 +113,7 @@ export class JobUploads {
   }
 
   #isPlanned(folder: string): boolean {
-    return this.#options.planned().some((path) => path === folder || pathWithin(folder, path) !== null);
+    return this.#options.scheduledFolders().some((path) => path === folder || pathWithin(folder, path) !== null);
   }
 
   #scheduleSweep(afterMs: number): void {

@@ -153,7 +153,7 @@ export async function referenceEntries(
 }
 
 /** Returns the first source file that is temporarily unavailable, for example because its disk is unplugged. */
-export async function firstAbsent(
+export async function firstUnavailable(
   sources: readonly SourceFile[],
   statReader: FileStatReader,
 ): Promise<SourceFile | null> {

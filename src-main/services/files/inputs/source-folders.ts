@@ -91,8 +91,8 @@ export async function isAway(source: SourceFile, statReader: FileStatReader): Pr
 
 /** Whether the missing `folder` has been renamed, so that the source file is now in one of its siblings. */
 async function isRenamed(folder: string, source: SourceFile, statReader: FileStatReader): Promise<boolean> {
-  const { names, founds } = await statReader.list(dirname(folder), siblingsMax);
-  for (const name of names.filter((_, index) => founds[index]?.type === 'folder')) {
+  const { names, entryStats } = await statReader.list(dirname(folder), siblingsMax);
+  for (const name of names.filter((_, index) => entryStats[index]?.type === 'folder')) {
     const path = join(dirname(folder), name, relative(folder, source.absolute));
     const [file, parent] = await statReader.stat([path, dirname(path)]).catch(() => []);
     if (file?.bytes === source.bytes && parent?.inode === source.folderInode) return true;

@@ -17,7 +17,7 @@ import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 /**
  * Patterns for the metadata that operating systems and tools leave among a user's files. Skipping it needs no warning.
  */
-export const litter = [
+export const metadataPatterns = [
   ...systemFolders,
   ...['._*', '.AppleDouble', '.localized', '.Spotlight-V100', '.fseventsd', '.TemporaryItems'],
   ...['.DocumentRevisions-V100', '.Trash*', '.thumbnails', '.@__thumb', '.snapshot*', '.zfs', '.stfolder'],
@@ -50,7 +50,7 @@ export async function findUnsearchedPaths(
   const matches = compileGlobMatcher(wildcardPart);
   const depthMax = wildcardPart.includes('**') ? Infinity : wildcardPart.split('/').length;
   const base = pathWithin(cwd, root) === null ? root : cwd;
-  const exclusions = new Exclusions(base, { exclude: [...litter, ...exclude], gitignore });
+  const exclusions = new Exclusions(base, { exclude: [...metadataPatterns, ...exclude], gitignore });
 
   /** Null if the folder cannot be read. */
   async function list(folder: readonly string[]): Promise<readonly Entry[] | null> {

@@ -102,7 +102,7 @@ export class DoneTasks {
   }
 
   /** Whether the command has any task without results on record. */
-  async knows(command: string): Promise<boolean> {
+  async hasTasksOf(command: string): Promise<boolean> {
     const has = (kind: TableId['kind']) => this.#tables.read({ kind, of: command }, () => Promise.resolve(true));
     return (await has('command')) ?? (await has('recent')) ?? false;
   }

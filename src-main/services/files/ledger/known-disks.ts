@@ -28,7 +28,7 @@ export class KnownDisks {
   }
 
   /** The mount point of the unplugged disk that a folder belongs on, if any. */
-  async missingFor(folder: string): Promise<string | undefined> {
+  async unpluggedMountOf(folder: string): Promise<string | undefined> {
     const unmounted = await this.#unmountedAbove(folder);
     if (unmounted !== undefined) return (await hasMoved(folder, unmounted)) ? undefined : unmounted;
     // For the results of older releases, only the folder's table names the disk.

@@ -17,7 +17,7 @@ const resultsPerPathMax = 8;
 const batchSize = 512;
 
 /** The conflict names that a result may have: it gets one if its own name was taken, or when a later result sets it aside. */
-export const otherNamesOf = ({ run, task, entry }: TaskResult): readonly string[] =>
+export const conflictNamesOf = ({ run, task, entry }: TaskResult): readonly string[] =>
   [2, 1].map((count) => conflictName(entry.path, formatProducer(run, task), count));
 
 /**
@@ -41,7 +41,7 @@ export class PlacedFiles {
   }
 
   /** The results that were delivered to each of these absolute paths, newest first. */
-  async at(paths: Iterable<string>): Promise<ReadonlyMap<string, readonly PlacedResult[]>> {
+  async resultsAt(paths: Iterable<string>): Promise<ReadonlyMap<string, readonly PlacedResult[]>> {
     await this.migrated;
     const found = new Map<string, readonly PlacedResult[]>();
     // A result is recorded in the table of its job's results folder, which may be any folder above it.
@@ -74,7 +74,7 @@ export class PlacedFiles {
   async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
     const producers = new Map<string, PlacedResult>();
     if (files.size === 0) return producers;
-    for (const [path, results] of await this.at(files.keys())) {
+    for (const [path, results] of await this.resultsAt(files.keys())) {
       const file = files.get(path);
       if (file === undefined) continue;
       for (const result of results) {
@@ -152,7 +152,7 @@ export class PlacedFiles {
   async #locate(results: readonly PlacedResult[]): Promise<{ readonly result: PlacedResult; readonly path: string }[]> {
     if (results.length === 0) return [];
     const names = results.flatMap((result) =>
-      [result.entry.path, ...otherNamesOf(result)].map((path) => ({ result, path })),
+      [result.entry.path, ...conflictNamesOf(result)].map((path) => ({ result, path })),
     );
     const stats = await this.#store.statReader
       .stat(names.map(({ result, path }) => join(result.run.folder, path)))

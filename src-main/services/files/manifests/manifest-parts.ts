@@ -21,7 +21,7 @@ import { taskItemAt } from './long-list.ts';
 import { filesOfPart, type PartStore } from './part-store.ts';
 import { serializeEntries } from '../../../formats/staged-entries.ts';
 
-export type PartedJob = Pick<Job, 'id' | 'submitter' | 'manifest'>;
+export type JobWithParts = Pick<Job, 'id' | 'submitter' | 'manifest'>;
 
 /** The manifest's hash is unique to a submission and covered by the job's signature, so a part fits no other job or task. */
 const signedBytes = (manifest: ContentHash, task: number, files: string): Uint8Array =>
@@ -38,7 +38,7 @@ export function signPart(
 }
 
 const isValidPartOf = (
-  { submitter, manifest }: PartedJob,
+  { submitter, manifest }: JobWithParts,
   task: number | null,
   part: SignedPart | null,
 ): part is SignedPart =>
@@ -54,12 +54,12 @@ export interface ManifestPartsOptions {
    * Hashes the inputs of a task of one of this machine's jobs, or its shared inputs if `task` is null, so that they can
    * be fetched. Throws an UnreadableInputError.
    */
-  readonly read: (job: PartedJob, task: number | null) => Promise<SignedPart | null>;
+  readonly read: (job: JobWithParts, task: number | null) => Promise<SignedPart | null>;
 }
 
 interface PartFetchOptions extends Pick<BlobFetchOptions, 'sources' | 'signal'> {
   /** Whether to store the part, so that this machine can serve it while the submitter is away. */
-  readonly keeps?: boolean;
+  readonly storesPart?: boolean;
 }
 
 /** Fetches and serves the parts of manifests: the hashes of files that were unread when their job was submitted. */
@@ -73,7 +73,7 @@ export class ManifestParts {
 
   /** Returns all of a task's own inputs. The submitter may have to read them first. Throws a FailureError. */
   async inputsOf(
-    job: PartedJob,
+    job: JobWithParts,
     manifest: JobManifest,
     task: number,
     options: PartFetchOptions,
@@ -103,23 +103,23 @@ export class ManifestParts {
     const hasWrongPath = files.some(({ path }, index) => path !== unread[index]?.path);
     if (hasWrongCount || hasWrongPath) throw malformed('a manifest part that lists the wrong files');
 
-    if (options.keeps === true && part.files !== storedPart?.files) await stored.put(job.manifest, part);
+    if (options.storesPart === true && part.files !== storedPart?.files) await stored.put(job.manifest, part);
     return [...inputs, ...files];
   }
 
   /** Call before fetching a job's shared inputs. Throws an UnreadableInputError. */
-  async prepareShared(job: PartedJob, manifest: JobManifest, options: PartFetchOptions): Promise<void> {
+  async prepareShared(job: JobWithParts, manifest: JobManifest, options: PartFetchOptions): Promise<void> {
     if (manifest.inPlace === true) await this.#askSubmitter(job, null, options);
   }
 
   /** Asks the submitter again for a task's inputs that it has not copied. Throws an UnreadableInputError. */
-  async checkSources(job: PartedJob, manifest: JobManifest, task: number, options: PartFetchOptions): Promise<void> {
+  async checkSources(job: JobWithParts, manifest: JobManifest, task: number, options: PartFetchOptions): Promise<void> {
     await this.prepareShared(job, manifest, options);
     if (taskItemAt(manifest, task)?.unread !== undefined) await this.#askSubmitter(job, task, options);
   }
 
   async #askSubmitter(
-    job: PartedJob,
+    job: JobWithParts,
     task: number | null,
     { sources, signal }: PartFetchOptions,
   ): Promise<SignedPart | null> {
@@ -128,7 +128,7 @@ export class ManifestParts {
     return sources().includes(job.submitter) ? this.#ask(job.submitter, job, task, signal) : null;
   }
 
-  async #ask(source: NodeId, job: PartedJob, task: number | null, signal: AbortSignal): Promise<SignedPart | null> {
+  async #ask(source: NodeId, job: JobWithParts, task: number | null, signal: AbortSignal): Promise<SignedPart | null> {
     const response = await this.#options.rpc
       .ask(requests.manifestPart, source, { job: job.id, task }, signal)
       .catch(() => ({ part: null }));
@@ -155,7 +155,7 @@ export class ManifestParts {
   }
 
   /** Verified again, because anyone can submit a job with the hash of someone else's manifest. */
-  async #readStoredPart(job: PartedJob, task: number): Promise<SignedPart | null> {
+  async #readStoredPart(job: JobWithParts, task: number): Promise<SignedPart | null> {
     const part = await this.#options.stored.get(job.manifest, task);
     return isValidPartOf(job, task, part) ? part : null;
   }

@@ -113,7 +113,7 @@ export class ManifestStore {
     const fetchLists = async (lists: readonly ContentHash[]): Promise<void> => {
       hold.keep(lists);
       const missing = await this.#store.missing(lists);
-      unwrapResult(await exchange.fetch([...missing], { ...options, isLittle: true }));
+      unwrapResult(await exchange.fetch([...missing], { ...options, isSmallTransfer: true }));
     };
     await fetchLists([hash]);
     return await readManifest(this.#store, hash, async (chunks) => {

@@ -19,7 +19,7 @@ export class DiskSpelling {
   }
 
   /** The path with each of its names spelled as on the disk. */
-  async of(path: string): Promise<string> {
+  async spell(path: string): Promise<string> {
     if (decomposed(path) === path) return path;
     const names: string[] = [];
     for (const name of path.split('/')) {
@@ -31,12 +31,12 @@ export class DiskSpelling {
   }
 
   /** The entries with their paths spelled as on the disk. The answer is cached for each array. */
-  ofEntries<Entry extends { readonly path: string }>(entries: readonly Entry[]): Promise<readonly Entry[]> {
+  spellEntries<Entry extends { readonly path: string }>(entries: readonly Entry[]): Promise<readonly Entry[]> {
     if (!composesNames) return Promise.resolve(entries);
     const respell = async (): Promise<Entry[]> => {
       const respelled: Entry[] = [];
       for (const entry of entries) {
-        const path = await this.of(entry.path);
+        const path = await this.spell(entry.path);
         respelled.push(path === entry.path ? entry : { ...entry, path });
       }
       return respelled;

@@ -30,7 +30,7 @@ export interface FileCutOptions {
   /** Whether the file is used whole if cutting fails before any task depends on it. */
   readonly isOptional: boolean;
   /** Set if pieces may be released early. Resolves when the previous file has been cut, and this one may go on. */
-  readonly turn: Promise<unknown> | undefined;
+  readonly previousCut: Promise<unknown> | undefined;
 }
 
 export class FileCut {
@@ -47,11 +47,13 @@ export class FileCut {
   constructor(
     file: SelectedFile,
     request: CutRequest,
-    { pieces, store, isOptional, turn, ...operation }: FileCutOptions,
+    { pieces, store, isOptional, previousCut, ...operation }: FileCutOptions,
   ) {
     const outlined = Promise.withResolvers<Outline>();
     const release =
-      turn === undefined ? undefined : this.#earlyRelease(request, turn, operation.signal, outlined.resolve);
+      previousCut === undefined
+        ? undefined
+        : this.#earlyRelease(request, previousCut, operation.signal, outlined.resolve);
     const isReleased = (): boolean => this.#outline !== undefined;
     this.result = cutOneVersion(file, () => pieces.cut(file, request, operation, release), store, {
       ...operation,

@@ -42,7 +42,7 @@ interface Options {
 }
 
 /** A file or folder that a task has returned to the project. */
-export interface Arrival {
+export interface ReturnedFile {
   readonly path: string;
   readonly version: Version;
   /** The file was written by the set-up or by an earlier command, not by this task's command. */
@@ -52,7 +52,7 @@ export interface Arrival {
 }
 
 /** Describes the project of a job that is being submitted. */
-export interface FollowedPlan {
+export interface FollowedProject {
   /** The real path of the project. */
   readonly root: string;
   /** Whether a path is sent with the job, because no rule ignores it. */
@@ -75,7 +75,7 @@ export class FollowedFiles {
   }
 
   /** Records the results that a task has returned to the project at the real path `root`. */
-  arrived(root: string, arrivals: readonly Arrival[]): Promise<void> {
+  recordReturned(root: string, arrivals: readonly ReturnedFile[]): Promise<void> {
     return this.#withLog(root, async (log) => log.add(await this.#linesFor(root, arrivals, log)));
   }
 
@@ -83,7 +83,7 @@ export class FollowedFiles {
    * Compares the followed files with the user's folder, and records the drops that are needed. Returns the files that
    * the user has changed, and the deleted paths that a workspace may still have.
    */
-  review({ root, isInProject }: FollowedPlan): Promise<Record<'changed' | 'deleted', readonly string[]>> {
+  review({ root, isInProject }: FollowedProject): Promise<Record<'changed' | 'deleted', readonly string[]>> {
     return this.#withLog(root, async (log) => {
       const { updates, changed } = await reviewFollowed(root, log.files, isInProject, this.#options.store);
       await succeeds(log.add(this.#withSerial(updates, log)));
@@ -98,7 +98,7 @@ export class FollowedFiles {
    * Stores the list of drops as of the last `review` in a blob, pinned by `hold`, and returns the state for the job's
    * manifest. Returns undefined if the project has never had a drop and has never been emptied.
    */
-  publish({ root, isFresh }: FollowedPlan, hold: BlobPin): Promise<FollowedState | undefined> {
+  publish({ root, isFresh }: FollowedProject, hold: BlobPin): Promise<FollowedState | undefined> {
     const { store, clock } = this.#options;
     return this.#withLog(root, async (log) => {
       if (isFresh) await log.add([{ emptiedAt: this.#nextSerial(log) }], { sync: true });
@@ -144,7 +144,7 @@ export class FollowedFiles {
   }
 
   /** Returns the log records for files that have just been returned. */
-  async #linesFor(root: string, arrivals: readonly Arrival[], log: FollowedLog): Promise<FollowedFile[]> {
+  async #linesFor(root: string, arrivals: readonly ReturnedFile[], log: FollowedLog): Promise<FollowedFile[]> {
     const stats = await statEach(
       this.#options.store.statReader,
       arrivals.map(({ path }) => join(root, path)),

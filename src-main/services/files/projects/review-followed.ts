@@ -7,7 +7,7 @@ import { formatStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { FollowedFile } from '../../../formats/followed-files.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
-import { isAt, readPaths } from '../history/read-paths.ts';
+import { hasVersion, readPaths } from '../history/read-paths.ts';
 import { statEach } from '../paths/existence.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
 
@@ -80,7 +80,7 @@ async function compareWithDisk(
 
   const hasOtherSize = version?.type === 'file' && version.bytes !== stat.bytes;
   const [found] = hasOtherSize ? [] : await readPaths(store.userFiles, [join(root, path)]);
-  const isChanged = found === undefined || !isAt(found, version);
+  const isChanged = found === undefined || !hasVersion(found, version);
   // A change of only the file's metadata, such as a tag or a time, needs no drop.
   const isNew = file.isNew === true || isChanged || file.isChanged === true;
   // A file that was written a moment ago can change again without a new stamp, so the next review must read it again.

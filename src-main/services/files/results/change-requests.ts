@@ -58,7 +58,7 @@ export async function changeFolder(
       msg('changes.fetchFirst', { job: id }),
     );
 
-  const outcome = await delivery.change(id, job, { action, isPreview: dryRun, cwd });
+  const outcome = await delivery.applyOrUndo(id, job, { action, isPreview: dryRun, cwd });
   if (outcome === null) {
     const record = job === null ? null : await submissions.read(job.manifest);
     const hasExpired = job === null || clock.wall() - job.submittedAt > undoMs;

@@ -39,7 +39,7 @@ type Outcome = PlacementOutcome<DeliveryProblem>;
 
 export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOptions {
   /** Returns the blobs that the store must retain, not counting this attempt's results. */
-  readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
+  readonly retainedBlobsExcept: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
   /** Called when a write to the home has failed, so that the space reserved for a full disk is released. */
   readonly reportNoSpace?: () => Promise<unknown>;
   readonly clock: Clock;
@@ -164,7 +164,7 @@ export class DeliveryIo {
   }
 
   async #place(job: OwnJob & ResultsJob, task: Task, name: string): Promise<Outcome> {
-    const { records, store, replica, keptBesides } = this.#options;
+    const { records, store, replica, retainedBlobsExcept } = this.#options;
     const { manifest } = job;
     const attempt = { index: task.index, name, failed: task.state !== 'succeeded' };
     if (job.record.splits !== undefined) await this.#prepareFolder(job);
@@ -182,7 +182,7 @@ export class DeliveryIo {
         ...attempt,
         list,
         isFromWindows,
-        retainedBlobs: () => keptBesides({ manifest, name }),
+        retainedBlobs: () => retainedBlobsExcept({ manifest, name }),
       });
     });
     if (placed === null) return { type: 'obsolete' };

@@ -9,7 +9,7 @@ import type { AddedText, Version } from '../../../formats/change-log.ts';
 import type { AppendedFiles } from '../../../formats/job-records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { PathStat } from '../../../ports/user-files.ts';
-import { type Found, foundOf } from '../history/read-paths.ts';
+import { type PathState, pathStateOf } from '../history/read-paths.ts';
 import { describeText, isSameVersion } from '../history/versions.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
 import { lstat } from '../paths/read-only-fs.ts';
@@ -63,7 +63,7 @@ export interface ResultPolicy {
   /** The version of that input, with the hash of its content instead of that of a shared blob. */
   givenVersion(name: string): Version | undefined;
   /** Returns the producer of each file that is an unedited earlier result, by path. */
-  producersOf(files: ReadonlyMap<string, Found>): Promise<ReadonlyMap<string, Producer>>;
+  producersOf(files: ReadonlyMap<string, PathState>): Promise<ReadonlyMap<string, Producer>>;
   /** Returns the paths to which an earlier result was delivered. */
   deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }
@@ -75,7 +75,7 @@ export interface Findings extends LocatedResult {
    * The file at the result's path. A large file is not hashed, and has no version, if its size matches neither the
    * result nor the input.
    */
-  readonly found: Found;
+  readonly found: PathState;
   readonly producer: Producer | undefined;
   /** The lines that the task added to its input, if they can be added here. */
   readonly added: AddedPart | null;
@@ -119,7 +119,7 @@ export async function examine(results: readonly LocatedResult[], policy: ResultP
   return findings;
 }
 
-async function findAtPaths(results: readonly LocatedResult[], policy: ResultPolicy): Promise<Map<string, Found>> {
+async function findAtPaths(results: readonly LocatedResult[], policy: ResultPolicy): Promise<Map<string, PathState>> {
   const { userFiles } = policy.store;
   const stats = await userFiles.inspect(results.map(({ path }) => path));
   const toHash: { path: string; bytes: number }[] = [];
@@ -137,14 +137,14 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
   return new Map(
     results.map(({ path }, index) => {
       const stat = stats[index] ?? null;
-      return [path, { stat, version: foundOf(stat, hashByPath.get(path)).version }];
+      return [path, { stat, version: pathStateOf(stat, hashByPath.get(path)).version }];
     }),
   );
 }
 
 async function findingsOf(
   result: LocatedResult,
-  found: Found,
+  found: PathState,
   { producer, isOpenDatabase, isEditedResult }: ExistingFileFacts,
   policy: ResultPolicy,
 ): Promise<Findings> {
@@ -215,7 +215,7 @@ function kindOfResult(entry: StagedFile | StagedLink, returned: Version, given?:
  */
 export async function hasContentOf(
   path: string,
-  { stat, version }: Found,
+  { stat, version }: PathState,
   entry: StagedEntry,
   entryVersion: Version | undefined,
   store: ContentStore,

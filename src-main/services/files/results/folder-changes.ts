@@ -131,7 +131,7 @@ export class FolderChanges {
           ? (await undo.list()).find((stored) => stored.job === id)?.log
           : await this.#logOf(submitted);
       if (log === undefined) return null;
-      const history = await FolderHistory.of(log);
+      const history = await FolderHistory.read(log);
       if (history.isEmpty) return null;
 
       const locatedLog = await this.#locate(log, history, cwd, record?.mount);
@@ -173,7 +173,7 @@ export class FolderChanges {
     const current = (): Job => this.#options.replica.state().tasks.job(id) ?? job;
     await requirePresent(record);
     const log = await this.#logOf(submitted);
-    const history = await FolderHistory.of(log);
+    const history = await FolderHistory.read(log);
     const texts = this.#supersededTexts(id, record);
     const superseded =
       texts.length === 0 ? [] : await removeSupersededLines(this.#newRun(log, history, { isPreview: false }), texts);

@@ -44,7 +44,7 @@ export interface InputFilesDependencies extends JobResultsDependencies {
   readonly membership: MembershipSet;
   readonly manifests: ManifestStore;
   readonly statusOf: (job: Job, task: Task) => { readonly kind: TaskStatusKind };
-  readonly progress: { of(job: JobId, task: number): { readonly percent: number } | null };
+  readonly progress: { progressOf(job: JobId, task: number): { readonly percent: number } | null };
 }
 
 /** An input file and the range of tasks that work on it. A split file has one task per piece. */
@@ -115,7 +115,7 @@ function progressOf(
   const { index, state } = tasks.reduce((best, task) => (rank(task) < rank(best) ? task : best));
   const percents = tasks.map((task) => {
     if (task.state === 'succeeded') return 100;
-    return task.state === 'running' ? progress.of(task.job, task.index)?.percent : undefined;
+    return task.state === 'running' ? progress.progressOf(task.job, task.index)?.percent : undefined;
   });
   const workers = tasks.flatMap((task) => (liveTaskStates.has(task.state) ? (task.attempts.at(-1)?.node ?? []) : []));
   // While some pieces are unfinished, only those determine the file's status.

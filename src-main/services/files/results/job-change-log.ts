@@ -3,7 +3,7 @@ import type { ChangeLine, Version } from '../../../formats/change-log.ts';
 import type { ContentStore, PlacingOptions } from '../../../ports/content-store.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 import { isSameVersion } from '../history/versions.ts';
 import { pathKey } from '../ledger/runs.ts';
 import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
@@ -59,7 +59,7 @@ export class JobChangeLog {
    * Whether the file is still as the job wrote it. A large file that has not been hashed is judged by its size and
    * time.
    */
-  isAsLeft(name: string, { stat, version }: Found): boolean {
+  isAsLeft(name: string, { stat, version }: PathState): boolean {
     const written = this.writtenAt(name);
     if (written === undefined) return false;
     const { lastVersion } = written;
@@ -75,7 +75,7 @@ export class JobChangeLog {
     if (workdir !== undefined) await succeeds(this.log.add([{ kind: 'workdir', path: workdir }]));
   }
 
-  async runSteps(steps: readonly Step[], retainedBlobs: PlacingOptions['kept']): Promise<Outcomes> {
+  async runSteps(steps: readonly Step[], retainedBlobs: PlacingOptions['retainedBlobs']): Promise<Outcomes> {
     await this.begin();
     const outcomes = await this.writer.run(steps, retainedBlobs);
     for (const [step, outcome] of outcomes) {

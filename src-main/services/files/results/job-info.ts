@@ -95,7 +95,7 @@ export class JobInfo {
       const manifest = await manifests.fetch(job.manifest, exchange, {
         sources: () => [...new Set([job.submitter, ...job.where])].filter((node) => node !== self && isConnected(node)),
         signal: AbortSignal.timeout(fetchTimeoutMs),
-        givesUp: () => true,
+        shouldGiveUp: () => true,
       });
       const files = returnsFiles(job.spec) && manifest.items[0]?.more === undefined ? filesInOrder(manifest) : [];
       this.#fromManifests.set(

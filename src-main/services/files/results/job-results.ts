@@ -143,7 +143,7 @@ export class JobResults {
       decidingNumber(task) !== number ||
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
     const job = { id, taskCount, manifest, record: this.#history };
-    const subfolder = await this.#dependencies.delivery.ownFolder(job, { index, failed });
+    const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed });
     return { name, index, folder: join(this.folder, subfolder ?? '') };
   }
 

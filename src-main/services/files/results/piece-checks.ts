@@ -21,7 +21,7 @@ const batchSize = 16;
 interface PieceChecksOptions {
   readonly replica: Replica;
   readonly pieces: Pick<Pieces, 'check'>;
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   readonly resultsOf: (job: ResultsJob, name: string) => Promise<readonly StagedEntry[]>;
 }
 
@@ -69,11 +69,11 @@ export class PieceChecks {
   }
 
   async #check(job: ResultsJob, split: SplitFile, tasks: readonly Task[], signal: AbortSignal): Promise<boolean> {
-    const { pieces, replica, takes, resultsOf } = this.#options;
+    const { pieces, replica, hasSpaceFor, resultsOf } = this.#options;
     try {
       const results = new Map<number, readonly StagedEntry[]>();
       for (const task of tasks) results.set(task.index, await resultsOf(job, decidingAttemptName(task)));
-      if (await takes(totalFileBytes([...results.values()].flat()))) await pieces.check(results, split, signal);
+      if (await hasSpaceFor(totalFileBytes([...results.values()].flat()))) await pieces.check(results, split, signal);
       for (const task of tasks) this.#checksOf(job, split).passed.add(decidingAttemptName(task));
       return true;
     } catch (error) {

@@ -28,7 +28,7 @@ export interface PieceResultsOptions {
   readonly records: SubmissionRecords;
   readonly pieces: Pick<Pieces, 'join' | 'spill' | 'canJoin' | 'check'>;
   /** Whether the home's disk has space for `bytes`. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
 
 /**
@@ -103,11 +103,11 @@ export class PieceResults {
 
   /** Moves a piece's results to the hidden folder at their destination, if the home has no space to join the file. */
   async #spill(job: ResultsJob, split: SplitFile, name: string): Promise<void> {
-    const { records, pieces, takes } = this.#options;
+    const { records, pieces, hasSpaceFor } = this.#options;
     if (job.record.spilled.has(name)) return;
     const results = await this.#resultsOf(job, name);
     // Joining in the home takes space for the results, a copy of them, and the joined file.
-    if (await takes(3 * split.count * totalFileBytes(results))) return;
+    if (await hasSpaceFor(3 * split.count * totalFileBytes(results))) return;
     await pieces.spill(results, spillFolder(job, split));
     await records.recordSpilled(job.manifest, name);
   }
@@ -129,7 +129,7 @@ export class PieceResults {
   /** Joins the file if all its pieces have arrived. Returns whether it is joined, now or from before. */
   async #join(job: ResultsJob, split: SplitFile, index: number, signal: AbortSignal): Promise<boolean> {
     const { id, manifest, record } = job;
-    const { replica, records, store, pieces, takes } = this.#options;
+    const { replica, records, store, pieces, hasSpaceFor } = this.#options;
     const table = replica.state().tasks;
     const first = table.task(id, split.first);
     if (first?.state !== 'succeeded' || (table.job(id)?.counts.succeeded ?? 0) < split.count) return false;
@@ -153,7 +153,7 @@ export class PieceResults {
       results.push(...entries);
     }
     const joinsOutsideHome =
-      isJoined || names.some((name) => record.spilled.has(name)) || !(await takes(2 * totalFileBytes(results)));
+      isJoined || names.some((name) => record.spilled.has(name)) || !(await hasSpaceFor(2 * totalFileBytes(results)));
 
     const hold = store.hold();
     const remarks: Text[] = [];

@@ -9,7 +9,7 @@ import type { JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { Run } from '../../../formats/ledger.ts';
 import type { PathStat } from '../../../ports/user-files.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { formatProducer, hashOfArgv, type PlacedResult } from '../ledger/runs.ts';
 import type { Producer } from './file-facts.ts';
@@ -34,7 +34,7 @@ export class Producers {
   }
 
   /** Returns the producer of each file that is an unedited result, by path. */
-  async of(files: ReadonlyMap<string, Found>, task: DeliveredTask): Promise<ReadonlyMap<string, Producer>> {
+  async of(files: ReadonlyMap<string, PathState>, task: DeliveredTask): Promise<ReadonlyMap<string, Producer>> {
     const stamps = new Map<string, PathStat & { readonly hash: ContentHash | undefined }>();
     for (const [path, { stat, version }] of files)
       if (stat) stamps.set(path, { ...stat, hash: version?.type === 'file' ? version.hash : undefined });
@@ -55,7 +55,7 @@ export class Producers {
 
   /** Returns the paths to which any result has been delivered. */
   async deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>> {
-    return new Set((await this.#ledger.files.at(paths)).keys());
+    return new Set((await this.#ledger.files.resultsAt(paths)).keys());
   }
 
   /** How the task that made `result` relates to the task that is being delivered. */

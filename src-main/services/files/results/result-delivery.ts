@@ -40,7 +40,7 @@ export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly self: NodeId;
   readonly isRemoved?: (node: NodeId) => boolean;
   /** Whether a reachable machine keeps results of the job, such as those of a worker that has left. */
-  readonly areOnTheWay?: (job: JobId) => Promise<boolean>;
+  readonly hasReachableCopies?: (job: JobId) => Promise<boolean>;
   /** Called when the result of `stateOf` may have changed. */
   readonly changed: () => void;
   /** Called when the results of an attempt are in their folder. */
@@ -114,7 +114,7 @@ export class ResultDelivery {
   }
 
   /** The finished jobs that must stay in the log, because their results can still be delivered or fetched. */
-  owedJobs(): readonly JobId[] {
+  jobsWithUndeliveredResults(): readonly JobId[] {
     const now = this.#options.clock.wall();
     const isOwed = ({ id, stateMachine: { pending, results } }: OwnJob): boolean =>
       pending > results.count('lost') ||
@@ -137,7 +137,7 @@ export class ResultDelivery {
   }
 
   /** Called when a worker has agreed to send its deferred results of a job. Returns the number of tasks they belong to. */
-  expect(id: JobId, worker: NodeId): number {
+  expectDeferredFrom(id: JobId, worker: NodeId): number {
     const tasks = [...this.#tasksIn(id, 'deferred')].filter(({ attempts }) => attempts.at(-1)?.node === worker);
     for (const task of tasks) this.#step(this.#jobs.get(id), { type: 'requested', name: decidingAttemptName(task) });
     this.#options.changed();
@@ -163,7 +163,7 @@ export class ResultDelivery {
   }
 
   /** Applies or undoes a job's changes to its folder. See `FolderChanges.run`. */
-  async change(...args: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
+  async applyOrUndo(...args: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
     const [id, , { isPreview }] = args;
     const outcome = await this.#io.changes.run(...args);
     if (isPreview) return outcome;
@@ -195,12 +195,12 @@ export class ResultDelivery {
    * Returns the subfolder of the job's results folder that holds an attempt's results; null if they are directly in the
    * job's folder.
    */
-  ownFolder(...args: Parameters<ResultPlacer['ownFolder']>): Promise<string | null> {
-    return this.#io.placer.ownFolder(...args);
+  taskSubfolder(...args: Parameters<ResultPlacer['taskSubfolder']>): Promise<string | null> {
+    return this.#io.placer.taskSubfolder(...args);
   }
 
   /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
-  waits(job: JobId, reason: Text): void {
+  setWaitReason(job: JobId, reason: Text): void {
     const ownJob = this.#jobs.get(job);
     if (ownJob === undefined || isSameText(ownJob.waitReason, reason)) return;
     ownJob.waitReason = reason;
@@ -253,7 +253,7 @@ export class ResultDelivery {
   }
 
   async #perform(job: OwnJob, effect: DeliveryEffect): Promise<void> {
-    const { changed, delivered, dropped, takes, clock, logger } = this.#options;
+    const { changed, delivered, dropped, hasSpaceFor, clock, logger } = this.#options;
     switch (effect.type) {
       case 'locate': {
         const location = await this.#io.locate(job, effect.name);
@@ -275,7 +275,7 @@ export class ResultDelivery {
         return this.#step(job, { type: 'folder-checked', hasRecovered });
       }
       case 'check-home': {
-        const hasSpace = await takes(effect.bytes).catch(() => false);
+        const hasSpace = await hasSpaceFor(effect.bytes).catch(() => false);
         return this.#step(job, { type: 'home-checked', isShort: !hasSpace });
       }
       case 'hold':
@@ -320,7 +320,7 @@ export class ResultDelivery {
     if (command?.type === 'job-arranged') this.#onJobArranged(command);
     for (const change of event.events) {
       if (change.type === 'attempt-ended' && change.submitter === self) {
-        this.waits(change.key.job, '');
+        this.setWaitReason(change.key.job, '');
         this.received(change.key);
       }
       if (change.type === 'job-submitted' && change.submitter === self) this.#open(change.job);
@@ -441,7 +441,7 @@ export class ResultDelivery {
    * passed.
    */
   async #rerunLost(): Promise<void> {
-    const { replica, clock, isRemoved, areOnTheWay, changed } = this.#options;
+    const { replica, clock, isRemoved, hasReachableCopies, changed } = this.#options;
     const isLost = ({ node, endedAt }: Attempt): boolean =>
       isRemoved?.(node) === true || clock.wall() - (endedAt ?? 0) > retainedResultMsMax;
     for (const [id, job] of this.#jobs) {
@@ -449,7 +449,7 @@ export class ResultDelivery {
       this.#sweep.within(sweepMs);
       const findLost = (): Task[] =>
         [...this.#tasksIn(id, 'awaited')].filter(({ attempts }) => attempts.slice(-1).some(isLost));
-      if (findLost().length === 0 || (await areOnTheWay?.(id)) === true) continue;
+      if (findLost().length === 0 || (await hasReachableCopies?.(id)) === true) continue;
       // Results may have arrived during that request.
       const lost = findLost();
       if (lost.length === 0) continue;

@@ -56,9 +56,9 @@ export interface ResultDownloaderOptions {
   /** The download rate limit for files. */
   readonly limit?: Pick<RateLimit, 'pass'>;
   /** Whether the disk has space for `bytes` from other machines. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   /** Called with the reason why a job's results cannot be accepted yet, and with an empty string once they can. */
-  readonly waits: (job: JobId, reason: Text) => void;
+  readonly setWaitReason: (job: JobId, reason: Text) => void;
   /** Called once an attempt's results are stored on this machine. */
   readonly received?: (key: AttemptKey) => void;
 }
@@ -115,11 +115,11 @@ export class ResultDownloader {
     using hold = this.#options.store.hold();
     try {
       hold.keep(filesOf(files).map((file) => file.hash));
-      const receipt = await this.#reservations.use(filesOf(files), async (arrived) => {
-        this.#options.waits(key.job, '');
+      const receipt = await this.#reservations.use(filesOf(files), async (onProgress) => {
+        this.#options.setWaitReason(key.job, '');
         if (await this.#storeInlineBlob(offer.enclosed, files))
           await exchange.send(requests.offerResults.response, { wanted: [] });
-        else if (this.#options.replica.state().levels.can.trees) await this.#fetch(exchange, key, files, arrived);
+        else if (this.#options.replica.state().levels.can.trees) await this.#fetch(exchange, key, files, onProgress);
         else await this.#receiveOnOfferStream(exchange, files);
         return recordReceivedResults(
           this.#options,
@@ -128,12 +128,12 @@ export class ResultDownloader {
           hold,
         );
       });
-      if (receipt === null) this.#options.waits(key.job, formatDiskSpaceNeeded(key, files));
+      if (receipt === null) this.#options.setWaitReason(key.job, formatDiskSpaceNeeded(key, files));
       else this.#options.received?.(key);
       await exchange.send(messages.resultReceipt, receipt ?? { again: true });
     } catch (error) {
       const failure = toFailure(error);
-      if (isDiskFailure(failure)) this.#options.waits(key.job, failure.message);
+      if (isDiskFailure(failure)) this.#options.setWaitReason(key.job, failure.message);
       throw error;
     }
   }
@@ -192,21 +192,28 @@ export class ResultDownloader {
     exchange: Exchange,
     key: AttemptKey,
     files: readonly ResultEntry[],
-    onProgress: (bytes: number) => void,
+    onArrived: (bytes: number) => void,
   ): Promise<void> {
     const { exchange: blobs, clock, transferProgress } = this.#options;
     await exchange.send(requests.offerResults.response, { wanted: [] });
     const hashes = filesOf(files).map((file) => file.hash);
     const transfer = transferProgress.track(key, totalFileBytes(files));
-    const arrived = (bytes: number): void => {
+    const onProgress = (bytes: number): void => {
       transfer.arrived(bytes);
-      onProgress(bytes);
+      onArrived(bytes);
     };
     const lengths = new Map(filesOf(files).map((file) => [file.hash, file.bytes]));
     const sources = (): readonly NodeId[] => [exchange.peer];
     const fetched = await exchange
       .keepAliveDuring(clock, (signal) =>
-        blobs.fetch(hashes, { sources, signal, arrived, lengths, givesUp: isDiskFailure, priority: () => 'result' }),
+        blobs.fetch(hashes, {
+          sources,
+          signal,
+          onProgress,
+          lengths,
+          shouldGiveUp: isDiskFailure,
+          priority: () => 'result',
+        }),
       )
       .finally(() => transfer.end());
     unwrapResult(fetched);

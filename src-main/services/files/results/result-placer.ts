@@ -92,7 +92,7 @@ export interface ResultPlacerOptions {
   readonly records: SubmissionRecords;
   readonly manifests: ManifestStore;
   readonly ledger: Ledger;
-  readonly followedFiles: Pick<FollowedFiles, 'arrived'>;
+  readonly followedFiles: Pick<FollowedFiles, 'recordReturned'>;
   readonly undo: UndoStore;
   readonly logger: Logger;
 }
@@ -191,15 +191,15 @@ export class ResultPlacer {
     const listed = await readDifference(store, task.list);
     const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
     const spelling = spellingOf(job);
-    const returned = await spelling.ofEntries(requested);
-    const manifest = { ...sent, shared: await spelling.ofEntries(sent.shared) };
+    const returned = await spelling.spellEntries(requested);
+    const manifest = { ...sent, shared: await spelling.spellEntries(sent.shared) };
     const present = presentEntries(returned).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
     const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
 
-    const subfolder = await this.ownFolder(job, task);
+    const subfolder = await this.taskSubfolder(job, task);
     const run = await runOf(job, record);
     const inputs = await this.#records.parts.inputsOf(job.manifest, task.index, item);
-    const given = new GivenFiles(record, manifest, item, await spelling.ofEntries(inputs));
+    const given = new GivenFiles(record, manifest, item, await spelling.spellEntries(inputs));
     const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, subfolder, entries));
 
     const changes = new TaskChanges({
@@ -228,7 +228,7 @@ export class ResultPlacer {
     let namedOutputs: ReadonlySet<string> | null = null;
     if (spec.workdir !== undefined) {
       const named = partitionRequestedOutputs(requested, spec.outputs, item).requested;
-      namedOutputs = new Set((await spelling.ofEntries(named)).map(({ path }) => path));
+      namedOutputs = new Set((await spelling.spellEntries(named)).map(({ path }) => path));
     }
     const parts = { namedOutputs, entries, subfolder, run, item, given, results, changes, difference };
     return { ...parts, source: await this.#sourceOf(job, task, parts) };
@@ -290,7 +290,7 @@ export class ResultPlacer {
       isOutput: namedOutputs?.has(entry.path) === true,
     }));
     await this.#followedFiles
-      .arrived(run.folder, arrivals)
+      .recordReturned(run.folder, arrivals)
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
   }
 
@@ -337,7 +337,7 @@ export class ResultPlacer {
   }
 
   /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
-  async ownFolder(
+  async taskSubfolder(
     { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec' | 'submittedAt'>,
     { index, failed }: { readonly index: number; readonly failed: boolean },
   ): Promise<string | null> {

@@ -2,9 +2,9 @@ import type { JobSpec } from '../../../../shared/domain/task.ts';
 import type { SubmissionRecord } from '../../../formats/job-records.ts';
 import { DiskSpelling } from '../paths/disk-spelling.ts';
 
-type Spelling = Pick<DiskSpelling, 'ofEntries'>;
+type Spelling = Pick<DiskSpelling, 'spellEntries'>;
 
-const asSent: Spelling = { ofEntries: (entries) => Promise.resolve(entries) };
+const asSent: Spelling = { spellEntries: (entries) => Promise.resolve(entries) };
 const spellings = new WeakMap<SubmissionRecord, Spelling>();
 
 /**

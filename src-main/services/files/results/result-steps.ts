@@ -9,7 +9,7 @@ import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { BesideReason, Fate } from '../../../core/delivery/file-fate.ts';
 import type { ChangeLine, Version } from '../../../formats/change-log.ts';
-import { type Found, readPaths, unreadable } from '../history/read-paths.ts';
+import { type PathState, readPaths, unreadable } from '../history/read-paths.ts';
 import { conflictName } from '../paths/name-suffix.ts';
 import type { Content, Origin, Step } from '../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
@@ -148,7 +148,7 @@ export class ResultSteps {
   async #beside(findings: Findings, reason: BesideReason | 'no-room'): Promise<Placement> {
     const { changes, producerName, store } = this.#rules;
     const { entry, path, localName, facts } = findings;
-    const isSameResult = (candidate: string, found: Found) =>
+    const isSameResult = (candidate: string, found: PathState) =>
       hasContentOf(candidate, found, entry, changes.versionOf(entry), store);
     const beside = await this.#findFreeName(path, producerName, isSameResult);
     // If an earlier try has already saved the result under that name, it is still logged as a new file.
@@ -215,7 +215,7 @@ export class ResultSteps {
   }
 
   /** The version that the result gets in the folder, with the permissions that it should have there. */
-  #versionOf({ entry, facts, defaultAclBits }: Findings, replaced: Found | null): Version {
+  #versionOf({ entry, facts, defaultAclBits }: Findings, replaced: PathState | null): Version {
     const { changes, inheritedModes } = this.#rules;
     // If the content is the same, only `chmod` can have changed the permissions.
     const umask = facts.returned === 'unchanged' && replaced !== null ? 0 : this.#rules.umask;
@@ -232,7 +232,7 @@ export class ResultSteps {
    * Hashes a large file that `examine` skipped, now that it is to be changed. The stat from `examine` is kept, so that
    * the writer notices any change since then.
    */
-  async #withVersion({ found, path }: Findings): Promise<Found> {
+  async #withVersion({ found, path }: Findings): Promise<PathState> {
     if (found.version !== null || !found.stat) return found;
     const [read = unreadable] = await readPaths(this.#rules.store.userFiles, [path]);
     return read.version === null ? unreadable : { stat: found.stat, version: read.version };
@@ -245,8 +245,8 @@ export class ResultSteps {
   async #findFreeName(
     wanted: string,
     producerName: string,
-    isSame: (path: string, found: Found) => Promise<boolean> = () => Promise.resolve(false),
-  ): Promise<{ readonly path: string; readonly found: Found }> {
+    isSame: (path: string, found: PathState) => Promise<boolean> = () => Promise.resolve(false),
+  ): Promise<{ readonly path: string; readonly found: PathState }> {
     for (let count = 1; ; count++) {
       const path = conflictName(wanted, producerName, count);
       if (this.#reserved.has(path)) continue;

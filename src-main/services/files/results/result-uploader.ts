@@ -48,7 +48,7 @@ export interface ResultUploaderOptions {
   /** The upload rate limit for files. */
   readonly limit?: Pick<RateLimit, 'pass'>;
   /** Stores the results on this machine while a job continues without its offline submitter. */
-  readonly meanwhile?: {
+  readonly whileSubmitterOffline?: {
     readonly isAway: (job: JobId) => boolean;
     readonly keep: (work: AttemptWork, outputs: StoredOutputs, hold: BlobPin) => Promise<OutputSummary>;
   };
@@ -72,7 +72,7 @@ export class ResultUploader {
    */
   async deliver(work: AttemptWork, outputs: StoredOutputs, hold: BlobPin, signal: AbortSignal): Promise<OutputSummary> {
     if (work.submitter === this.#options.self) return recordReceivedResults(this.#options, work, outputs, hold);
-    const { meanwhile, defer } = this.#options;
+    const { whileSubmitterOffline, defer } = this.#options;
     // The log has no sizes of a long job's results, so its submitter would not know that there is something to fetch.
     if (isDeferred(work.spec, summarizeEntries(outputs.entries)) && !isLongJob(work)) {
       const deferred = (await defer?.(work, outputs, hold)) ?? null;
@@ -80,9 +80,9 @@ export class ResultUploader {
     }
     let isRetained = false;
     const summary = await this.#options.rpc.retry(requests.offerResults, signal, async () => {
-      if (meanwhile?.isAway(work.key.job) === true) {
+      if (whileSubmitterOffline?.isAway(work.key.job) === true) {
         isRetained = true;
-        return meanwhile.keep(work, outputs, hold);
+        return whileSubmitterOffline.keep(work, outputs, hold);
       }
       try {
         return await this.offer(work, outputs, signal);

@@ -313,7 +313,7 @@ export class SubmissionRecords {
   }
 
   /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
-  async recordNotified(manifest: ContentHash, names: readonly string[]): Promise<void> {
+  async recordPublished(manifest: ContentHash, names: readonly string[]): Promise<void> {
     await this.#append(manifest, publishedPrefix + names.join(' '), { sync: false });
     const published = (await this.#historyOf(manifest))?.published;
     for (const name of names) published?.add(name);

@@ -5,7 +5,7 @@ import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts'
 import type { AddedText, ChangeLine, LineOf, Version } from '../../../formats/change-log.ts';
 import type { PlacingOptions } from '../../../ports/content-store.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 import { entryVersion, isSameVersion } from '../history/versions.ts';
 import type { Outcomes } from '../writer/folder-writer.ts';
 import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
@@ -22,7 +22,7 @@ interface TaskChangesOptions {
   readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
   /** The absolute paths of the files that the results are made from, and whether all tasks share those files. */
   readonly sources: () => { readonly paths: readonly string[]; readonly isShared: boolean };
-  readonly retainedBlobs?: PlacingOptions['kept'];
+  readonly retainedBlobs?: PlacingOptions['retainedBlobs'];
   /** Called before logging a line that the job's summary may have to mention. */
   readonly onNotable: () => Promise<void>;
 }
@@ -65,7 +65,7 @@ export class TaskChanges {
     return this.#options.job.writtenAt(this.nameOf(path))?.task === this.#options.task;
   }
 
-  isAsJobLeftIt(path: string, found: Found): boolean {
+  isAsJobLeftIt(path: string, found: PathState): boolean {
     return this.#options.job.isAsLeft(this.nameOf(path), found);
   }
 
@@ -86,7 +86,7 @@ export class TaskChanges {
   /**
    * `note` is explained at the `placed` line in `formats/change-log.ts`. With `apply`, even a rerun keeps an undo copy.
    */
-  replacing(path: string, expected: Found, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
+  replacing(path: string, expected: PathState, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
     const { apply } = this.#options;
     const isRepeatable = note === 'rerun' && !apply;
     const line = {
@@ -99,7 +99,7 @@ export class TaskChanges {
   }
 
   /** Renames the earlier result at `path` to `aside`. */
-  settingAside(path: string, expected: Found, aside: string): RenameStep {
+  settingAside(path: string, expected: PathState, aside: string): RenameStep {
     const newName = this.nameOf(aside);
     const lines = [
       { ...this.#placedLine(path, expected.version, null), movedTo: newName },

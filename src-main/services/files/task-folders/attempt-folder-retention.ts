@@ -11,7 +11,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import { removeEmptyFolder } from '../../../os/single-files.ts';
 import { listOwn, moveTree, removeTree } from '../../../os/own-folders.ts';
 import { folderDiskUsage, removeFolder } from '../../common/folder-size.ts';
-import { isDeletionNote, withDeletionNote } from './deleted-output.ts';
+import { isDeletionRecord, withDeletionRecord } from './deleted-output.ts';
 
 /** How many folders of ended attempts, with their output text, are retained. */
 const retainedFoldersMax = 5_000;
@@ -56,7 +56,7 @@ export class AttemptFolderRetention {
     const toDelete = chooseEvictions(folders, this.#ownerOf, names.size - this.#foldersMax);
     for (const folderName of toDelete) names.delete(folderName);
     const stillRequestable = toDelete.filter((folderName) => this.#ownerOf(folderName) !== null);
-    await withDeletionNote(this.#home, stillRequestable, async () => {
+    await withDeletionRecord(this.#home, stillRequestable, async () => {
       for (const folderName of toDelete) await removeEnded(join(this.#home, folderName));
     });
   }
@@ -89,7 +89,7 @@ export async function pruneAttemptFolders(attemptsHome: string, isLive: IsLive, 
     if (freed >= bytes) break;
     const folder = join(attemptsHome, name);
     if (isLive(name) || (await folderDiskUsage(folder)) <= smallFolderBytes) continue;
-    await withDeletionNote(attemptsHome, [name], async () => {
+    await withDeletionRecord(attemptsHome, [name], async () => {
       // Checked at the last moment, because an attempt may have started since the listing.
       if (!isLive(name)) freed += await removeAtomically(folder);
     });
@@ -120,7 +120,7 @@ export async function pruneAttemptFoldersToSize(
   const bytes = folders.reduce((sum, { size }) => sum + size, 0);
   const toDelete = chooseEvictions(folders, ownerOf, bytes - bytesMax);
   const stillRequestable = toDelete.filter((name) => ownerOf(name) !== null);
-  await withDeletionNote(attemptsHome, stillRequestable, async () => {
+  await withDeletionRecord(attemptsHome, stillRequestable, async () => {
     for (const name of toDelete) if (!isLive(name)) await removeAtomically(join(attemptsHome, name));
   });
 }
@@ -155,7 +155,7 @@ function chooseEvictions(oldestFirst: readonly Folder[], ownerOf: OwnerOf, exces
 }
 
 const listFolders = async (attemptsHome: string): Promise<readonly string[]> =>
-  (await listOwn(attemptsHome)).filter((name) => !isDeletionNote(name));
+  (await listOwn(attemptsHome)).filter((name) => !isDeletionRecord(name));
 
 async function oldestFirst(attemptsHome: string): Promise<readonly string[]> {
   const names = await listFolders(attemptsHome).catch(() => []);

@@ -68,7 +68,7 @@ export interface StoreOutputsOptions {
   /** The staged input files; they are returned only if the process changed them. */
   readonly inputs: readonly StagedEntry[];
   /** Whether every pattern must match something. */
-  readonly complete: boolean;
+  readonly needsEveryPattern: boolean;
   /** The process could see nothing outside its folder, so symlinks it created must not return outside files. */
   readonly isConfined?: boolean;
   /** Wall-clock time at which the process started. */
@@ -91,7 +91,7 @@ export interface StoredOutputs {
 export async function storeOutputs(
   folder: AttemptFolder,
   patterns: readonly string[],
-  { store, hold, level, inputs, complete, isConfined = false, startedAt, reports }: StoreOutputsOptions,
+  { store, hold, level, inputs, needsEveryPattern, isConfined = false, startedAt, reports }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
   const limit = canAt(level).trees ? outputFilesMax : legacyOutputFilesMax;
   const unreadablePaths: string[] = [];
@@ -101,9 +101,9 @@ export async function storeOutputs(
   const options = {
     statReader,
     cwd: folder.work,
-    foldersWhole: true,
+    includesFolderContents: true,
     filesMax,
-    mayMiss: !complete,
+    allowsNoMatch: !needsEveryPattern,
     staysInside: isConfined,
     isTaskFolder: true,
   };
@@ -153,10 +153,10 @@ export async function storeOutputs(
  */
 export async function storeCreatedFiles(
   folder: AttemptFolder,
-  options: Omit<StoreOutputsOptions, 'complete'>,
+  options: Omit<StoreOutputsOptions, 'needsEveryPattern'>,
 ): Promise<Result<StoredOutputs>> {
   if (options.inputs.length === 0 && !hasEntries(folder.work)) return ok({ entries: [], remarks: [] });
-  const outputs = await storeOutputs(folder, ['.'], { ...options, complete: false, isConfined: true });
+  const outputs = await storeOutputs(folder, ['.'], { ...options, needsEveryPattern: false, isConfined: true });
   if (outputs.ok || isDiskFailure(outputs.failure)) return outputs;
   const remark =
     outputs.failure.code === 'limit-reached'
@@ -197,7 +197,7 @@ function withPermissionRepair(statReader: FileStatReader, onUnreadable: (folder:
         .catch(
           onAccessDenied(() => {
             onUnreadable(folder);
-            return Promise.resolve({ names: [], founds: [] });
+            return Promise.resolve({ names: [], entryStats: [] });
           }),
         ),
   };

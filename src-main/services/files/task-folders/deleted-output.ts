@@ -23,7 +23,7 @@ function recordKey(name: string): string {
   return `${job}.${Math.floor(Number(index) / tasksPerRecord)}`;
 }
 
-export const isDeletionNote = (name: string): boolean => name.includes('.deleted.json');
+export const isDeletionRecord = (name: string): boolean => name.includes('.deleted.json');
 
 /** Zero unless the attempt wrote to the stream and its folder was chosen for deletion. */
 export async function deletedBytes(attemptsHome: string, name: string, stream: 'stdout' | 'stderr'): Promise<number> {
@@ -36,7 +36,7 @@ export async function deletedBytes(attemptsHome: string, name: string, stream: '
  * Records the sizes of the output in the named folders, then calls `remove`. If the disk is too full for that, the
  * record is written afterwards.
  */
-export async function withDeletionNote(
+export async function withDeletionRecord(
   attemptsHome: string,
   names: readonly string[],
   remove: () => Promise<void>,

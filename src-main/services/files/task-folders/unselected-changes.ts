@@ -84,7 +84,7 @@ export async function* walkStats(
   const listing = await statReader.list(absolute, Number.MAX_SAFE_INTEGER).catch(nullIfNotFound(absolute));
   for (const [index, name] of listing?.names.entries() ?? []) {
     const path = posix.join(folder, name);
-    const stat = listing?.founds[index];
+    const stat = listing?.entryStats[index];
     if (stat) yield [path, stat];
     if (stat?.type === 'folder') yield* walkStats(root, path, statReader);
   }

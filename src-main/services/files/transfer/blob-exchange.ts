@@ -48,7 +48,7 @@ const retry = { firstMs: 100, longestMs: 3_000, triesMax: 200 };
 /** Size of the buffers in which a blob is streamed to the store. */
 const chunkBytes = 256 * 1_024;
 
-export interface BlobExchangeOptions extends BlobAccessContext, Pick<BlobProvidersOptions, 'table' | 'ping'> {
+export interface BlobExchangeOptions extends BlobAccessContext, Pick<BlobProvidersOptions, 'dht' | 'ping'> {
   readonly bulk: BulkConnections;
   readonly rpc: PeerRpc;
   readonly clock: Clock;
@@ -64,15 +64,15 @@ export interface BlobFetchOptions {
   readonly sources: () => readonly NodeId[];
   readonly signal: AbortSignal;
   /** Called after each round in which no source could deliver, with the time since the last progress. True ends the retries. */
-  readonly givesUp?: (failure: Failure, stalledMs: number) => boolean;
+  readonly shouldGiveUp?: (failure: Failure, stalledMs: number) => boolean;
   /**
    * Progress callback, called with each number of bytes received. A negative number retracts bytes after a failed try.
    */
-  readonly arrived?: (bytes: number) => void;
+  readonly onProgress?: (bytes: number) => void;
   /** Whether any member may learn who has the blobs. If so, the DHT is queried, and large blobs are announced in it. */
   readonly isPublic?: boolean;
   /** Whether the blobs are only small documents, such as manifests. */
-  readonly isLittle?: boolean;
+  readonly isSmallTransfer?: boolean;
   /** The announced length of each blob, where known. Disk space was reserved for that length and no more. */
   readonly lengths?: ReadonlyMap<ContentHash, number>;
   /** Read again during the transfer, so that it may change. The default is `awaited`. */
@@ -118,21 +118,21 @@ export class BlobExchange {
    * source's failure, or `cancelled`.
    */
   async fetch(hashes: readonly ContentHash[], callerOptions: BlobFetchOptions): Promise<Result<null>> {
-    const { signal, givesUp } = callerOptions;
+    const { signal, shouldGiveUp } = callerOptions;
     const { store, clock } = this.#options;
     let bytes = 0;
     let mostBytes = 0;
     let progressAt = clock.now();
-    const arrived = (addedBytes: number): void => {
+    const onProgress = (addedBytes: number): void => {
       bytes += addedBytes;
       // Only a new maximum counts as progress, since a failed try retracts its bytes.
       if (bytes > mostBytes) {
         mostBytes = bytes;
         progressAt = clock.now();
       }
-      callerOptions.arrived?.(addedBytes);
+      callerOptions.onProgress?.(addedBytes);
     };
-    const options = { ...callerOptions, arrived };
+    const options = { ...callerOptions, onProgress };
     let lastFailure: Failure = makeFailure('not-found', msg('files.noProvider'));
 
     // A round returns true when all blobs are stored, false to give up, and null to be retried.
@@ -153,7 +153,7 @@ export class BlobExchange {
       }
 
       lastFailure = roundFailure ?? lastFailure;
-      return givesUp?.(lastFailure, clock.now() - progressAt) === true ? false : null;
+      return shouldGiveUp?.(lastFailure, clock.now() - progressAt) === true ? false : null;
     });
     if (done === true) return ok(null);
     return { ok: false, failure: signal.aborted ? fetchCancelled : lastFailure };
@@ -174,7 +174,7 @@ export class BlobExchange {
     const joinedFetches = hashes.map((hash) => this.#inFlight.get(hash)).filter((fetch) => fetch !== undefined);
     for (const { waiting, bytes } of joinedFetches) {
       waiting.push(options);
-      if (bytes > 0) options.arrived?.(bytes);
+      if (bytes > 0) options.onProgress?.(bytes);
     }
 
     const notInFlight = hashes.filter((hash) => !this.#inFlight.has(hash));
@@ -199,7 +199,7 @@ export class BlobExchange {
     if (failure !== fetchCancelled || options.signal.aborted) return failure;
 
     // The caller whose download this one had joined was cancelled, so this one takes over.
-    for (const { bytes } of joinedFetches) options.arrived?.(-bytes);
+    for (const { bytes } of joinedFetches) options.onProgress?.(-bytes);
     return this.#fetchFrom(source, [...(await this.#options.store.missing(hashes))], options);
   }
 
@@ -214,7 +214,7 @@ export class BlobExchange {
     const inFlight = this.#inFlight.get(hash);
     if (inFlight === undefined) return;
     inFlight.bytes += bytes;
-    for (const { arrived } of inFlight.waiting) arrived?.(bytes);
+    for (const { onProgress } of inFlight.waiting) onProgress?.(bytes);
   }
 
   async #exchange(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
@@ -238,13 +238,13 @@ export class BlobExchange {
    */
   async #connect(
     source: NodeId,
-    { signal, isLittle = false }: BlobFetchOptions,
+    { signal, isSmallTransfer = false }: BlobFetchOptions,
     closeOn?: AbortSignal,
   ): Promise<BlobClient> {
     const { bulk, link, clock, supportsPacing } = this.#options;
     const openSignal = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
     const isPaced = supportsPacing(source);
-    const connection = await bulk.open(source, blobServices[isPaced ? 'paced' : 'plain'], openSignal, isLittle);
+    const connection = await bulk.open(source, blobServices[isPaced ? 'paced' : 'plain'], openSignal, isSmallTransfer);
     const download: Download = {
       priority: () => client.download?.priority() ?? 'awaited',
       bytesLeft: () => client.download?.bytesLeft() ?? 0,
@@ -262,8 +262,8 @@ export class BlobExchange {
     hashes: readonly ContentHash[],
     options: BlobFetchOptions,
   ): Promise<ReadonlyMap<ContentHash, LargeBlobInfo>> {
-    const { signal, isLittle = false } = options;
-    const pool = this.#pools[isLittle ? 'documents' : 'files'];
+    const { signal, isSmallTransfer = false } = options;
+    const pool = this.#pools[isSmallTransfer ? 'documents' : 'files'];
     const fetchWith = async (client: BlobClient, wanted: readonly ContentHash[]) => {
       client.download = { priority: () => priorityOf(options), bytesLeft: () => 0 };
       const close = (): void => client.close();
@@ -357,26 +357,26 @@ export class BlobExchange {
     const { signal, isPublic } = options;
     const { store, clock, logger } = this.#options;
     const blob = unwrapHomeWrite(await store.receive({ hash, bytes }, digests));
-    const arrived = (addedBytes: number): void => this.#reportProgress(hash, addedBytes);
+    const onProgress = (addedBytes: number): void => this.#reportProgress(hash, addedBytes);
     const startedAt = clock.now();
     let resumedBytes = 0;
     let receivedBytes = 0;
     const count = (addedBytes: number): void => {
       receivedBytes += addedBytes;
-      arrived(addedBytes);
+      onProgress(addedBytes);
     };
     try {
       const connect = async (peer: NodeId): Promise<BlobClient> => {
-        const client = await this.#connect(peer, { ...options, isLittle: false }, signal);
+        const client = await this.#connect(peer, { ...options, isSmallTransfer: false }, signal);
         client.download = {
           priority: () => priorityOf(options),
           bytesLeft: () => bytes - resumedBytes - receivedBytes,
         };
         return client;
       };
-      const download = new PieceDownload({ hash, blob, clock, signal, arrived: count, connect });
+      const download = new PieceDownload({ hash, blob, clock, signal, onProgress: count, connect });
       resumedBytes = download.bytesPresent;
-      arrived(resumedBytes);
+      onProgress(resumedBytes);
       await download.run(source);
       unwrapHomeWrite(await blob.finish());
       if (isPublic === true) this.holders.announce(hash);
@@ -388,7 +388,7 @@ export class BlobExchange {
       });
     } catch (error) {
       // Undo the reported progress: a retry reports the bytes already present again.
-      arrived(-resumedBytes - receivedBytes);
+      onProgress(-resumedBytes - receivedBytes);
       throw error;
     } finally {
       await blob.close();

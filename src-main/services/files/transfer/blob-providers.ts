@@ -20,7 +20,7 @@ const cacheEntriesMax = 256;
 export interface BlobProvidersOptions {
   readonly store: ContentStore;
   /** The DHT. */
-  readonly table: {
+  readonly dht: {
     provide(hash: ContentHash): Promise<Result<null>>;
     providers(hash: ContentHash): Promise<DhtProviders>;
   };
@@ -80,8 +80,8 @@ export class BlobProviders {
 
   /** Like `find`, without the cache. Returns null if no other machine has answered. */
   async lookUp(hash: ContentHash): Promise<readonly BlobProvider[] | null> {
-    const { table, ping } = this.#options;
-    const { nodes, isAnswered } = await table.providers(hash);
+    const { dht, ping } = this.#options;
+    const { nodes, isAnswered } = await dht.providers(hash);
     const pinged = await Promise.all(
       nodes.map(async (node) => {
         const answer = await ping(node);
@@ -95,11 +95,11 @@ export class BlobProviders {
   }
 
   async #drainQueue(): Promise<void> {
-    const { table, store, clock, logger } = this.#options;
+    const { dht, store, clock, logger } = this.#options;
     this.#isAnnouncing = true;
     for (let hash = this.#queue.shift(); hash !== undefined; hash = this.#queue.shift()) {
       if (this.#stopping.signal.aborted) return;
-      const announced = (await store.has(hash)) ? await table.provide(hash) : null;
+      const announced = (await store.has(hash)) ? await dht.provide(hash) : null;
       if (announced?.ok === false)
         logger.debug('could not announce a blob in the DHT', { content: hash, reason: announced.failure.message });
       await pause(clock, announceIntervalMs, this.#stopping.signal);

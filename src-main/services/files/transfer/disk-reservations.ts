@@ -4,7 +4,7 @@ import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 interface Options {
   readonly store: ContentStore;
   /** Whether the disk has space for `bytes` from other machines. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
 
 /** The bytes of one incoming transfer that have not arrived yet. */
@@ -49,10 +49,10 @@ export class DiskReservations {
 
   /** Checks how much of `files` is already stored only if their full size does not fit. */
   async #hasSpaceFor(files: readonly StoredBlob[], bytes: number): Promise<boolean> {
-    const { takes, store } = this.#options;
+    const { hasSpaceFor, store } = this.#options;
     const reservedBytes = [...this.#reservations].reduce((sum, reservation) => sum + reservation.bytes, 0);
-    if (await takes(reservedBytes + bytes)) return true;
+    if (await hasSpaceFor(reservedBytes + bytes)) return true;
     const missingBytes = await store.missingBytes(files);
-    return missingBytes === 0 || takes(reservedBytes + missingBytes);
+    return missingBytes === 0 || hasSpaceFor(reservedBytes + missingBytes);
   }
 }

@@ -26,7 +26,7 @@ interface Options {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Progress callback; a negative number retracts bytes that turned out to be duplicates. */
-  readonly arrived: (bytes: number) => void;
+  readonly onProgress: (bytes: number) => void;
 }
 
 /**
@@ -126,7 +126,7 @@ export class PieceDownload {
       for (let offset = 0; offset < bytes; offset += progressStepBytes) {
         const slice = buffer.subarray(offset, Math.min(bytes, offset + progressStepBytes));
         await connection.read(slice);
-        this.#options.arrived(slice.length);
+        this.#options.onProgress(slice.length);
       }
     } catch (error) {
       this.#inFlight.delete(index);
@@ -138,7 +138,7 @@ export class PieceDownload {
   async #store(index: number, piece: Uint8Array<SharedArrayBuffer>): Promise<void> {
     try {
       if (!(await this.#options.blob.put(index, piece))) throw malformed('a piece that does not match its hash');
-      if (!this.#missing.delete(index)) this.#options.arrived(-piece.length);
+      if (!this.#missing.delete(index)) this.#options.onProgress(-piece.length);
       // A source that is holding this download back may still owe a piece that another has delivered.
       if (this.#missing.size === 0) for (const client of this.#clients) client.close();
     } finally {

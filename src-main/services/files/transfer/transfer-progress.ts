@@ -46,7 +46,7 @@ export interface RateSample {
   bytes: number;
   bytesPerSecond: number;
   /** The time and byte count at which the rate was last computed. */
-  rated: { readonly at: number; readonly bytes: number };
+  lastSample: { readonly at: number; readonly bytes: number };
 }
 
 interface TrackedTransfer extends RateSample {
@@ -186,14 +186,14 @@ export class TransferProgressTracker {
 const keyOf = (receiver: NodeId, { job, index }: TaskKey): string => `${receiver} ${job}.${index}`;
 
 export function updateTransferRate(tracked: RateSample, now: number): void {
-  const seconds = (now - tracked.rated.at) / 1_000;
+  const seconds = (now - tracked.lastSample.at) / 1_000;
   if (seconds < rateSampleSecondsMin) return;
-  const latest = Math.max(0, tracked.bytes - tracked.rated.bytes) / seconds;
+  const latest = Math.max(0, tracked.bytes - tracked.lastSample.bytes) / seconds;
   tracked.bytesPerSecond =
     tracked.bytesPerSecond === 0 ? latest : smoothingFactor * latest + (1 - smoothingFactor) * tracked.bytesPerSecond;
-  tracked.rated = { at: now, bytes: tracked.bytes };
+  tracked.lastSample = { at: now, bytes: tracked.bytes };
 }
 
 function startTracking({ job, index }: TaskKey, bytes: number, total: number, now: number): TrackedTransfer {
-  return { job, index, bytes, total, bytesPerSecond: 0, rated: { at: now, bytes }, reportedAt: now, movedAt: now };
+  return { job, index, bytes, total, bytesPerSecond: 0, lastSample: { at: now, bytes }, reportedAt: now, movedAt: now };
 }

@@ -8,7 +8,7 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import type { Drop } from '../../../formats/followed-files.ts';
 import { isOwnPath, removeTree } from '../../../os/own-folders.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
-import { isAt, likelyHash, readPaths } from '../history/read-paths.ts';
+import { hasVersion, likelyHash, readPaths } from '../history/read-paths.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function findStalePaths(
     (stat, index) => likelyHash(stat, [withVersion[index]?.version ?? null]),
   );
   const upToDate = new Set(
-    withVersion.filter(({ version = null }, index) => found[index] && isAt(found[index], version)),
+    withVersion.filter(({ version = null }, index) => found[index] && hasVersion(found[index], version)),
   );
   return present.filter((drop) => !upToDate.has(drop)).map(({ path }) => path);
 }

@@ -79,7 +79,7 @@ const sizeAndTimeKey = ({ bytes, modifiedMs }: SizeAndTime): string => `${bytes}
  * Returns a function that gives the modification time with which a result is returned. A result that still has the time
  * that `timeFor` gave one of the `inputs` is that input, moved by the command, and gets the input's original time back.
  */
-export function ownTimesAmong(inputs: Iterable<MirroredEntry>): (result: FileStamp) => number {
+export function originalTimesAmong(inputs: Iterable<MirroredEntry>): (result: FileStamp) => number {
   const redated: { stamp: MirroredEntry['stamp']; originalMs: number }[] = [];
   for (const { entry, stamp } of inputs)
     if (entry.type === 'file' && entry.modifiedMs !== null && Math.abs(stamp.modifiedMs - entry.modifiedMs) >= 1)

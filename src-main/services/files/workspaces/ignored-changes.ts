@@ -111,12 +111,12 @@ class WrittenFileSearch {
       const folders = pendingFolders.splice(-foldersPerListing);
       const paths = folders.map((folder) => join(this.#root, folder.path));
       const listings = await statReader.listAll(paths, entriesLeft + 1);
-      for (const [index, { names, founds }] of listings.entries()) {
+      for (const [index, { names, entryStats }] of listings.entries()) {
         entriesLeft -= names.length;
         this.#entriesLeft -= names.length;
         for (const [nameIndex, name] of names.entries()) {
           const entryPath = `${folders[index]?.path}/${name}`;
-          const found = founds[nameIndex];
+          const found = entryStats[nameIndex];
           if (!found || isBytecode(entryPath)) continue;
           if (found.type === 'folder') pendingFolders.push({ path: entryPath, stat: found });
           else if (this.isWritten(entryPath, found)) return 'written';

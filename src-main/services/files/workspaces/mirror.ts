@@ -34,7 +34,7 @@ export interface MirrorOptions {
   readonly index: TreeIndex;
   readonly ignore: IgnorePatterns;
   /** Paths that the set-up has installed. Scans treat them as ignored, even if no rule ignores them. */
-  readonly kept: readonly string[];
+  readonly installed: readonly string[];
 }
 
 interface UpdateOptions extends MirrorOptions, TimeOptions {
@@ -216,13 +216,13 @@ export async function changesIn(root: string, mirrored: Mirrored, options: Mirro
  * Scans the paths that the set-up has installed, where a command may write results too. Leaves out package folders,
  * ignored files and the project's files.
  */
-export async function scanKept(
+export async function scanInstalled(
   root: string,
   mirrored: Mirrored,
-  { store, ignore, kept }: MirrorOptions,
+  { store, ignore, installed }: MirrorOptions,
 ): Promise<TreeScan['found']> {
-  const packageFolders = new Set(kept.filter((path) => isPackageFolder(root, path)));
-  const scannedPaths = kept.filter((path) => !packageFolders.has(path));
+  const packageFolders = new Set(installed.filter((path) => isPackageFolder(root, path)));
+  const scannedPaths = installed.filter((path) => !packageFolders.has(path));
   if (scannedPaths.length === 0) return new Map();
   const parents = parentsOf(scannedPaths);
   const { found } = await scanTree(root, {
@@ -243,12 +243,15 @@ export async function scanKept(
  * Scans the folder. Paths that pass `isMirrorPath` are included even if ignored, and other installed paths are left
  * out.
  */
-const scan = ({ index, ignore, kept }: MirrorOptions, isMirrorPath: (path: string) => boolean): Promise<TreeScan> =>
+const scan = (
+  { index, ignore, installed }: MirrorOptions,
+  isMirrorPath: (path: string) => boolean,
+): Promise<TreeScan> =>
   index.scan({
     ignore,
     override: (path) => {
       if (isMirrorPath(path)) return true;
-      return isInstalled(kept, path) ? false : undefined;
+      return isInstalled(installed, path) ? false : undefined;
     },
   });
 

@@ -118,12 +118,12 @@ export class TreeIndex {
       const { stat, absolute } = folder.entry;
       const isSettled = stat !== null && startedAt - Math.max(stat.changedMs, stat.modifiedMs) > racyMs;
       folder.statWhenListed = isSettled && this.#statReader.keepsFolderTimes(absolute, stat.device) ? stat : null;
-      folder.entries = this.#entriesOf(folder, listings[index] ?? { names: [], founds: [] });
+      folder.entries = this.#entriesOf(folder, listings[index] ?? { names: [], entryStats: [] });
       folder.ruleFiles = undefined;
     }
   }
 
-  #entriesOf(folder: IndexFolder, { names, founds }: FolderListing): IndexEntry[] {
+  #entriesOf(folder: IndexFolder, { names, entryStats }: FolderListing): IndexEntry[] {
     const prefix = folder.parent === null ? '' : `${folder.entry.path}/`;
     const knownEntries = new Map(folder.entries.map((entry) => [entry.name, entry]));
     return names.map((name, index) => {
@@ -135,7 +135,7 @@ export class TreeIndex {
         stat: null,
         isIncluded: false,
       };
-      setStat(entry, founds[index] ?? null);
+      setStat(entry, entryStats[index] ?? null);
       return entry;
     });
   }

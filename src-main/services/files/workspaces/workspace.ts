@@ -91,14 +91,14 @@ export class Workspace {
   }
 
   /** The paths that the set-up has installed. They stay in the workspace even if no rule ignores them. */
-  get keptPaths(): readonly string[] {
+  get installedPaths(): readonly string[] {
     const { installed, packageFolders = [] } = this.#record;
     return [...installed, ...packageFolders];
   }
 
   mirrorOptions(ignore: IgnorePatterns): MirrorOptions {
     this.#index ??= new TreeIndex(this.folder, this.#store.statReader, this.#clock);
-    return { store: this.#store, index: this.#index, kept: this.keptPaths, ignore };
+    return { store: this.#store, index: this.#index, installed: this.installedPaths, ignore };
   }
 
   /**
@@ -106,7 +106,7 @@ export class Workspace {
    * `drop-files.ts`). Empties the workspace if the job asks for that, or if it has missed drops that are no longer
    * listed. Call it before `update`.
    */
-  async follow(
+  async applyDrops(
     { serial, emptiedAt, list }: FollowedState,
     { shared, own }: Pick<LastUse, 'shared' | 'own'>,
     readDrops: (list: ContentHash) => Promise<readonly Drop[]>,
@@ -153,7 +153,7 @@ export class Workspace {
     await this.#undoUnfinishedSetup();
 
     const { installed } = this.#record;
-    const mirror = { ...this.mirrorOptions(options.ignore), kept: installed };
+    const mirror = { ...this.mirrorOptions(options.ignore), installed };
     const updateOptions = { ...options, ...mirror, clock: this.#clock, before, usedAt };
     this.#isIndexSaved = false;
     const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updateOptions) : null;
@@ -177,7 +177,9 @@ export class Workspace {
     const sharedOutputs = patterns
       .filter((pattern) => earlierPatterns.includes(pattern))
       .map((pattern) => posix.normalize(pattern))
-      .filter((path) => isSafeRelativePath(path) && !this.#mirrored?.has(path) && !isInstalled(this.keptPaths, path));
+      .filter(
+        (path) => isSafeRelativePath(path) && !this.#mirrored?.has(path) && !isInstalled(this.installedPaths, path),
+      );
     const stats = await this.#store.userFiles.inspect(sharedOutputs.map((path) => join(this.folder, path)));
     const files = sharedOutputs.filter((_, index) => stats[index]?.type === 'file');
     await dropPaths(this.folder, files);
@@ -284,12 +286,13 @@ export class Workspace {
   /** Updates `bytes` if the workspace has been used since it was last measured. */
   async measure(): Promise<void> {
     const sizeOf = async (folder: string): Promise<number> => {
-      const { names, founds } = await this.#store.statReader
+      const { names, entryStats } = await this.#store.statReader
         .list(folder, Number.MAX_SAFE_INTEGER)
-        .catch(() => ({ names: [], founds: [] }));
+        .catch(() => ({ names: [], entryStats: [] }));
       let bytes = 0;
       for (const [index, name] of names.entries())
-        bytes += founds[index]?.type === 'folder' ? await sizeOf(join(folder, name)) : (founds[index]?.bytes ?? 0);
+        bytes +=
+          entryStats[index]?.type === 'folder' ? await sizeOf(join(folder, name)) : (entryStats[index]?.bytes ?? 0);
       return bytes;
     };
     const { usedAt } = this.#record;

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import type { FileVersion } from '../../../formats/change-log.ts';
 import type { Expected, FileOperation, UserFiles } from '../../../ports/user-files.ts';
 import type { ChangeLog } from '../history/change-log.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 import { isSameVersion } from '../history/versions.ts';
 import { shortHash } from '../ledger/runs.ts';
 import type { Origin, Outcome, Step } from './steps.ts';
@@ -43,7 +43,7 @@ export const hashOfName = (log: ChangeLog, name: string): string => shortHash(JS
 export const temporaryFor = (log: ChangeLog, name: string): string =>
   join(dirname(log.pathOf(name)), `.skein-${hashOfName(log, name)}.tmp`);
 
-export const expectedOf = ({ stat, version }: Found): Expected | undefined =>
+export const expectedOf = ({ stat, version }: PathState): Expected | undefined =>
   stat ? { ...stat, hash: version?.type === 'file' ? version.hash : undefined } : undefined;
 
 export const pendingStep = (log: ChangeLog, step: Step): PendingStep => ({

@@ -52,8 +52,8 @@ export class FolderWriter {
     this.copies = new Copies(log, store);
   }
 
-  /** Takes the steps in order. See `PlacingOptions` for `kept`. Throws a FailureError if a changed folder cannot be synced. */
-  async run(steps: readonly Step[], kept?: PlacingOptions['kept']): Promise<Outcomes> {
+  /** Takes the steps in order. See `PlacingOptions` for `retainedBlobs`. Throws a FailureError if a changed folder cannot be synced. */
+  async run(steps: readonly Step[], retainedBlobs?: PlacingOptions['retainedBlobs']): Promise<Outcomes> {
     const outcomes = new Map<Step, Outcome>();
     const pendingSteps = steps.map((step) => pendingStep(this.#log, step));
     for (const batch of inBatches(pendingSteps, batchBytes, weightOf)) {
@@ -61,7 +61,7 @@ export class FolderWriter {
       await this.#findOrigins(batch);
       await this.#keepOldFiles(batch);
       const logged = await this.#logSteps(batch);
-      await stageFiles(batch, this.#store, kept);
+      await stageFiles(batch, this.#store, retainedBlobs);
       await this.#commit(batch);
       await this.#cleanUpUntaken(batch, logged);
       await this.#syncFolders(batch);

@@ -20,11 +20,11 @@ const concurrentBlobs = 4;
 export async function stageFiles(
   batch: readonly PendingStep[],
   store: ContentStore,
-  kept: PlacingOptions['kept'],
+  retainedBlobs: PlacingOptions['retainedBlobs'],
 ): Promise<void> {
   const files = store.userFiles;
   const steps = withoutOutcome(batch).filter((pending) => newFileOf(pending) !== null && !isCutInPlace(pending));
-  await extractBlobs(steps, store, kept);
+  await extractBlobs(steps, store, retainedBlobs);
   const linked = await linkOriginals(steps, files);
   const written = steps.filter((pending) => !linked.has(pending));
   for (const pending of written) await copySource(pending, files);
@@ -40,7 +40,7 @@ export async function stageFiles(
 async function extractBlobs(
   steps: readonly PendingStep[],
   store: ContentStore,
-  kept: PlacingOptions['kept'],
+  retainedBlobs: PlacingOptions['retainedBlobs'],
 ): Promise<void> {
   const fromBlobs = steps.flatMap((pending): { pending: PendingStep; file: StagedFile }[] => {
     const { step } = pending;
@@ -56,7 +56,7 @@ async function extractBlobs(
         to: pending.path,
         temporary: pending.temporary,
       }));
-      const extracted = await store.extract(hash, parts, kept);
+      const extracted = await store.extract(hash, parts, retainedBlobs);
       if (!extracted.ok)
         for (const { pending } of group) pending.outcome = { type: 'failed', failure: extracted.failure };
     },

@@ -3,7 +3,7 @@ import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { ChangeLine, FileVersion, Version } from '../../../formats/change-log.ts';
 import type { Metadata } from '../../../ports/user-files.ts';
-import type { Found } from '../history/read-paths.ts';
+import type { PathState } from '../history/read-paths.ts';
 
 interface StepBase {
   /** The path within the job's folder. */
@@ -40,7 +40,7 @@ export interface CreateStep extends StepBase {
 /** If the content stays the same, only the permissions and the time change. */
 export interface ReplaceStep extends StepBase {
   readonly type: 'replace';
-  readonly expected: Found;
+  readonly expected: PathState;
   readonly to: Version;
   readonly content: Content;
   /** The old version needs no copy, because running the same command again would reproduce it. */
@@ -58,7 +58,7 @@ export interface AppendStep extends StepBase {
 /** Expects nothing at `newName`. Its first log line is about the old name, and its second about the new one. */
 export interface RenameStep extends StepBase {
   readonly type: 'rename';
-  readonly expected: Found;
+  readonly expected: PathState;
   readonly newName: string;
   readonly metadata: Metadata;
 }
@@ -72,7 +72,7 @@ export interface RespellStep extends StepBase {
 /** A folder must be empty. */
 export interface DeleteStep extends StepBase {
   readonly type: 'delete';
-  readonly expected: Found;
+  readonly expected: PathState;
 }
 
 export type Step = CreateStep | ReplaceStep | AppendStep | RenameStep | RespellStep | DeleteStep;

@@ -73,7 +73,7 @@ export class CatchUpGuard {
   }
 
   /** Whether this machine must not assign the job's tasks yet. */
-  holds({ id, submitter, copies }: Job): boolean {
+  holdsBack({ id, submitter, copies }: Job): boolean {
     const { self, clock, stores, consensus, isOnlyMember } = this.#options;
     const store = stores.of(id);
     // A log written by another machine is up to date, and so is the consensus log.

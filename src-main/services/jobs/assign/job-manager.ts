@@ -85,7 +85,7 @@ export class JobManager {
   keepsResults(id: JobId): boolean {
     const job = this.stores.of(id)?.state.tasks.job(id);
     if (!job) return false;
-    return !this.view.isSubmitterPresent(job) && this.view.continuesAlone(job);
+    return !this.view.isSubmitterPresent(job) && this.view.continuesWithoutSubmitter(job);
   }
 
   /** Numbers a job and appends it to the log that it belongs in. */

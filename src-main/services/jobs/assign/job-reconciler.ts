@@ -59,7 +59,7 @@ export class JobReconciler {
   }
 
   /** Called when all results of a job are delivered, so that the jobs which depend on it need not wait for the next tick. */
-  delivered(id: JobId): void {
+  onDelivered(id: JobId): void {
     for (const store of this.#options.stores.all) {
       if (store.writer === null) continue;
       for (const job of store.state.tasks.waitingJobs()) {

@@ -46,7 +46,7 @@ export class MemoryReports {
   }
 
   /** Publishes this machine's report if one is due. */
-  offer(report: MemoryReport): void {
+  publishIfDue(report: MemoryReport): void {
     const { self, clock, broadcast } = this.#options;
     const last = this.#reports.get(self);
     if (last !== undefined) {

@@ -34,7 +34,7 @@ interface SchedulerOptions {
   readonly self: NodeId;
   readonly stores: JobStores;
   readonly view: SchedulingView;
-  readonly catchUp: Pick<CatchUpGuard, 'observe' | 'holds'>;
+  readonly catchUp: Pick<CatchUpGuard, 'observe' | 'holdsBack'>;
   readonly clock: Clock;
 }
 
@@ -117,7 +117,7 @@ export class Scheduler {
     const readyStores = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
     return readyStores.flatMap((store) => {
       const jobs = new Set([...schedulableJobs(store.state), ...racingJobs(store.state.tasks.unfinishedJobs())]);
-      return [...jobs].filter((job) => stores.of(job.id) === store && !catchUp.holds(job));
+      return [...jobs].filter((job) => stores.of(job.id) === store && !catchUp.holdsBack(job));
     });
   }
 

@@ -161,7 +161,7 @@ export class SchedulingView {
   }
 
   /** Whether the submitter accepts results that were made while it was away. */
-  continuesAlone(job: Job): boolean {
+  continuesWithoutSubmitter(job: Job): boolean {
     return this.recordsCopies(job) || continuesLegacy(job.spec);
   }
 

@@ -40,7 +40,7 @@ export interface JobHooksOptions {
   readonly home: string;
   readonly replica: Pick<Replica, 'state'>;
   /** Whether the job's results can still arrive, for example once their disk has space. */
-  readonly isOwed: (job: number) => boolean;
+  readonly mayStillGetResults: (job: number) => boolean;
   readonly viewOf: (job: Job) => Unrendered<JobView>;
   readonly runTool: RunTool;
   readonly clock: Clock;
@@ -135,7 +135,7 @@ export class JobHooks {
 
   #awaitsResults({ id, delivery }: Unrendered<JobView>): boolean {
     if (!delivery || delivery.pending <= 0) return false;
-    return delivery.error === '' || this.#options.isOwed(id);
+    return delivery.error === '' || this.#options.mayStillGetResults(id);
   }
 
   /** Runs or posts a hook, and records a failure. A hook whose job never appeared is only removed. */

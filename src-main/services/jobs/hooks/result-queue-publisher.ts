@@ -183,7 +183,7 @@ export class ResultQueuePublisher {
     for (const tasks of inBatches(ready, tasksPerEntry)) {
       await this.#put(queue, await Promise.all(tasks.map((task) => this.#messageOf(job, task, results))));
       for (const task of tasks) published.add(decidingAttemptName(task));
-      await submissions.recordNotified(job.manifest, tasks.map(decidingAttemptName));
+      await submissions.recordPublished(job.manifest, tasks.map(decidingAttemptName));
     }
     if (unpublished.length > ready.length) this.#markDue(id, due);
     return unpublished.length > ready.length;

@@ -9,8 +9,8 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
-import { firstAbsent, UnreadableInputError, type AbsentInput } from '../../files/inputs/source-files.ts';
-import type { PartedJob } from '../../files/manifests/manifest-parts.ts';
+import { firstUnavailable, UnreadableInputError, type AbsentInput } from '../../files/inputs/source-files.ts';
+import type { JobWithParts } from '../../files/manifests/manifest-parts.ts';
 import type { SubmissionRecords } from '../../files/results/submission-records.ts';
 import type { Replica } from '../../replica/replica.ts';
 
@@ -66,7 +66,7 @@ export class AbsentInputs {
   }
 
   /** Holds a job because an input is missing. Returns the error with which workers hand the job's tasks back. */
-  async holdJob({ id, manifest }: PartedJob, absent: AbsentInput): Promise<UnreadableInputError> {
+  async holdJob({ id, manifest }: JobWithParts, absent: AbsentInput): Promise<UnreadableInputError> {
     const { replica, records } = this.#options;
     await this.#changes.run(async () => {
       const job = replica.state().tasks.job(id);
@@ -95,7 +95,7 @@ export class AbsentInputs {
       this.#timer.within(pollMs);
       const isNeeded =
         absent.task === null || !finalTaskStates.has(tasks.task(job.id, absent.task)?.state ?? 'cancelled');
-      if (isNeeded && (await firstAbsent([absent.source], store.statReader)) !== null) continue;
+      if (isNeeded && (await firstUnavailable([absent.source], store.statReader)) !== null) continue;
       const isReleased = await this.#setHeld(job, false);
       if (!isReleased) continue;
       await records.recordAbsent(job.manifest, null);

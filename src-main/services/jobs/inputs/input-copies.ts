@@ -46,7 +46,7 @@ export function inputReplicaCandidates(
   view: SchedulingView,
   state: Pick<SwarmStateView, 'ranks' | 'sessions'>,
 ): readonly NodeId[] {
-  if (view.needsSubmitter(job) || !view.continuesAlone(job)) return [];
+  if (view.needsSubmitter(job) || !view.continuesWithoutSubmitter(job)) return [];
   const eligible = view
     .workers(job)
     .filter(
@@ -286,7 +286,7 @@ class JobCopy {
     const { open = [], skipped = [] } = Object.groupBy(batch.tasks, (task) =>
       this.#isOpen(task) ? 'open' : 'skipped',
     );
-    const arrived = (bytes: number): void => {
+    const onProgress = (bytes: number): void => {
       current.bytes += bytes;
       if (bytes > 0) this.#unverifiedTasks = 0;
       if (bytes >= 0 && clearsError && !signal.aborted) this.#error = '';
@@ -297,10 +297,15 @@ class JobCopy {
     };
     try {
       const files = await this.#filesOf(manifest, batch.tasks.length === 0 ? null : open, signal);
-      const options = { ...this.#fetchOptions(lastTask(batch), signal), owner: this.#mainSource(), arrived, onEvicted };
+      const options = {
+        ...this.#fetchOptions(lastTask(batch), signal),
+        owner: this.#mainSource(),
+        onProgress,
+        onEvicted,
+      };
       batch.copied = { claim: await this.#options.replicator.fetch(files, { ...options, priority: 'copy' }), skipped };
       this.mayHaveReopened ||= skipped.some((task) => this.#isOpen(task));
-      arrived(0);
+      onProgress(0);
     } catch (error) {
       if (!signal.aborted) throw error;
     }
@@ -311,7 +316,7 @@ class JobCopy {
   /** The files of these tasks. If `tasks` is null, the files that all tasks need. */
   async #filesOf(manifest: JobManifest, tasks: number[] | null, signal: AbortSignal): Promise<readonly StoredFile[]> {
     const { parts } = this.#options;
-    const options = { ...this.#fetchOptions(0, signal), keeps: true };
+    const options = { ...this.#fetchOptions(0, signal), storesPart: true };
     if (tasks === null) {
       await parts.prepareShared(this.#job, manifest, options);
       const lists = [this.#job.manifest, ...listsOf(manifest)].map((hash) => ({ hash, at: 0, bytes: 0 }));
@@ -327,7 +332,7 @@ class JobCopy {
     const sources = () => [
       ...new Set([...this.#holdersOf(task), ...inputSources(this.#job, this.#options.connected())]),
     ];
-    return { sources, signal, isPublic: this.#job.spec.private !== true, givesUp: () => true };
+    return { sources, signal, isPublic: this.#job.spec.private !== true, shouldGiveUp: () => true };
   }
 
   /** The connected machines that have a copy of this task's inputs. If the log does not record copies, the submitter. */

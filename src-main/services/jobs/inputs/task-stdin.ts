@@ -24,7 +24,7 @@ export const asStdinFile = ({ hash, at, bytes }: StoredFile): StagedFile => ({
 
 /** Selects the local file that every task of a submission reads as standard input. */
 export async function selectStdinFile(path: string, statCache: FileStatReader): Promise<Result<SelectedFile>> {
-  const options = { statReader: statCache, cwd: dirname(path), foldersWhole: false, filesMax: 1 };
+  const options = { statReader: statCache, cwd: dirname(path), includesFolderContents: false, filesMax: 1 };
   const found = await selectFiles([basename(path)], options);
   if (!found.ok) return found;
   const [file] = found.value.entries;

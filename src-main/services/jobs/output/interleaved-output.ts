@@ -44,8 +44,11 @@ export async function readInterleavedOutput(
   { only, from, bytesMax, waitMs }: ReadRequest,
   signal: AbortSignal,
 ): Promise<Output> {
-  const find = (stream: Stream, wait: Pick<PieceRequest, 'waitMs' | 'otherOffset'>): ReturnType<OutputReader['find']> =>
-    outputReader.find(key, node, { stream, offset: from[stream], bytesMax, hold: false, ...wait }, signal);
+  const find = (
+    stream: Stream,
+    wait: Pick<PieceRequest, 'waitMs' | 'otherOffset'>,
+  ): ReturnType<OutputReader['readPieceOrTail']> =>
+    outputReader.readPieceOrTail(key, node, { stream, offset: from[stream], bytesMax, hold: false, ...wait }, signal);
   const first = only ?? 'stdout';
   const { piece, source } = await find(first, { waitMs, otherOffset: only === undefined ? from.stderr : undefined });
   const other = only === undefined ? (await find('stderr', { waitMs: 0 })).piece : emptyPiece;

@@ -72,12 +72,12 @@ export class OutputReader {
   }
 
   async read(key: AttemptKey, node: NodeId, request: LogRequest, signal: AbortSignal): Promise<LogChunk> {
-    const { piece, source } = await this.find(key, node, request, signal);
+    const { piece, source } = await this.readPieceOrTail(key, node, request, signal);
     return toLogChunk(piece, request, source);
   }
 
   /** Reads from the machine that ran the attempt, or else from the locally retained tail. */
-  async find(
+  async readPieceOrTail(
     key: AttemptKey,
     node: NodeId,
     request: PieceRequest & Pick<LogRequest, 'stream'>,

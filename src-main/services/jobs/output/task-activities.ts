@@ -123,12 +123,12 @@ export class TaskActivities {
   }
 
   /** An attempt's activity. Null if the log has lost track of the attempt, and its worker has not reported on it. */
-  of(attempt: LoggedAttempt): TaskActivity | null {
+  activityOf(attempt: LoggedAttempt): TaskActivity | null {
     return this.#reports.get(attempt.node)?.corrections.get(correctionName(attempt)) ?? this.#suggested(attempt);
   }
 
   /** How many tasks of a job a worker runs at a time, if they follow each other too quickly for the log; otherwise 0. */
-  busyWith(job: JobId, node: NodeId): number {
+  runningCountOf(job: JobId, node: NodeId): number {
     return this.#reports.get(node)?.busy.get(job) ?? 0;
   }
 

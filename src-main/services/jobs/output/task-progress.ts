@@ -81,7 +81,7 @@ export class TaskProgress {
   }
 
   /** A task's latest progress; null if it reports none. */
-  of(job: JobId, index: number): ProgressReport | null {
+  progressOf(job: JobId, index: number): ProgressReport | null {
     const found = this.#reports.get(taskKey(job, index));
     if (found === undefined || this.#options.clock.now() - found.at > staleMs) return null;
     return { percent: found.percent, text: found.text };

@@ -13,7 +13,7 @@ import type { OutputReader } from './output-reader.ts';
 
 const patternsMax = 10;
 
-export interface UnaskedFilesDependencies {
+export interface UncollectedFilesDependencies {
   readonly self: NodeId;
   readonly replica: Replica;
   readonly outputReader: OutputReader;
@@ -25,7 +25,7 @@ export interface UnaskedFilesDependencies {
  * match them.
  */
 export async function findUncollectedFiles(
-  peer: UnaskedFilesDependencies,
+  peer: UncollectedFilesDependencies,
   job: Job,
 ): Promise<{ files: string[]; patterns: string[] }> {
   if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [] };

@@ -60,12 +60,12 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly faultBreaker: LocalFaultBreaker;
   readonly lockDelayReleaser: LockDelayReleaser;
   /** Whether the disk has space for `bytes`. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
   readonly disk: HomeDisk;
   readonly progress: Pick<TaskProgress, 'follow'>;
   readonly taskActivities: Pick<TaskActivities, 'refresh' | 'set'>;
   readonly meter: MemoryMeter;
-  readonly memoryReports: Pick<MemoryReports, 'offer'>;
+  readonly memoryReports: Pick<MemoryReports, 'publishIfDue'>;
   readonly hasProgram: ExecutableCheck;
   readonly storedOutput: Launcher['storedOutput'];
   /** Lets the runner get ready while an attempt's inputs arrive. */
@@ -116,14 +116,14 @@ export class TaskExecutor {
     });
     this.#memory = new MemoryGovernor({
       ...options,
-      isSuspended: ({ submitter }) => submitter !== options.self && options.rest() !== null,
+      isSuspended: ({ submitter }) => submitter !== options.self && options.unavailability() !== null,
       sharedBytes: () => options.policy().limits?.memoryBytes,
       changed: () => this.#capacity.admit(),
     });
     this.#suspender = new TaskSuspender({
       clock,
       limiter: this.#capacity,
-      rest: options.rest,
+      unavailability: options.unavailability,
       mayGoElsewhere: ({ key }) => this.#capacityElsewhere()(key),
     });
     this.#unstarted = new UnstartedTasks({

@@ -20,7 +20,7 @@ import { inputDifferences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
 import { ResultIndex } from './record/result-index.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
-import { planFor, type SubmissionPlanDependencies } from './steps/plan-job.ts';
+import { planJob, type SubmissionPlanDependencies } from './steps/plan-job.ts';
 
 const pathsShown = 10;
 
@@ -56,7 +56,7 @@ export async function changedInputs(
       taskInputs.push(...(await peer.submissions.parts.inputsOf(job.manifest, position, item)));
   const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...taskInputs];
 
-  const plan = await planFor(peer, forComparison(submission), null).catch(() => null);
+  const plan = await planJob(peer, forComparison(submission), null).catch(() => null);
   const paths = new Set<string>();
   const { list } = submission.origin ?? {};
   const current = await withListFileRead({ ...submission, list }).catch(() => null);

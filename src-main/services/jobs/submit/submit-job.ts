@@ -15,11 +15,11 @@ import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
 import { withFiles } from './plan/planned-files.ts';
 import type { HelperJobs } from './plan/program-planning.ts';
-import { checkAssigner, type SubmissionPlan } from './plan/submission-plan.ts';
+import { checkAssignOption, type SubmissionPlan } from './plan/submission-plan.ts';
 import { withCurrentList } from './reuse/current-inputs.ts';
 import { withClaimedMessages } from './select/claimed-messages.ts';
 import { collectHelperOutput, helperSubmission } from './steps/helper-job.ts';
-import { planFor } from './steps/plan-job.ts';
+import { planJob } from './steps/plan-job.ts';
 import { prepareJob } from './steps/prepare-job.ts';
 import { proposeJob, type StartedJob } from './steps/propose-job.ts';
 import { secureInputs } from './steps/secure-inputs.ts';
@@ -43,13 +43,13 @@ export async function submitJob(
   options: SubmitOptions,
 ): Promise<Submitted> {
   const original = await withListFileRead(await withCurrentList(peer, given));
-  checkAssigner(original);
+  checkAssignOption(original);
   checkFirstOnly(original);
   const hold = peer.store.hold();
   return withClaimedMessages(peer, original, options.signal, async (messages) => {
     const request = await openRequest(peer, original, options, hold);
     for (let tries = 1; ; tries++) {
-      const plan = await planFor(peer, request.submission, messages, helperJobsOf(peer, request));
+      const plan = await planJob(peer, request.submission, messages, helperJobsOf(peer, request));
       try {
         return await submit(peer, request, plan);
       } catch (error) {
@@ -94,11 +94,11 @@ async function answerFor(
 }
 
 /** Lets a program's planner run a job of its own first. */
-const helperJobsOf = (peer: SubmitDependencies, { signal, readings, hold }: SubmitRequest): HelperJobs => ({
+const helperJobsOf = (peer: SubmitDependencies, { signal, readProgress, hold }: SubmitRequest): HelperJobs => ({
   signal,
   async run(helper, planned) {
-    const request = await openRequest(peer, helperSubmission(planned, helper), { signal, readings }, hold);
-    const plan = withFiles(await planFor(peer, request.submission, null), {
+    const request = await openRequest(peer, helperSubmission(planned, helper), { signal, readProgress }, hold);
+    const plan = withFiles(await planJob(peer, request.submission, null), {
       shared: helper.shared,
       items: helper.items,
     });

@@ -24,7 +24,7 @@ interface CachedEta {
 
 export interface EtaEstimatorOptions {
   readonly tasks: () => Pick<TaskTable, 'task' | 'runningOn'>;
-  readonly progress: Pick<TaskProgress, 'of'>;
+  readonly progress: Pick<TaskProgress, 'progressOf'>;
   readonly clock: Clock;
 }
 
@@ -70,7 +70,7 @@ export class EtaEstimator {
           continue;
         }
         const ranMs = Math.max(0, now - (attempt.startedAt ?? now));
-        const { percent } = progress.of(job.id, key.index) ?? { percent: 0 };
+        const { percent } = progress.progressOf(job.id, key.index) ?? { percent: 0 };
         if (percent >= percentMin) runningLeftMs.push((ranMs * (100 - percent)) / percent);
         else if (typicalMs === null) return null;
         else runningLeftMs.push(Math.max(typicalMs - (now - slotTakenAt(attempt)), lateShare * ranMs));

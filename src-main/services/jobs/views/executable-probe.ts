@@ -100,7 +100,7 @@ export async function missingExecutables(
 export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly Text[] {
   const unmet = findUnmetRequirements(peer, job);
   if (unmet !== null)
-    return [phrase`${unmet.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${unmet.words}.`];
+    return [phrase`${unmet.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${unmet.reason}.`];
   const availability = describeExecutableAvailability(job, workersOf(peer));
   return availability === '' ? [] : [msg('placement.jobStatus', { state: availability })];
 }

@@ -12,7 +12,7 @@ import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { namesInBraces } from '../../common/placeholders.ts';
 import { unreachableReason } from './unreachable-reason.ts';
-import { asFirstWaiting, decisiveObstacle, placementOf, workersOf } from './jobs-view.ts';
+import { narrowToFirstWaitingTask, decisiveObstacle, placementOf, workersOf } from './jobs-view.ts';
 import { probePlacementOutlook, type OutlookDependencies } from './executable-probe.ts';
 import { findUnmetRequirements, toSentence } from './unmet-requirements.ts';
 import { formatAttemptOutcome, stateName } from './attempt-outcome.ts';
@@ -41,7 +41,7 @@ export async function explain(peer: ExplainDependencies, logged: Job, index: num
   const { tasks } = peer.replica.state();
   const view = placementOf(peer, job);
   const task = index !== null || job.taskCount === 1 ? tasks.task(job.id, index ?? 0) : null;
-  const narrowed = task === null ? asFirstWaiting(peer, job) : narrowJobToTask(job, task.index);
+  const narrowed = task === null ? narrowToFirstWaitingTask(peer, job) : narrowJobToTask(job, task.index);
   const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;
   const placement = task === null ? explainJob(view, narrowed) : explainTask(view, job, task, nameOf);
 
@@ -85,7 +85,7 @@ function explainState(peer: ExplainDependencies, subject: Subject, placementSent
     return sentences(msg('status.waitsBecause', { reason: unreachable.reason }), unreachable.hint);
 
   const unmet = job.counts.waiting === 0 ? null : findUnmetRequirements(peer, job);
-  const unmetNote = unmet === null ? '' : phrase`${toSentence(unmet.words)} `;
+  const unmetNote = unmet === null ? '' : phrase`${toSentence(unmet.reason)} `;
   return phrase`${formatDeputyNote(peer, job)}${unmetNote}${describeStatus(peer, subject, placementSentence)}`;
 }
 

@@ -228,7 +228,7 @@ export const workersFor = (peer: { readonly jobs: JobManager }, job: Job): reado
 export const workersOf = (peer: { readonly jobs: JobManager }): readonly Worker[] => peer.jobs.view.workers();
 
 /** The tasks of an each-machine job wait for different machines, so the first waiting task represents the job. */
-export function asFirstWaiting({ replica }: { readonly replica: Replica }, job: Job): Job {
+export function narrowToFirstWaitingTask({ replica }: { readonly replica: Replica }, job: Job): Job {
   const [first] = job.spec.eachMachine === true ? replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks : [];
   return first === undefined ? job : narrowJobToTask(job, first.index);
 }
@@ -241,7 +241,7 @@ export interface WaitReasonDependencies extends AbsenceDependencies {
 
 /** Why a job's waiting tasks could not start even with a free machine and a free lock; null if they could. */
 function whyNotReady(peer: WaitReasonDependencies, wholeJob: Job): Text | null {
-  const job = asFirstWaiting(peer, wholeJob);
+  const job = narrowToFirstWaitingTask(peer, wholeJob);
   const state = peer.replica.state();
   const unreachable = unreachableReason(peer, wholeJob);
   if (unreachable !== null) return unreachable.reason;
@@ -279,7 +279,7 @@ function waitOf(peer: WaitReasonDependencies, wholeJob: Job): { reason: Text; ob
   if (wholeJob.counts.waiting === 0) return { reason: '', obstacle: null };
   const notReady = whyNotReady(peer, wholeJob);
   if (notReady !== null) return { reason: notReady, obstacle: null };
-  const job = asFirstWaiting(peer, wholeJob);
+  const job = narrowToFirstWaitingTask(peer, wholeJob);
   const workers = workersFor(peer, job);
   const obstacle = jobObstacle(peer, job, workers);
   const locked = whyLocked(peer, job);
@@ -298,7 +298,7 @@ function whyUnplaced(
 ): Text {
   const state = peer.replica.state();
   const unschedulable = findUnmetRequirements(peer, job);
-  if (unschedulable !== null) return unschedulable.words;
+  if (unschedulable !== null) return unschedulable.reason;
   const availability = describeExecutableAvailability(job, workers);
   if (availability !== '' && obstacle?.advice === undefined) return availability;
   if (obstacle !== null) return obstacle.reason;
@@ -352,7 +352,9 @@ function taskView(
     parameters: item === undefined ? undefined : parametersOf(peer, item),
     reason: why || status.text,
     progress:
-      task.state === 'running' && !isUnconfirmed ? (peer.progress.of(job.id, task.index) ?? undefined) : undefined,
+      task.state === 'running' && !isUnconfirmed
+        ? (peer.progress.progressOf(job.id, task.index) ?? undefined)
+        : undefined,
     attempts: task.attempts.map((attempt) => attemptView(peer, job, attempt)),
   };
 }

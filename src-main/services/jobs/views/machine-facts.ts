@@ -19,7 +19,7 @@ export interface MachineFactSources {
   readonly hints: PeerHints;
 }
 
-export interface KnownMachine extends MachineFacts {
+export interface MachineWithWork extends MachineFacts {
   /** How many of its tasks are returning results, and so occupy no slot. */
   readonly returning: number;
   /** The slots that its tasks occupy. */
@@ -64,7 +64,11 @@ export function machineState(peer: MachineFactSources, node: NodeId, swarm: Swar
 }
 
 /** A member's state and its work. */
-export function machineFacts(peer: MachineFactSources & PhaseSources, node: NodeId, swarm: SwarmFacts): KnownMachine {
+export function machineFacts(
+  peer: MachineFactSources & PhaseSources,
+  node: NodeId,
+  swarm: SwarmFacts,
+): MachineWithWork {
   const state = machineState(peer, node, swarm);
   const { presence, paused, problem, slots } = state;
   const loggedSlots = swarm.state.sessions.ofNode(node)?.capacity.slots ?? null;
@@ -105,7 +109,7 @@ function workOn(
   peer: PhaseSources,
   node: NodeId,
   slots: number,
-): Pick<KnownMachine, 'tasks' | 'slotsUsed' | 'returning'> {
+): Pick<MachineWithWork, 'tasks' | 'slotsUsed' | 'returning'> {
   const open = attemptsOn(peer, node).filter(({ phase: { step } }) => step !== 'ended' && step !== 'unreachable');
   const needSlots = open
     .filter(({ phase }) => phase.step !== 'returning')

@@ -72,7 +72,7 @@ export async function assignedTasks(
 
   const first = await Promise.all(
     listed.map(async ({ attempt: { key, state, submitter }, phase }) => {
-      const progress = phase.step === 'running' ? peer.progress.of(key.job, key.index) : null;
+      const progress = phase.step === 'running' ? peer.progress.progressOf(key.job, key.index) : null;
       const job = tasks.job(key.job);
       // If the manifest cannot be read, the task is listed without its label.
       const manifest =

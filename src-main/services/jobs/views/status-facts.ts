@@ -35,7 +35,7 @@ export function readTaskStatus(
     waitReason,
     results: task.state === 'succeeded' ? resultsOfTask(peer, job, task) : null,
     transfer: phase === null ? null : peer.transferProgress.progressOf(job.id, task.index),
-    progress: phase === null ? null : peer.progress.of(job.id, task.index),
+    progress: phase === null ? null : peer.progress.progressOf(job.id, task.index),
     nameOf: (node) => nodeRef(peer.membership, node).name,
   });
 }
@@ -62,7 +62,7 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
     deferredOn: delivery?.deferred?.workers.map((node) => nodeRef(peer.membership, node).name) ?? [],
     files: filesOf(peer, job, phases),
     transfer: first === undefined ? null : peer.transferProgress.progressOf(job.id, null),
-    progress: peer.progress.of(job.id, 0),
+    progress: peer.progress.progressOf(job.id, 0),
   });
 }
 
@@ -86,4 +86,4 @@ function filesOf(peer: StatusSources, job: Job, phases: ReadonlyMap<number, Task
 
 /** The sum of the percentages that the job's active tasks report. */
 export const reportedPercents = (peer: StatusSources, job: Job, phases = phasesOfJob(peer, job)): number =>
-  [...phases.keys()].reduce((sum, index) => sum + (peer.progress.of(job.id, index)?.percent ?? 0), 0);
+  [...phases.keys()].reduce((sum, index) => sum + (peer.progress.progressOf(job.id, index)?.percent ?? 0), 0);

@@ -21,7 +21,7 @@ export interface PhaseSources {
   readonly membership: MembershipSet;
   readonly jobs: JobManager;
   readonly hints: PeerHints;
-  readonly taskActivities: Pick<TaskActivities, 'of' | 'busyWith' | 'resultsOf'>;
+  readonly taskActivities: Pick<TaskActivities, 'activityOf' | 'runningCountOf' | 'resultsOf'>;
 }
 
 type LoggedAttempt = Pick<LiveAttempt, 'key' | 'node' | 'state' | 'submitter'>;
@@ -32,7 +32,7 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
   const isReachable = peer.jobs.view.isConnected(node);
   const unavailability = peer.hints.unavailabilityOf(node);
   return (attempt) => {
-    const step = (isReachable ? peer.taskActivities.of(attempt) : null) ?? 'unreachable';
+    const step = (isReachable ? peer.taskActivities.activityOf(attempt) : null) ?? 'unreachable';
     if (step === 'unreachable') return { step, node, machine, absence: peer.hints.absenceOf(node) };
     // A machine that is unavailable suspends the processes of other members' tasks.
     const hasProcess = step === 'running' || step === 'setting-up';
@@ -62,7 +62,7 @@ export function attemptsOn(
   // The start of a very short task is never logged, so the first ones in the queue stand for those that run.
   for (const [id, ofJob] of Map.groupBy(found, ({ attempt }) => attempt.key.job)) {
     const logged = ofJob.filter(({ phase }) => phase.step === 'running').length;
-    let unlogged = peer.taskActivities.busyWith(id, node) - logged;
+    let unlogged = peer.taskActivities.runningCountOf(id, node) - logged;
     for (const entry of ofJob) {
       if (unlogged <= 0) break;
       if (entry.phase.step !== 'queued') continue;

@@ -10,19 +10,19 @@ import { msg } from '../../../../shared/language/msg.ts';
 
 export interface UnmetRequirements {
   /** The reason as text, such as “no machine has what it needs; …”. */
-  readonly words: Text;
+  readonly reason: Text;
   /** True if no member, online or offline, meets the job's requirements. Otherwise the job waits for an offline one. */
   readonly isHopeless: boolean;
 }
 
 interface Candidate {
   readonly name: string;
-  readonly isHere: boolean;
+  readonly isOnline: boolean;
   /** The requirements that the machine does not meet; null if it has never reported its attributes. */
   readonly lacks: readonly Text[] | null;
 }
 
-export interface ProspectDependencies {
+export interface RequirementsDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
@@ -30,7 +30,7 @@ export interface ProspectDependencies {
 
 /** Why no online machine meets a job's requirements, regardless of load. Null if one meets them all. */
 export function findUnmetRequirements(
-  peer: ProspectDependencies,
+  peer: RequirementsDependencies,
   job: Pick<Job, 'spec' | 'lacking'>,
 ): UnmetRequirements | null {
   const { spec } = job;
@@ -46,7 +46,7 @@ export function findUnmetRequirements(
       const programs = job.lacking.has(id) ? [storedText(describeMissingExecutables(spec))] : [];
       return {
         name: nodeRef(peer.membership, id).name,
-        isHere: online.has(id),
+        isOnline: online.has(id),
         lacks: attributes === null ? null : [...unmetJobRequirements(specOn(spec, id), attributes), ...programs],
       };
     });
@@ -56,18 +56,18 @@ export function findUnmetRequirements(
 /** Null if an online candidate meets all requirements. Otherwise names the candidate that comes closest. */
 export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetRequirements | null {
   const isFit = ({ lacks }: Candidate): boolean => lacks?.length === 0;
-  if (candidates.some((candidate) => candidate.isHere && isFit(candidate))) return null;
+  if (candidates.some((candidate) => candidate.isOnline && isFit(candidate))) return null;
   const fit = candidates.find(isFit);
-  if (fit !== undefined) return { words: msg('status.suitableMachineOffline', { name: fit.name }), isHopeless: false };
+  if (fit !== undefined) return { reason: msg('status.suitableMachineOffline', { name: fit.name }), isHopeless: false };
   const unknown = candidates.find(({ lacks }) => lacks === null);
   if (unknown !== undefined)
     return {
-      words: msg('status.requirementsUnknown', { name: unknown.name }),
+      reason: msg('status.requirementsUnknown', { name: unknown.name }),
       isHopeless: false,
     };
   const [closest] = candidates.toSorted((left, right) => (left.lacks?.length ?? 0) - (right.lacks?.length ?? 0));
   return {
-    words:
+    reason:
       closest === undefined
         ? msg('status.allExcluded')
         : msg('status.requirementsUnmet', { name: closest.name, lacks: joined(closest.lacks ?? [], ' and ') }),

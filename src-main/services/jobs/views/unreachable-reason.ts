@@ -115,7 +115,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
     task.index < startable && !task.attempts.some(isOpen) && view.delayMs(job, task) === 0;
   let first: Task | null = null;
   for (const task of selectedTask === null ? waitingTasks(record) : [selectedTask]) {
-    if (isReady(task)) return catchUp.holds(job) ? { reason: msg('status.catchingUp'), hint: '' } : null;
+    if (isReady(task)) return catchUp.holdsBack(job) ? { reason: msg('status.catchingUp'), hint: '' } : null;
     first ??= task;
     if (task.attempts.length === 0) break;
   }
@@ -150,7 +150,7 @@ function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: Nod
   const mayMove =
     task.index < view.startableTasks(job) &&
     view.workers(job).some((worker) => whyIneligible(narrowJobToTask(job, task.index), worker) === null);
-  if (!mayMove || catchUp.holds(job)) return { reason: silence, hint: msg('status.turnOn', { name }) };
+  if (!mayMove || catchUp.holdsBack(job)) return { reason: silence, hint: msg('status.turnOn', { name }) };
   if (!traitsOf(job.spec).mayRepeat)
     return {
       reason: silence,

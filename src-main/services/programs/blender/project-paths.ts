@@ -60,8 +60,8 @@ export class ProjectLayout {
 
 export async function scriptFiles(stats: FileStatReader): Promise<SelectedFile[]> {
   const folder = localScripts();
-  const { names, founds } = await stats.list(folder, 100);
+  const { names, entryStats } = await stats.list(folder, 100);
   return names.flatMap((name, at) =>
-    founds[at]?.type === 'file' ? toSelectedFile(`${taskScripts}/${name}`, join(folder, name), founds[at]) : [],
+    entryStats[at]?.type === 'file' ? toSelectedFile(`${taskScripts}/${name}`, join(folder, name), entryStats[at]) : [],
   );
 }

@@ -31,7 +31,7 @@ export class CopySwarm {
   readonly network = new StreamSwitch();
   readonly removed = new Set<NodeId>();
   readonly offer = vi.fn<ResultUploader['offer']>();
-  isHome = false;
+  isSubmitterReady = false;
   readonly #nodes = new Set<NodeId>();
 
   constructor(level = supportedLevel) {
@@ -64,11 +64,11 @@ export class CopySwarm {
       sharesList: (...access) => replicator.shares(...access),
     });
     const connected = () => [...this.#nodes].filter((node) => node !== self && !network.cut.has(node));
-    const parts = { ...base, copies, exchange, connected, isHome: () => this.isHome };
+    const parts = { ...base, copies, exchange, connected, isSubmitterReady: () => this.isSubmitterReady };
     const replicator = new Replicator({
       ...parts,
-      takes: async (bytes) => bytes <= disk.bytes,
-      takesPart: (node) => !removed.has(node),
+      hasSpaceFor: async (bytes) => bytes <= disk.bytes,
+      isFullMember: (node) => !removed.has(node),
       isRemoved: (node) => removed.has(node),
       workersFor: () => [],
     });

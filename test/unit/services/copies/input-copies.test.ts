@@ -110,7 +110,7 @@ it('inputs give way when a task needs the room, the last first, and the log says
   const { swarm, holder } = await library();
   const bo = await holder('bo');
   await swarm.eventually(bo.logged).toEqual(complete);
-  await bo.copies.makeRoom(1, (bytes) => bo.store.prune(bytes, nothingRetained));
+  await bo.copies.freeSpace(1, (bytes) => bo.store.prune(bytes, nothingRetained));
   expect(await bo.pinned()).toBe('012');
   await swarm.eventually(bo.logged).toMatchObject({ tasks: 3, error: expect.stringContaining('disk space') as string });
   await swarm.eventually(bo.logged, 10_000).toEqual(complete);

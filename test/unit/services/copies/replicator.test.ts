@@ -103,7 +103,7 @@ describe.each([
     const hash = await produce(swarm, bo, kind);
     bo.stop();
     const { copies, store } = await swarm.add('bo', bo.home);
-    await copies.makeRoom(2 ** 40, (bytes) => store.prune(bytes, nothingRetained));
+    await copies.freeSpace(2 ** 40, (bytes) => store.prune(bytes, nothingRetained));
     expect([copies.all()[0]?.set, await store.has(hash)]).toEqual([setOn(bo), true]);
   });
 });
@@ -127,7 +127,9 @@ describe.each(['results', 'checkpoint', 'intermediate'] as const)('a task’s se
     const hold = { ask: 'hold', set: ofOtherJob, priority: 'copy' } as const;
     expect(await di.rpc.ask(requests.holdCopy, bo.self, hold, signal)).toEqual({ kept: false });
     expect(await di.rpc.ask(requests.listCopies, bo.self, { ask: 'list', prefix: '' })).toEqual({ versions: [] });
-    expect((await di.exchange.fetch([list], { sources: di.connected, signal, givesUp: () => true })).ok).toBe(false);
+    expect((await di.exchange.fetch([list], { sources: di.connected, signal, shouldGiveUp: () => true })).ok).toBe(
+      false,
+    );
   });
 
   it('is refused by a machine whose disk it would more than half fill', async () => {
@@ -220,10 +222,13 @@ it('results for an offline submitter survive a restart and are delivered individ
   await writeFile(join(before.home, 'kept-results', 'half-written.new'), '{');
   const ada = await swarm.add('ada');
   const bo = await swarm.add('bo', before.home);
-  expect([await ada.results.areOnTheWay(job), await ada.results.areOnTheWay(swarm.submit())]).toEqual([true, false]);
+  expect([await ada.results.hasReachableCopies(job), await ada.results.hasReachableCopies(swarm.submit())]).toEqual([
+    true,
+    false,
+  ]);
   const receipt = { manifest: (await ada.file('list')).hash, fileCount: 1, bytes: 6 };
   swarm.offer.mockImplementation(async ({ key }) => (key.index === 1 ? Promise.reject(new Error('full')) : receipt));
-  swarm.isHome = true;
+  swarm.isSubmitterReady = true;
   await swarm.eventually(() => bo.copies.all()).toMatchObject([{ set: { key: { index: 1 } } }]);
   const offered = () => swarm.offer.mock.calls.map(([, { entries }]) => entries[0]?.path);
   await expect.poll(() => new Set(offered())).toEqual(new Set(['file 0', 'file 1', 'file 2']));
@@ -234,7 +239,7 @@ it('deferred results are neither offered nor copied, stay within their quota, an
   const bo = await swarm.add('bo');
   const cy = await swarm.add('cy');
   const job = swarm.submit();
-  swarm.isHome = true;
+  swarm.isSubmitterReady = true;
   const outputs = { entries: [await bo.file('large')], remarks: [] };
   const defer = (index: number) => bo.results.defer(swarm.assign(job, index, bo), outputs, bo.store.hold());
   expect([await defer(0), await defer(1)]).toMatchObject([{ fileCount: 1 }, null]);

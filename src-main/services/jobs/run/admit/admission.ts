@@ -45,7 +45,7 @@ export interface AdmissionOptions {
   /** The machine owner's current policy. */
   readonly policy: () => { readonly accepts: AcceptPolicy; readonly limits: AcceptLimits; readonly slots: number };
   /** Why this machine was unavailable for other members' tasks at the last check; null if it was available. */
-  readonly rest: () => Unavailability | null;
+  readonly unavailability: () => Unavailability | null;
   /** Like `rest`, but checks afresh. */
   readonly checkAvailability: () => Promise<Unavailability | null>;
   /** The submitter's current role; null if it is no longer a member. */
@@ -82,7 +82,7 @@ export class Admission {
 
   /** How the attempt ends if it is refused; otherwise null. */
   refuseOnArrival(work: AttemptWork): AttemptEnd | null {
-    return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.rest());
+    return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
   }
 
   /**

@@ -58,7 +58,13 @@ export const openFilesAmong = async (entries: readonly SelectedEntry[]): Promise
 
 /** Lists everything in the state folder. Throws a FailureError. */
 export async function scanState({ store, folder, state }: StateFolderOptions): Promise<readonly SelectedEntry[]> {
-  const options = { cwd: folder, foldersWhole: true, filesMax: outputFilesMax, mayMiss: true, staysInside: true };
+  const options = {
+    cwd: folder,
+    includesFolderContents: true,
+    filesMax: outputFilesMax,
+    allowsNoMatch: true,
+    staysInside: true,
+  };
   return unwrapResult(await selectFiles([state], { ...options, statReader: store.statReader })).entries;
 }
 

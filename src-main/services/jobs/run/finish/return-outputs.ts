@@ -70,7 +70,7 @@ export async function returnOutputs(
     return { outcome, outputs: null };
   }
 
-  const outputs = await collectOutputs(work, ended, context, { complete: true });
+  const outputs = await collectOutputs(work, ended, context, { hasSucceeded: true });
   // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
   if (ended.wasDiskFull && (!outputs.ok || outputs.value.entries.length > 0)) return diskFilledUp(context);
   if (!outputs.ok) {
@@ -121,7 +121,7 @@ async function returnPartialOutputs(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    const outputs = await collectOutputs(work, ended, context, { complete: false });
+    const outputs = await collectOutputs(work, ended, context, { hasSucceeded: false });
     // Edits in a project get no timeout, because they may be hours of someone's work.
     const uploadSignal =
       work.spec.workdir !== undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]);
@@ -134,15 +134,15 @@ async function returnPartialOutputs(
 }
 
 /**
- * Stores the task's results, and notes any files that it wrote outside its folder. `complete` means that it succeeded.
+ * Stores the task's results, and notes any files that it wrote outside its folder.
  */
 async function collectOutputs(
   work: AttemptWork,
   ended: EndedProcess,
   context: FinishContext,
-  { complete }: { readonly complete: boolean },
+  { hasSucceeded }: { readonly hasSucceeded: boolean },
 ): ReturnType<typeof storeOutputs> {
-  const outputs = await storeResults(work, ended, context, complete);
+  const outputs = await storeResults(work, ended, context, hasSucceeded);
   if (!outputs.ok) return outputs;
   const { workspace, startedAt } = ended;
   const location = { folder: workspace?.folder ?? context.folder.work, isProject: workspace?.runsInPlace === true };
@@ -160,7 +160,7 @@ function storeResults(
   { spec }: AttemptWork,
   { manifest, item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
   { folder, store, level, isConfined }: FinishContext,
-  complete: boolean,
+  hasSucceeded: boolean,
 ): ReturnType<typeof storeOutputs> {
   if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
   const reports = { apply: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
@@ -171,13 +171,13 @@ function storeResults(
     level: level(),
     inputs,
     startedAt,
-    ...(complete && canAt(level()).changeReports && { reports }),
+    ...(hasSucceeded && canAt(level()).changeReports && { reports }),
   };
   const patterns = elementsOf(item).flatMap((element) =>
     spec.outputs.map((pattern) => expandPattern(pattern, element)),
   );
   if (workspace !== undefined && spec.workdir !== undefined)
-    return workspace.storeChanges(patterns, hold, { isList: manifest.isProjectList === true, complete });
+    return workspace.storeChanges(patterns, hold, { isList: manifest.isProjectList === true, hasSucceeded });
   if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
-  return storeOutputs(folder, patterns, { ...options, complete, isConfined });
+  return storeOutputs(folder, patterns, { ...options, needsEveryPattern: hasSucceeded, isConfined });
 }

@@ -76,7 +76,7 @@ export class InputFetcher {
 
   /** Fetches a small blob with a list of files that the manifest refers to. */
   async list(hash: ContentHash, signal: AbortSignal): Promise<void> {
-    unwrapResult(await this.#options.exchange.fetch([hash], { ...this.#fetchOptions(signal), isLittle: true }));
+    unwrapResult(await this.#options.exchange.fetch([hash], { ...this.#fetchOptions(signal), isSmallTransfer: true }));
   }
 
   /** Fetches the contents of the files that the store lacks, and reports the transfer's progress. */
@@ -88,11 +88,11 @@ export class InputFetcher {
     if (missing.size === 0) return;
     progressed('fetching');
     const transfer = transferProgress.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
-    const { arrived } = transfer;
+    const { arrived: onProgress } = transfer;
     const isPublic = work.spec.private !== true;
     const priority = () => (this.#isAwaited() ? 'awaited' : 'prefetch');
     const fetched = await exchange
-      .fetch([...missing], { ...this.#fetchOptions(signal), arrived, isPublic, priority })
+      .fetch([...missing], { ...this.#fetchOptions(signal), onProgress, isPublic, priority })
       .finally(() => transfer.end());
     if (!fetched.ok) throw new FailureError(fetched.failure);
   }
@@ -103,7 +103,7 @@ export class InputFetcher {
     return {
       signal,
       sources: () => inputSources(replica.state().tasks.job(work.key.job), connected()),
-      givesUp: (failure, stalledMs) => isDiskFailure(failure) || (!isLegacy && stalledMs >= fetchStallTimeoutMs),
+      shouldGiveUp: (failure, stalledMs) => isDiskFailure(failure) || (!isLegacy && stalledMs >= fetchStallTimeoutMs),
     };
   }
 }

@@ -169,8 +169,8 @@ export class TaskWorkspace {
     if (links === null || lease === null) return;
     await links.remove();
     await lease.finish(async (since) => {
-      const { folder, keptPaths } = lease.workspace;
-      const written = await links.collect(folder, keptPaths, since, this.#context.store.statReader);
+      const { folder, installedPaths } = lease.workspace;
+      const written = await links.collect(folder, installedPaths, since, this.#context.store.statReader);
       if (written === 'changed') await lease.workspace.repeatSetup();
       return written !== 'nothing';
     });
@@ -182,13 +182,13 @@ export class TaskWorkspace {
   }
 
   /**
-   * Stores the results of a command that ran in place. `complete` means that the command succeeded. In a list, such a
-   * task still fails if one of its output patterns matches nothing.
+   * Stores the results of a command that ran in place. In a list, a task whose command has succeeded still fails
+   * if one of its output patterns matches nothing.
    */
   async storeChanges(
     patterns: readonly string[],
     hold: BlobPin,
-    { isList, complete }: { readonly isList: boolean; readonly complete: boolean },
+    { isList, hasSucceeded }: { readonly isList: boolean; readonly hasSucceeded: boolean },
   ): Promise<Result<StoredOutputs>> {
     assert(this.#results !== null && this.#lease !== null, 'the command has run in the workspace');
     const { taskCount, key } = this.#work;
@@ -201,7 +201,7 @@ export class TaskWorkspace {
       startedAt: this.#startedAt,
       rescued,
       isList,
-      needsEveryPattern: isList && complete,
+      needsEveryPattern: isList && hasSucceeded,
       isLateInList: isList && key.index >= leftoverSampleTasks,
       hold,
     });
@@ -252,7 +252,7 @@ export class TaskWorkspace {
       return isFromWindows ? withPosixModes(missing, store) : missing;
     };
     if (followed !== undefined)
-      await workspace.follow(followed, this.#inputs, (list) => this.#readDrops(list, hold, signal));
+      await workspace.applyDrops(followed, this.#inputs, (list) => this.#readDrops(list, hold, signal));
     this.#mirrored = await workspace.update(this.#inputs, {
       ignore,
       fetch,

@@ -19,9 +19,9 @@ import { storeEntries } from '../../../files/manifests/store-entries.ts';
 import { restoreInputModes } from '../../../files/manifests/windows-modes.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
 import { findMissingPaths } from '../../../files/workspaces/drop-files.ts';
-import { ownTimesAmong } from '../../../files/workspaces/file-times.ts';
+import { originalTimesAmong } from '../../../files/workspaces/file-times.ts';
 import { findIgnoredChanges, isSelfIgnored, movedAmong } from '../../../files/workspaces/ignored-changes.ts';
-import { type Changes, changesIn, type MirrorOptions, scanKept } from '../../../files/workspaces/mirror.ts';
+import { type Changes, changesIn, type MirrorOptions, scanInstalled } from '../../../files/workspaces/mirror.ts';
 import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
 import { isInGitFolder } from '../../../files/paths/relative-paths.ts';
 import type { TreeScan } from '../../../files/workspaces/tree-index.ts';
@@ -78,7 +78,7 @@ export class WorkspaceResults {
   /** Records the state of the workspace. Call before the command starts. */
   static async begin(state: WorkspaceState, patterns: readonly string[]): Promise<WorkspaceResults> {
     const results = new WorkspaceResults(state);
-    results.#installedAtStart = await scanKept(state.folder, state.mirrored, state.mirror);
+    results.#installedAtStart = await scanInstalled(state.folder, state.mirrored, state.mirror);
     results.#missingAtStart = new Set(await results.#findMissing());
     if (patterns.length > 0) {
       const existing = await results.#select(patterns);
@@ -124,7 +124,7 @@ export class WorkspaceResults {
     if (selected.size > outputFilesMax)
       return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
 
-    const originalTimeOf = ownTimesAmong(changes.touched.flatMap((path) => mirrored.get(path) ?? []));
+    const originalTimeOf = originalTimesAmong(changes.touched.flatMap((path) => mirrored.get(path) ?? []));
     const staged = await this.#storeSelected([...selected.values()], request.hold);
     const stored = staged.map((entry) => {
       const file = selected.get(entry.path);
@@ -214,9 +214,9 @@ export class WorkspaceResults {
   #select(patterns: readonly string[]): ReturnType<typeof selectFiles> {
     return selectFiles(patterns, {
       cwd: this.#state.folder,
-      foldersWhole: true,
+      includesFolderContents: true,
       staysInside: true,
-      mayMiss: true,
+      allowsNoMatch: true,
       filesMax: outputFilesMax,
       statReader: this.#store.statReader,
     });
@@ -239,7 +239,7 @@ export class WorkspaceResults {
   /** Finds the files that the command has added or changed among those that the set-up installed. */
   async #changesInInstalled(): Promise<readonly SelectedEntry[]> {
     const { folder, mirrored, mirror } = this.#state;
-    const installedNow = await scanKept(folder, mirrored, mirror);
+    const installedNow = await scanInstalled(folder, mirrored, mirror);
     const changed = [...installedNow].filter(([path, after]) => {
       const before = this.#installedAtStart.get(path);
       return before === undefined || (after.type !== 'folder' && !hasSameStat(before, after));

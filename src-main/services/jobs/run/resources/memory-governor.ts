@@ -50,7 +50,7 @@ interface MemoryGovernorOptions {
   readonly view: Pick<SchedulingView, 'workers' | 'tasks'>;
   readonly meter: MemoryMeter;
   readonly gpus?: Pick<GpuAllocator, 'memory' | 'refresh'>;
-  readonly memoryReports: Pick<MemoryReports, 'offer'>;
+  readonly memoryReports: Pick<MemoryReports, 'publishIfDue'>;
   readonly isSuspended: (work: AttemptWork) => boolean;
   /** The owner's limit for other members' tasks. */
   readonly sharedBytes?: () => number | undefined;
@@ -383,7 +383,13 @@ export class MemoryGovernor {
       Math.ceil(budget.bytes),
     );
     const { totalBytes, swapBytes } = budget.machine;
-    this.#options.memoryReports.offer({ budgetBytes, totalBytes, swapBytes, peaks, gpus: this.#options.gpus?.memory });
+    this.#options.memoryReports.publishIfDue({
+      budgetBytes,
+      totalBytes,
+      swapBytes,
+      peaks,
+      gpus: this.#options.gpus?.memory,
+    });
   }
 
   /**

@@ -44,7 +44,7 @@ export interface InputSizes {
 interface Options {
   readonly clock: Clock;
   /** Whether the disk has space for `bytes`, after evicting cached blobs. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
 
 /** Lets an attempt wait until this machine's other attempts have left disk space for its inputs and expected results. */
@@ -63,7 +63,7 @@ export class TaskDiskSpace {
 
   /** Call before fetching. Throws a NoDiskSpaceError if the inputs do not fit even when no other attempt is left. */
   async reserve(work: AttemptWork, { least, most, own }: InputSizes, signal: AbortSignal): Promise<void> {
-    const { takes } = this.#options;
+    const { hasSpaceFor } = this.#options;
     const reservation: Reservation = { spec: work.spec, ownBytes: own, inputBytes: most, stage: 'preparing' };
     if (this.#unwrittenBytes([reservation]) < uncheckedBytes) {
       this.#reservations.set(work, reservation);
@@ -75,7 +75,8 @@ export class TaskDiskSpace {
       const others = this.#worthAwaiting();
       // With no other attempt to wait for, it is enough that the inputs fit in the best case.
       const isAlone = others.length === 0;
-      const fits = (await takes(this.#unwrittenBytes([...others, reservation]))) || (isAlone && (await takes(least)));
+      const fits =
+        (await hasSpaceFor(this.#unwrittenBytes([...others, reservation]))) || (isAlone && (await hasSpaceFor(least)));
       if (fits) {
         this.#reservations.set(work, { ...reservation, isLarge: true });
       } else if (isAlone) {
@@ -102,7 +103,8 @@ export class TaskDiskSpace {
     await this.#waitUntil(signal, async () => {
       // Attempts that have not started may be waiting for this one's slot.
       const others = this.#worthAwaiting().filter(({ stage }) => stage !== 'preparing');
-      const fits = (await this.#options.takes(this.#unwrittenBytes([...others, reservation]))) || others.length === 0;
+      const fits =
+        (await this.#options.hasSpaceFor(this.#unwrittenBytes([...others, reservation]))) || others.length === 0;
       if (fits) reservation.stage = 'running';
       return fits;
     });

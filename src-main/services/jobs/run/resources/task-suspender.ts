@@ -17,7 +17,7 @@ export interface TaskSuspenderOptions {
   readonly clock: Clock;
   readonly limiter: ResourceLimiter;
   /** Why this machine is unavailable for other members' tasks; null if it is available. */
-  readonly rest: () => Unavailability | null;
+  readonly unavailability: () => Unavailability | null;
   /** Whether another machine has capacity for the task now. */
   readonly mayGoElsewhere: (work: AttemptWork) => boolean;
 }
@@ -72,8 +72,8 @@ export class TaskSuspender {
 
   /** Called when the machine's availability may have changed. */
   update(): void {
-    const { limiter, clock, rest } = this.#options;
-    const reason = rest();
+    const { limiter, clock, unavailability } = this.#options;
+    const reason = unavailability();
     const isUnavailable = reason !== null;
     for (const task of this.#tasks) {
       const isSuspended = task.suspendedAt !== null;
@@ -96,9 +96,9 @@ export class TaskSuspender {
 
   /** Moves one long-suspended task to another machine. One at a time, because the next may find no capacity left. */
   #evictOverdue(): void {
-    const { clock, rest, mayGoElsewhere } = this.#options;
+    const { clock, unavailability, mayGoElsewhere } = this.#options;
     this.#cancelPoll = null;
-    const reason = rest();
+    const reason = unavailability();
     if (reason === null) return;
     const isOverdue = ({ suspendedAt, work }: TrackedTask): boolean =>
       suspendedAt !== null && clock.now() - suspendedAt >= suspendedMsMax && mayGoElsewhere(work);

@@ -25,7 +25,7 @@ function wantsResults({ outputs, stdoutTo, createdFiles, noOutput, split }: Chec
 
 /** The mount point of the unplugged disk that a folder belongs on, if any. Throws `disk-failed` if the ledger cannot tell. */
 export const missingDiskOf = ({ disks }: Ledger, folder: string): Promise<string | undefined> =>
-  disks.missingFor(folder).catch((cause: unknown) => {
+  disks.unpluggedMountOf(folder).catch((cause: unknown) => {
     const message = msg('submit.disksUnknown', { folder: readableName(folder), reason: toFailure(cause).message });
     throw failureError('disk-failed', message, undefined, cause);
   });
@@ -48,12 +48,12 @@ export async function requireResultsDisk(ledger: Ledger, submission: CheckedSubm
 /** Rethrows an error from selecting the inputs, with the true cause if they are on an unplugged disk. */
 export async function blameMissingDisk(ledger: Ledger, submission: CheckedSubmission, error: unknown): Promise<never> {
   if (!(error instanceof FailureError) || error.failure.code !== 'not-found') throw error;
-  const message = await whyInputsAway(ledger, submission);
+  const message = await unpluggedInputDiskMessage(ledger, submission);
   throw message === null ? error : failureError('not-found', message, msg('results.connectAndRepeat'));
 }
 
 /** Names the unplugged disk that has inputs of the submission; null if there is none. */
-export async function whyInputsAway(ledger: Ledger, submission: CheckedSubmission): Promise<Text | null> {
+export async function unpluggedInputDiskMessage(ledger: Ledger, submission: CheckedSubmission): Promise<Text | null> {
   for (const folder of inputFoldersOf(submission)) {
     const mount = await missingDiskOf(ledger, folder);
     if (mount !== undefined) return msg('results.diskUnplugged', { path: readableName(mount) });

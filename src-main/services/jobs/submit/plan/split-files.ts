@@ -66,7 +66,7 @@ export interface SplitOptions {
   /** Whether tasks may start during the cut, although their results may then be discarded. */
   readonly mayStartEarly: boolean;
   /** Whether the scheduler would follow a plan that assigns pieces to particular machines. */
-  readonly mayPlan: boolean;
+  readonly mayPlanPlacement: boolean;
   readonly hold: BlobPin;
   readonly signal: AbortSignal;
 }
@@ -92,7 +92,7 @@ export interface SplitPlan {
 export async function withPieces(
   { pieces, store }: SplitDependencies,
   plan: SubmissionPlan,
-  { split, machines, isInPlace, mayStartEarly, mayPlan, ...operation }: SplitOptions,
+  { split, machines, isInPlace, mayStartEarly, mayPlanPlacement, ...operation }: SplitOptions,
 ): Promise<SplitPlan> {
   const isAuto = split === 'auto';
   const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
@@ -122,7 +122,7 @@ export async function withPieces(
       ? {
           unit: 'parts',
           amount: (piecesPerSlot * slots) / plan.taskCount,
-          shares: mayPlan && item === plan.items.at(-1) ? shares : undefined,
+          shares: mayPlanPlacement && item === plan.items.at(-1) ? shares : undefined,
         }
       : parsePieceSize(split.replace(noHeaderSuffix, ''));
     const startsEarly = mayStartEarly && !isInPlace && file.bytes >= earlyStartBytesMin;
@@ -136,7 +136,7 @@ export async function withPieces(
         remarks.push(text);
       },
       // Cuts that run beside the tasks run one after the other.
-      turn: startsEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
+      previousCut: startsEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
     });
 
     const { absolute, bytes, modifiedMs } = file;

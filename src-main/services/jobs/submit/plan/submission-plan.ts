@@ -63,7 +63,7 @@ import { findWrittenFiles } from '../guess/written-files.ts';
 import { fromWorkdir, outsideEntryMover } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
-import type { FollowedPlan } from '../../../files/projects/followed-files.ts';
+import type { FollowedProject } from '../../../files/projects/followed-files.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
 export interface SubmissionPlan extends TaskPlan {
@@ -89,7 +89,7 @@ export interface SubmissionPlan extends TaskPlan {
   readonly environment?: EnvironmentDetails;
   readonly workspace?: WorkspaceDetails;
   /** Present for a project: what its workspaces must be told about ignored files that came back earlier. */
-  readonly followed?: FollowedPlan;
+  readonly followed?: FollowedProject;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
   /** Present if a project runs a list of tasks rather than a single command. */
@@ -122,7 +122,7 @@ export interface SubmissionPlan extends TaskPlan {
 }
 
 /** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
-export function checkAssigner(submission: CheckedSubmission): void {
+export function checkAssignOption(submission: CheckedSubmission): void {
   if (submission.assign !== 'balanced') return;
   const feature = featureThatNeedsConsensus(submission);
   if (feature !== null) throw usageError(msg('submit.balancedCannot', { what: feature }), msg('submit.omitBalanced'));

@@ -38,7 +38,7 @@ export function withVerification(
 }
 
 /** Older workers ignore the mark, so they are left out unless no other machine can run the job now. */
-export async function onVerifyingMachines(
+export async function restrictToVerifyingMachines(
   peer: OutlookDependencies,
   plan: SubmissionPlan,
   missingPrograms: ReadonlyMap<NodeId, string[]>,

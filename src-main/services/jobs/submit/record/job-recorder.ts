@@ -6,7 +6,7 @@ import type { Logger } from '../../../../ports/logger.ts';
 import { forEachConcurrently, KeyedMutex } from '../../../common/concurrency.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
 import { recordJob } from './record-job.ts';
-import { RecordedResults, type ResultsPeer } from './recorded-results.ts';
+import { RecordedResults, type ResultLookupDependencies } from './recorded-results.ts';
 
 /** How long a stop waits for jobs to be recorded. The rest follows after the next start. */
 const stopGraceMs = 3_000;
@@ -14,7 +14,7 @@ const concurrentJobs = 4;
 /** The progress summary of a job that has done nothing yet. */
 const noProgress = '0,0,0';
 
-interface JobRecorderOptions extends ResultsPeer {
+interface JobRecorderOptions extends ResultLookupDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -166,7 +166,7 @@ export class JobRecorder {
         // run.
         const isOneOff =
           !isForNewOnly && record.isSingle === true && record.newOnly === false && record.delivered.size === 0;
-        if (isOneOff && !(await this.#options.ledger.tasks.knows(identityOf(job.spec).command))) return;
+        if (isOneOff && !(await this.#options.ledger.tasks.hasTasksOf(identityOf(job.spec).command))) return;
         const recorded = await RecordedResults.of(this.#options, job);
         if (recorded !== null) await recordJob(this.#options, recorded, signal);
         await submissions.recordInLedger(job.manifest, progress);

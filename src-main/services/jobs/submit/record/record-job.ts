@@ -10,10 +10,14 @@ import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
 import { literalOutputs } from './expected-outputs.ts';
-import type { RecordedResults, ResultsPeer } from './recorded-results.ts';
+import type { RecordedResults, ResultLookupDependencies } from './recorded-results.ts';
 
 /** Writes what a job has done so far to the ledger, and syncs it. Repeating this is harmless. Throws on disk errors. */
-export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, signal: AbortSignal): Promise<void> {
+export async function recordJob(
+  peer: ResultLookupDependencies,
+  recorded: RecordedResults,
+  signal: AbortSignal,
+): Promise<void> {
   const { store, ledger } = peer;
   const { run, manifest, record, spec } = recorded;
   // Tasks are recorded only if `newOnly` could compare a later run with them. Result files are always recorded.
@@ -63,7 +67,11 @@ export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, si
 }
 
 /** Returns a function that makes the ledger's entry for a task, or null if the task gets none. */
-async function taskDescriber({ store, submissions }: ResultsPeer, recorded: RecordedResults, manifest: JobManifest) {
+async function taskDescriber(
+  { store, submissions }: ResultLookupDependencies,
+  recorded: RecordedResults,
+  manifest: JobManifest,
+) {
   const { job, run, record, spec } = recorded;
   const keyOf = elementKeys(spec);
   const superseded = new Map(record.superseded);

@@ -12,7 +12,7 @@ import type { Run } from '../../../../formats/ledger.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
-import { otherNamesOf } from '../../../files/ledger/placed-files.ts';
+import { conflictNamesOf } from '../../../files/ledger/placed-files.ts';
 import {
   isUnmodifiedResult,
   placedResults,
@@ -33,7 +33,7 @@ import type { Replica } from '../../../replica/replica.ts';
 import { spellingOf } from '../../../files/results/result-spelling.ts';
 
 /** The parts of the node that are needed to look up earlier results. */
-export interface ResultsPeer {
+export interface ResultLookupDependencies {
   readonly self: NodeId;
   readonly replica: Replica;
   readonly manifests: ManifestStore;
@@ -54,9 +54,13 @@ export class RecordedResults {
   readonly record: SubmissionHistory;
   /** Null once the manifest has left the content store. */
   readonly manifest: JobManifest | null;
-  readonly #peer: ResultsPeer;
+  readonly #peer: ResultLookupDependencies;
 
-  private constructor(peer: ResultsPeer, job: MutableJob, found: Pick<RecordedResults, 'record' | 'run' | 'manifest'>) {
+  private constructor(
+    peer: ResultLookupDependencies,
+    job: MutableJob,
+    found: Pick<RecordedResults, 'record' | 'run' | 'manifest'>,
+  ) {
     this.#peer = peer;
     this.job = job;
     this.spec = job.spec;
@@ -66,7 +70,7 @@ export class RecordedResults {
   }
 
   /** Loads a job's results; null for a job of another machine. */
-  static async of(peer: ResultsPeer, job: MutableJob): Promise<RecordedResults | null> {
+  static async of(peer: ResultLookupDependencies, job: MutableJob): Promise<RecordedResults | null> {
     const record = job.submitter === peer.self ? await peer.submissions.read(job.manifest) : null;
     if (record === null) return null;
     const manifest = await peer.manifests.read(job.manifest);
@@ -92,9 +96,9 @@ export class RecordedResults {
     const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
-    const taskFolder = await delivery.ownFolder({ ...job, record }, { index: task.index, failed });
+    const taskFolder = await delivery.taskSubfolder({ ...job, record }, { index: task.index, failed });
     return withAppendMarks(
-      placedResults(this, task.index, taskFolder, await spellingOf(this).ofEntries(entries)),
+      placedResults(this, task.index, taskFolder, await spellingOf(this).spellEntries(entries)),
       record,
     );
   }
@@ -104,9 +108,12 @@ export class RecordedResults {
  * Finds the current file of a result, under the name that its task gave it; null if it was deleted. An edited result
  * still counts, but a file that predates the job does not. Throws a FailureError if its folder cannot be read.
  */
-export async function locateResult({ store, ledger }: ResultsPeer, result: TaskResult): Promise<SelectedFile | null> {
+export async function locateResult(
+  { store, ledger }: ResultLookupDependencies,
+  result: TaskResult,
+): Promise<SelectedFile | null> {
   const { run, entry } = result;
-  const candidates = [...otherNamesOf(result), entry.path].map((name) => join(run.folder, name));
+  const candidates = [...conflictNamesOf(result), entry.path].map((name) => join(run.folder, name));
   const stats = await statEach(store.statReader, candidates);
   const files = candidates.flatMap((path, index) =>
     stats[index]?.type === 'file' ? toSelectedFile(entry.path, path, stats[index]) : [],
@@ -115,7 +122,7 @@ export async function locateResult({ store, ledger }: ResultsPeer, result: TaskR
   if (intact !== undefined) return intact;
 
   // A renamed result has its job's number in its name, but a job of an earlier swarm may have had the same number.
-  const renamed = await ledger.files.at(
+  const renamed = await ledger.files.resultsAt(
     files.flatMap(({ absolute }) => (absolute === targetOf(result) ? [] : absolute)),
   );
   for (const file of files) {

@@ -5,9 +5,9 @@
 import { join } from 'node:path';
 import type { Run } from '../../../../formats/ledger.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { otherNamesOf } from '../../../files/ledger/placed-files.ts';
+import { conflictNamesOf } from '../../../files/ledger/placed-files.ts';
 import { isUnmodifiedResult, targetOf, type PlacedResult } from '../../../files/ledger/runs.ts';
-import type { ResultsPeer } from './recorded-results.ts';
+import type { ResultLookupDependencies } from './recorded-results.ts';
 
 /** The suffix added to a result's name when that name is already taken. */
 const renameSuffix = / \(from (?:job \d+|task \d+\.\d+)(?:, \d+)?\)(?=(?:\.[^./\\]*)?$)/;
@@ -24,12 +24,12 @@ export class ResultIndex {
   readonly #byPath = new Map<string, readonly PlacedResult[]>();
 
   static async of(
-    { ledger }: Pick<ResultsPeer, 'ledger'>,
+    { ledger }: Pick<ResultLookupDependencies, 'ledger'>,
     files: readonly SelectedFile[],
     isWanted: (run: Run) => boolean,
   ): Promise<ResultIndex> {
     const index = new ResultIndex();
-    const found = await ledger.files.at(files.flatMap(namesOf));
+    const found = await ledger.files.resultsAt(files.flatMap(namesOf));
     for (const file of files) {
       const results = namesOf(file).flatMap((name) => found.get(name) ?? []);
       if (results.length > 0)
@@ -78,16 +78,16 @@ export class ResultIndex {
  * The name alone does not tell, because the newest result may have been renamed too.
  */
 export async function findSuperseded(
-  { ledger }: Pick<ResultsPeer, 'ledger'>,
+  { ledger }: Pick<ResultLookupDependencies, 'ledger'>,
   files: readonly SelectedFile[],
 ): Promise<ReadonlySet<SelectedFile>> {
   const renamedFiles = files.filter(({ absolute }) => renameSuffix.test(absolute));
   if (renamedFiles.length === 0) return new Set();
-  const found = await ledger.files.at(renamedFiles.flatMap(namesOf));
+  const found = await ledger.files.resultsAt(renamedFiles.flatMap(namesOf));
   const rivalsOf = ({ absolute }: SelectedFile) => found.get(withoutRenameSuffix(absolute)) ?? [];
   const otherPaths = (result: PlacedResult): string[] =>
-    otherNamesOf(result).map((name) => join(result.run.folder, name));
-  const renamed = await ledger.files.at(renamedFiles.flatMap(rivalsOf).flatMap(otherPaths));
+    conflictNamesOf(result).map((name) => join(result.run.folder, name));
+  const renamed = await ledger.files.resultsAt(renamedFiles.flatMap(rivalsOf).flatMap(otherPaths));
   const hasOwnName = (result: PlacedResult): boolean =>
     !otherPaths(result).some((path) => renamed.get(path)?.[0]?.run.id === result.run.id);
   const isSuperseded = (file: SelectedFile): boolean => {

@@ -18,7 +18,7 @@ import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { withUniqueNames } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { findSuperseded, ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import { isUpdatedInPlace, withheldRemark } from './exclude-earlier-results.ts';
 import { gatheredFiles } from './gather-results.ts';
@@ -30,7 +30,7 @@ import { findUpstreamSteps, type UpstreamStep } from './upstream-steps.ts';
  * of earlier runs are dropped. Throws if a task would get an outdated file, or if no file is left to make tasks for.
  */
 export async function withCurrentInputs(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   submission: CheckedSubmission,
   plan: SubmissionPlan,
   { upstream, gathered }: { readonly upstream: readonly UpstreamStep[]; readonly gathered: readonly SelectedFile[] },
@@ -132,7 +132,10 @@ export async function withCurrentInputs(
 }
 
 /** Redirects the submission's list of lines or rows to the version that upstream steps produced in this run. */
-export async function withCurrentList(peer: ResultsPeer, submission: CheckedSubmission): Promise<CheckedSubmission> {
+export async function withCurrentList(
+  peer: ResultLookupDependencies,
+  submission: CheckedSubmission,
+): Promise<CheckedSubmission> {
   const { list, cwd } = submission;
   const upstream = list === undefined ? [] : await findUpstreamSteps(peer, submission);
   if (list === undefined || upstream.length === 0) return submission;

@@ -6,7 +6,7 @@ import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 
 /**
@@ -14,7 +14,10 @@ import { ResultIndex } from '../record/result-index.ts';
  * nobody has edited it since. Such a file is the command's destination, and programs such as ffmpeg refuse to overwrite
  * one.
  */
-export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
+export async function withoutEarlierResults(
+  peer: ResultLookupDependencies,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> {
   if (plan.namedPaths.size === 0) return plan;
   const named = filesOfPlan({ ...plan, shared: plan.shared.filter(({ path }) => plan.namedPaths.has(path)) });
   const earlierResults = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);

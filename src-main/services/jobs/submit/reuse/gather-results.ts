@@ -11,7 +11,7 @@ import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isUnmodifiedResult, type TaskResult } from '../../../files/ledger/runs.ts';
 import { sortedNaturally } from '../../../files/paths/natural-order.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
 
 /**
@@ -19,7 +19,7 @@ import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
  * Throws `precondition-failed` unless all of them are there.
  */
 export async function gatheredFiles(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   upstream: readonly UpstreamStep[],
 ): Promise<readonly SelectedFile[]> {
   const steps: (readonly SelectedFile[])[] = [];
@@ -40,7 +40,7 @@ export async function gatheredFiles(
   );
 }
 
-async function filesOfStep(peer: ResultsPeer, step: UpstreamStep): Promise<readonly SelectedFile[]> {
+async function filesOfStep(peer: ResultLookupDependencies, step: UpstreamStep): Promise<readonly SelectedFile[]> {
   if (step.job !== undefined) requireSucceeded(peer, step.job);
   const { files, producers, forgotten } = await step.results();
   const id = step.job ?? producers[0]?.run.job ?? '';
@@ -55,7 +55,7 @@ async function filesOfStep(peer: ResultsPeer, step: UpstreamStep): Promise<reado
   return sortedNaturally(byName.keys()).flatMap((name) => byName.get(name) ?? []);
 }
 
-function requireSucceeded(peer: ResultsPeer, id: number): void {
+function requireSucceeded(peer: ResultLookupDependencies, id: number): void {
   const job = peer.replica.state().tasks.job(jobId(id));
   if (job === null || job.submitter !== peer.self)
     throw failureError('precondition-failed', msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
@@ -68,7 +68,7 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
     );
 }
 
-function throwResultsPending(peer: ResultsPeer, id: number): never {
+function throwResultsPending(peer: ResultLookupDependencies, id: number): never {
   requireFetched(peer, id);
   throw failureError('precondition-failed', msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
 }
@@ -87,7 +87,7 @@ export function throwResultGone({ entry, run }: TaskResult): never {
 
 /** The files for `{results}`: without the logs that the steps have appended to, unless there are no others. */
 export async function withoutSharedLogs(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   upstream: readonly UpstreamStep[],
   files: readonly SelectedFile[],
 ): Promise<readonly SelectedFile[]> {
@@ -110,9 +110,9 @@ export async function withoutSharedLogs(
 
 /** Null once the result's job has left the log. */
 export async function submissionRecordOf(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   { run }: TaskResult,
-): ReturnType<ResultsPeer['submissions']['read']> {
+): ReturnType<ResultLookupDependencies['submissions']['read']> {
   const job = peer.replica.state().tasks.job(jobId(run.job));
   return job && peer.submissions.read(job.manifest);
 }

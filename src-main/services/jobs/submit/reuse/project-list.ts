@@ -8,7 +8,7 @@ import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-w
 import { identityOf } from '../../../files/ledger/runs.ts';
 import { withFiles } from '../plan/planned-files.ts';
 import { type SubmissionPlan, filesOfItem } from '../plan/submission-plan.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 import type { UpstreamStep } from './upstream-steps.ts';
 
@@ -33,7 +33,7 @@ function beyondLimits(files: readonly SelectedFile[]): readonly SelectedFile[] {
 }
 
 export async function withProjectList(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   plan: SubmissionPlan,
   upstream: readonly UpstreamStep[],
 ): Promise<SubmissionPlan> {

@@ -36,14 +36,14 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import { inputDifferences, withFiles } from '../plan/planned-files.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import type { JobRecorder } from '../record/job-recorder.ts';
-import { locateResult, type ResultsPeer } from '../record/recorded-results.ts';
+import { locateResult, type ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 import { composed, decomposed } from '../../../../os/composed-names.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;
 
-export interface UpToDateDependencies extends ResultsPeer {
+export interface UpToDateDependencies extends ResultLookupDependencies {
   readonly recorder: Pick<JobRecorder, 'catchUp'>;
 }
 
@@ -113,7 +113,7 @@ const skippedRemark = (skippedCount: number): Text =>
 class UpToDateCheck {
   /** The rows that the outdated tasks have appended before, by position. */
   readonly appendedBy = new Map<number, AppendedTexts>();
-  readonly #peer: ResultsPeer;
+  readonly #peer: ResultLookupDependencies;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
   #plannedArgvHashes: ReadonlySet<string> | undefined;
@@ -121,7 +121,7 @@ class UpToDateCheck {
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
   readonly #isSharedUnchanged = new Map<string | undefined, Promise<boolean>>();
 
-  constructor(peer: ResultsPeer, plan: SubmissionPlan, work: Work) {
+  constructor(peer: ResultLookupDependencies, plan: SubmissionPlan, work: Work) {
     this.#peer = peer;
     this.#plan = plan;
     this.#work = work;

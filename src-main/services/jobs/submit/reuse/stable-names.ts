@@ -7,14 +7,14 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { uniqueNamesOf } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { workOf } from './skip-up-to-date.ts';
 
 /**
  * The planning step that keeps `{unique}` stable across the jobs of one command. A file keeps the name that its earlier
  * result has, and avoids the name of another file's result, even if that other file has been deleted.
  */
-export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
+export async function withStableNames(peer: ResultLookupDependencies, plan: SubmissionPlan): Promise<SubmissionPlan> {
   const { spec } = plan;
   const outputs = spec.outputs.filter((output) => output.includes('{unique}'));
   const used = placeholdersIn(spec.argv);
@@ -56,7 +56,7 @@ export async function withStableNames(peer: ResultsPeer, plan: SubmissionPlan): 
 type Owners = ReadonlyMap<string, string>;
 
 /** The results that this command's jobs have yet to deliver. */
-async function expectedOwners(peer: ResultsPeer, work: Work): Promise<Owners> {
+async function expectedOwners(peer: ResultLookupDependencies, work: Work): Promise<Owners> {
   const owners = new Map<string, string>();
   for (const { id, submitter, spec, manifest, endedAt } of peer.replica.state().tasks.jobs()) {
     if (submitter !== peer.self || identityOf(spec).command !== work.command) continue;
@@ -70,8 +70,12 @@ async function expectedOwners(peer: ResultsPeer, work: Work): Promise<Owners> {
 }
 
 /** The results that this command has delivered to these paths, and that still exist. */
-async function deliveredOwners({ ledger, store }: ResultsPeer, work: Work, paths: readonly string[]): Promise<Owners> {
-  const delivered = [...(await ledger.files.at(paths))].flatMap(([path, results]) => {
+async function deliveredOwners(
+  { ledger, store }: ResultLookupDependencies,
+  work: Work,
+  paths: readonly string[],
+): Promise<Owners> {
+  const delivered = [...(await ledger.files.resultsAt(paths))].flatMap(([path, results]) => {
     const argv = results.find(({ run }) => run.command === work.command && run.folder === work.folder)?.argv;
     return argv ? { path, argv } : [];
   });

@@ -7,7 +7,7 @@ import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { DoneTask } from '../../../files/ledger/done-tasks.ts';
 import { runIdOf, type TaskResult } from '../../../files/ledger/runs.ts';
 import { ExpectedOutputs } from '../record/expected-outputs.ts';
-import { locateResult, RecordedResults, type ResultsPeer } from '../record/recorded-results.ts';
+import { locateResult, RecordedResults, type ResultLookupDependencies } from '../record/recorded-results.ts';
 
 /** A job that made some of a step's results, or may still make them. */
 export interface Producer {
@@ -27,7 +27,7 @@ export interface StepResults {
 }
 
 /** Takes each set of tasks from the ledger, or else from its job in the log. */
-export async function readStepResults(peer: ResultsPeer, sets: ReusedTasks): Promise<StepResults> {
+export async function readStepResults(peer: ResultLookupDependencies, sets: ReusedTasks): Promise<StepResults> {
   const inLedger = await findInLedger(peer, sets);
   const done = [...inLedger.values()].flat();
   const results = done.flatMap(({ run, index, results: entries }): TaskResult[] =>
@@ -67,7 +67,7 @@ export async function readStepResults(peer: ResultsPeer, sets: ReusedTasks): Pro
 
 /** The sets of which the ledger has every task with its results. */
 async function findInLedger(
-  { ledger }: ResultsPeer,
+  { ledger }: ResultLookupDependencies,
   sets: ReusedTasks,
 ): Promise<ReadonlyMap<object, readonly DoneTask[]>> {
   const byRun = new Map(sets.map(({ run }) => [run, new Map<number, DoneTask>()]));

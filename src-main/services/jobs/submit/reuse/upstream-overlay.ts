@@ -14,7 +14,7 @@ import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { hasWildcard } from '../record/expected-outputs.ts';
 import { throwResultsForgotten, throwResultGone, submissionRecordOf } from './gather-results.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import type { Producer as StepProducer, StepResults } from './step-results.ts';
 import type { UpstreamStep } from './upstream-steps.ts';
@@ -46,7 +46,7 @@ export class UpstreamOverlay {
 
   /** `globs` are the absolute patterns by which the submission selects the files to be resolved. */
   static async of(
-    peer: ResultsPeer,
+    peer: ResultLookupDependencies,
     upstream: readonly UpstreamStep[],
     globs: readonly string[],
     selected: readonly SelectedFile[],
@@ -157,7 +157,7 @@ export class UpstreamOverlay {
     return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.run, run));
   }
 
-  async #add(peer: ResultsPeer, stepResult: StepResult): Promise<void> {
+  async #add(peer: ResultLookupDependencies, stepResult: StepResult): Promise<void> {
     const { result, file } = stepResult;
     const key = pathKey(targetOf(result));
     const previous = this.#byTarget.get(key);

@@ -9,7 +9,7 @@ import type { Job } from '../../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../../core/tasks/mutable-job.ts';
 import { parseJobSelector } from '../../../common/name-resolution.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
-import { RecordedResults, type ResultsPeer } from '../record/recorded-results.ts';
+import { RecordedResults, type ResultLookupDependencies } from '../record/recorded-results.ts';
 import { readStepResults, type StepResults } from './step-results.ts';
 
 type Link = Workflow['upstream'][number];
@@ -25,7 +25,7 @@ export interface UpstreamStep {
 
 /** The steps that a submission depends on, in dependency order. Throws for a selector that names no job. */
 export async function findUpstreamSteps(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   { workflow, gather = [], after = [] }: CheckedSubmission,
 ): Promise<readonly UpstreamStep[]> {
   const direct = workflow?.upstream ?? [
@@ -70,21 +70,24 @@ export async function findUpstreamSteps(
 }
 
 /** Throws `precondition-failed` while large results of a job are kept on their workers. */
-export function requireFetched({ delivery }: ResultsPeer, id: number): void {
+export function requireFetched({ delivery }: ResultLookupDependencies, id: number): void {
   if (delivery.stateOf(jobId(id))?.deferred === undefined) return;
   const message = msg('submit.resultsOnWorkers', { id });
   throw failureError('precondition-failed', message, msg('submit.fetchFirst', { id }));
 }
 
 /** Throws `bad-input` for a selector that names a task. */
-export function selectWholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>, selector: string): JobId {
+export function selectWholeJob(
+  { replica, self }: Pick<ResultLookupDependencies, 'replica' | 'self'>,
+  selector: string,
+): JobId {
   const { job, index } = parseJobSelector(replica.state(), self, selector, { orDeleted: true });
   if (index === null) return job;
   throw usageError(msg('submit.selectorIsTask', { selector }), msg('submit.followWholeJobs'));
 }
 
 /** How to find a job's results in the ledger, with those that it reused. The first piece stands for a split file. */
-export async function ledgerTasksOf(peer: ResultsPeer, job: MutableJob): Promise<ReusedTasks> {
+export async function ledgerTasksOf(peer: ResultLookupDependencies, job: MutableJob): Promise<ReusedTasks> {
   const recorded = job.submitter === peer.self ? await RecordedResults.of(peer, job) : null;
   if (recorded === null) return [{ job: job.id }];
   const { id, command, folder } = recorded.run;
@@ -98,7 +101,10 @@ export async function ledgerTasksOf(peer: ResultsPeer, job: MutableJob): Promise
 }
 
 /** The jobs that a job itself depended on, and the earlier tasks that it reused. */
-async function lineageOf(peer: ResultsPeer, job: Job): Promise<{ links: readonly Link[]; reused: ReusedTasks }> {
+async function lineageOf(
+  peer: ResultLookupDependencies,
+  job: Job,
+): Promise<{ links: readonly Link[]; reused: ReusedTasks }> {
   const { data } = lineageSchema.safeParse(await peer.submissions.readRequest(job.manifest));
   const followed = [
     ...(data?.gather ?? []).map(Number).filter(Number.isInteger),

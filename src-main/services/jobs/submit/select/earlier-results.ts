@@ -1,7 +1,7 @@
 import { basename, dirname, extname, join } from 'node:path';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 
 /**
@@ -9,7 +9,7 @@ import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
  * the file must have the name that this job gives the result of a file beside it, or be a result that this machine has delivered.
  */
 export async function findEarlierResults(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   files: readonly SelectedFile[],
   {
     skipResults: pattern,

@@ -21,7 +21,7 @@ export interface InputOptions extends ExclusionOptions {
   /** The submission's working directory, as an absolute path. */
   readonly cwd: string;
   /** Whether patterns may match nothing. */
-  readonly mayMiss?: boolean;
+  readonly allowsNoMatch?: boolean;
   /** Whether shared files that look like secrets are left out unless a pattern names them. */
   readonly withoutSecrets?: boolean;
 }
@@ -30,13 +30,20 @@ export interface InputOptions extends ExclusionOptions {
 export async function selectInputs(
   patterns: readonly string[],
   use: 'shared' | 'each',
-  { statReader, cwd, mayMiss = false, withoutSecrets = false, ...exclusions }: InputOptions,
+  { statReader, cwd, allowsNoMatch = false, withoutSecrets = false, ...exclusions }: InputOptions,
 ): Promise<FileSelection> {
   if (patterns.length === 0 && use === 'shared') return { entries: [], remarks: [] };
   const inputs = new InputPatterns(cwd, exclusions);
   const isShared = use === 'shared';
-  const options = { statReader, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: isShared, mayBeEmpty: isShared };
-  const { entries: all, remarks } = unwrapResult(await selectFiles(patterns, { ...options, mayMiss }));
+  const options = {
+    statReader,
+    cwd,
+    inputs,
+    filesMax: tasksPerJobMax,
+    includesFolderContents: isShared,
+    mayBeEmpty: isShared,
+  };
+  const { entries: all, remarks } = unwrapResult(await selectFiles(patterns, { ...options, allowsNoMatch }));
   const request = { cwd, patterns, literal: inputs.literal };
   const secrets = new Set(
     withoutSecrets && isShared

@@ -73,7 +73,7 @@ interface ResolvedSubmission {
 }
 
 /** Builds the complete plan of a submission. Nothing is stored. Throws a FailureError. */
-export async function planFor(
+export async function planJob(
   peer: SubmissionPlanDependencies,
   original: CheckedSubmission,
   messages: ClaimedMessages | null,

@@ -4,7 +4,7 @@ import { withEnvironment } from '../check/job-environment.ts';
 import { surveyPrograms } from '../check/program-survey.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../plan/task-values.ts';
-import { onVerifyingMachines } from '../plan/verification.ts';
+import { restrictToVerifyingMachines } from '../plan/verification.ts';
 import { chooseInputStorage, type InputStorage } from '../store/input-storage.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
@@ -25,7 +25,7 @@ export async function prepareJob(
   const { download = false, solveAgain: again = false, mayReadInPlace = false, verify, project } = original;
   const survey = await surveyPrograms(peer, planned, submission);
   const withPackages = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
-  const plan = verify === true ? await onVerifyingMachines(peer, withPackages, survey.missing) : withPackages;
+  const plan = verify === true ? await restrictToVerifyingMachines(peer, withPackages, survey.missing) : withPackages;
   const storage = await chooseInputStorage(
     peer,
     plan,

@@ -22,7 +22,7 @@ export type StartedJob = Pick<Job, 'id' | 'submitter' | 'spec' | 'taskCount' | '
  */
 export async function proposeJob(
   peer: SubmitDependencies,
-  { submission, signal, timeoutMs, numbered, recorded }: SubmitRequest,
+  { submission, signal, timeoutMs, onJobNumber, onStored }: SubmitRequest,
   stored: StoredJob,
 ): Promise<StartedJob> {
   const { plan, manifest } = stored;
@@ -35,22 +35,22 @@ export async function proposeJob(
   };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
   if (plan.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
-  await recorded?.(manifest, await tasksOfRun(plan, manifest));
+  await onStored?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
   const attended = plan.isFollowed ? true : undefined;
 
   let announcedId: JobId | undefined;
   const onNumber = async (id: JobId): Promise<void> => {
     announcedId = id;
-    await numbered?.(id);
+    await onJobNumber?.(id);
   };
   const proposed = await peer.jobs.submit(
-    { type: 'job-submitted', ...job, signature, attended, undelivered: peer.delivery.owedJobs() },
+    { type: 'job-submitted', ...job, signature, attended, undelivered: peer.delivery.jobsWithUndeliveredResults() },
     {
       signal,
       onNumber,
-      outlivesCaller: recorded !== undefined,
-      isWithdrawable: recorded === undefined,
+      outlivesCaller: onStored !== undefined,
+      isWithdrawable: onStored === undefined,
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     },
   );
@@ -63,7 +63,7 @@ export async function proposeJob(
   }
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw failureError('internal', msg('submit.noJobNumber'));
-  if (announcedId === undefined) await numbered?.(answer.job);
+  if (announcedId === undefined) await onJobNumber?.(answer.job);
   return { ...job, id: answer.job };
 }
 

@@ -12,7 +12,7 @@ import { pieceBytes } from '../../../../core/machine/limits.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import { planWarnings } from '../plan/plan-warnings.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { usesHandedFiles } from '../select/handed-files.ts';
 import type { StartedJob } from './propose-job.ts';
 import { releasePieces } from './release-pieces.ts';
@@ -44,7 +44,7 @@ export async function secureInputs(
 /** Returns a warning if the inputs have to stay where they are. */
 async function copyInputs(
   peer: SubmitDependencies,
-  { original, signal, recorded }: SubmitRequest,
+  { original, signal, onStored }: SubmitRequest,
   { plan, storage, reading }: StoredJob,
   started: StartedJob,
 ): Promise<readonly Text[]> {
@@ -60,7 +60,7 @@ async function copyInputs(
     (error: unknown) => {
       // The job goes on with the original files if an interrupted caller will find it again, or if the copy has failed
       // and the caller allows reading in place.
-      const mayContinue = signal.aborted ? recorded !== undefined : original.mayReadInPlace === true;
+      const mayContinue = signal.aborted ? onStored !== undefined : original.mayReadInPlace === true;
       if (!mayContinue) throw error;
       return [msg('submit.notCopied')];
     },
@@ -76,7 +76,7 @@ async function advertiseInputs({ manifests, exchange }: SubmitDependencies, mani
 
 /** A submission that fails must leave no job running. Returns the error to report. */
 async function cancelUncopied(
-  peer: ResultsPeer,
+  peer: ResultLookupDependencies,
   { id: job, manifest }: { readonly id: JobId; readonly manifest: ContentHash },
   cause: unknown,
 ): Promise<FailureError> {

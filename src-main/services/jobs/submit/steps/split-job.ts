@@ -74,7 +74,7 @@ async function cutFiles(
         traitsOf(spec).mayRepeat &&
         plan.resultsTo === undefined &&
         spec.stopAfter === undefined,
-      mayPlan:
+      mayPlanPlacement:
         isSupported &&
         spec.policy === 'fastest' &&
         spec.assign !== 'decentralized' &&

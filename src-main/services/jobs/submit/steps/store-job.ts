@@ -27,12 +27,12 @@ export interface StoredJob extends PreparedJob, Pick<SplitJob, 'open' | 'remarks
  */
 export async function storeJob(
   peer: SubmitDependencies,
-  { original, reusable, signal, hold, readings, destination, numbered, recorded }: SubmitRequest,
+  { original, reusable, signal, hold, readProgress, destination, onJobNumber, onStored }: SubmitRequest,
   { plan, storage, outlook, open, remarks }: SplitJob,
 ): Promise<StoredJob> {
   using cleanup = new DisposableStack();
   const unstableFiles = new Set<string>();
-  const { progress } = cleanup.use(readings.follow(original.ticket, plan.inputBytes));
+  const { progress } = cleanup.use(readProgress.follow(original.ticket, plan.inputBytes));
   const reading = {
     signal,
     progress,
@@ -44,7 +44,7 @@ export async function storeJob(
   const copy = copyPolicyOf(storage, original.mayReadInPlace === true);
   const isCut = open.length > 0;
   const startsWhileReading = isCut || storage.taskFiles === 'copy-meanwhile';
-  const isUnannounced = startsWhileReading && numbered === undefined && recorded === undefined;
+  const isUnannounced = startsWhileReading && onJobNumber === undefined && onStored === undefined;
   const manifest = await storeSubmission(peer, plan, reusable, {
     ...reading,
     hold,

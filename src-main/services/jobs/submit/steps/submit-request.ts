@@ -30,14 +30,14 @@ export interface SubmitOptions extends ProposeOptions {
    */
   readonly destination?: Destination | undefined;
   readonly signal: AbortSignal;
-  readonly readings: InputReadProgress;
+  readonly readProgress: InputReadProgress;
   /** Called with the job's number before it is proposed, or afterwards if the log chooses the number. */
-  readonly numbered?: ((job: JobId) => Promise<void>) | undefined;
+  readonly onJobNumber?: ((job: JobId) => Promise<void>) | undefined;
   /**
    * Called once the submission is stored. The job is not proposed until the returned promise resolves. Such a caller finds
    * its job again after a restart, so `signal` does not cancel a job that has started. `tasks` finds the job's results after it has left the log.
    */
-  readonly recorded?: (manifest: ContentHash, tasks: ReusedTasks) => Promise<void>;
+  readonly onStored?: (manifest: ContentHash, tasks: ReusedTasks) => Promise<void>;
 }
 
 export interface SubmitDependencies

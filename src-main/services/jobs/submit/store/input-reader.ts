@@ -21,11 +21,11 @@ import { EarliestTimer } from '../../../common/earliest-timer.ts';
 import {
   findSource,
   findUnchangedSource,
-  firstAbsent,
+  firstUnavailable,
   referenceSource,
   UnreadableInputError,
 } from '../../../files/inputs/source-files.ts';
-import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
+import { signPart, type JobWithParts } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
 import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
@@ -51,16 +51,16 @@ export interface InputReaderOptions {
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
   readonly pieces: Pick<Pieces, 'extract'>;
-  readonly absent: Pick<AbsentInputs, 'holdJob'>;
+  readonly absentInputs: Pick<AbsentInputs, 'holdJob'>;
   readonly clock: Clock;
   /** Whether the disk has space for so many more bytes. */
-  readonly takes: (bytes: number) => Promise<boolean>;
+  readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
 
 /** A task's index, or null for the shared inputs. */
 type PartIndex = number | null;
 
-interface OpenJob extends PartedJob {
+interface OpenJob extends JobWithParts {
   sources: Promise<JobSources | undefined>;
   readonly stop: AbortController;
   /** The files read so far by path, so that all tasks get the same version of a file. */
@@ -104,7 +104,7 @@ export class InputReader {
 
   /** Whether the disk has space for `bytes` besides the copies in progress. */
   hasRoomFor(bytes: number): Promise<boolean> {
-    return this.#options.takes([...this.#jobs.values()].reduce((sum, job) => sum + job.bytesToCopy, bytes));
+    return this.#options.hasSpaceFor([...this.#jobs.values()].reduce((sum, job) => sum + job.bytesToCopy, bytes));
   }
 
   /** Undefined if all of the job's inputs were copied before it was submitted. */
@@ -131,7 +131,7 @@ export class InputReader {
   }
 
   /** Makes inputs ready to be fetched, and returns their part. Throws an UnreadableInputError if the files are to blame. */
-  async read(job: PartedJob, task: PartIndex): Promise<SignedPart | null> {
+  async read(job: JobWithParts, task: PartIndex): Promise<SignedPart | null> {
     const { isCut = false, isPredicted = false } = (await this.#open(job).sources) ?? {};
     if (task === null || !(isCut || isPredicted)) return this.#read(job, task);
 
@@ -157,8 +157,8 @@ export class InputReader {
     return tasks?.get(task);
   }
 
-  async #read(partedJob: PartedJob, task: PartIndex): Promise<SignedPart | null> {
-    const { store, clock, absent } = this.#options;
+  async #read(partedJob: JobWithParts, task: PartIndex): Promise<SignedPart | null> {
+    const { store, clock, absentInputs } = this.#options;
     const job = this.#open(partedJob);
     const pin = store.hold();
     const reading = this.#reads.run(job.manifest, () => this.#readPart(job, task, pin));
@@ -174,10 +174,10 @@ export class InputReader {
       pin.release();
       if (job.stop.signal.aborted) return null;
       if (!(error instanceof FailureError)) throw error;
-      const missing = await firstAbsent(await sourcesFor(job, task), store.statReader);
+      const missing = await firstUnavailable(await sourcesFor(job, task), store.statReader);
       if (missing === null)
         throw error instanceof UnreadableInputError ? error : new UnreadableInputError(error.failure.message, false);
-      throw await absent.holdJob(job, { task, source: missing });
+      throw await absentInputs.holdJob(job, { task, source: missing });
     } finally {
       this.#urgentReads.delete(reading);
     }
@@ -185,7 +185,7 @@ export class InputReader {
 
   /** Resolves once all inputs are copied and recorded, or the job is cancelled. Throws a FailureError. */
   async copyAll(
-    partedJob: PartedJob,
+    partedJob: JobWithParts,
     { signal, ...copying }: Pick<StagingOptions, 'progress' | 'onUnstableFile'> & { readonly signal: AbortSignal },
   ): Promise<void> {
     const { store } = this.#options;
@@ -256,7 +256,7 @@ export class InputReader {
     signed: StagedFile | undefined,
     options: { readonly hold: BlobPin; readonly signal: AbortSignal },
   ): Promise<StagedFile> {
-    const { store, takes, pieces, clock } = this.#options;
+    const { store, hasSpaceFor, pieces, clock } = this.#options;
     const { piece } = source;
     const earlierVersion = signed ?? (piece === undefined ? job.versions.get(source.path) : undefined);
     options.signal.throwIfAborted();
@@ -269,7 +269,7 @@ export class InputReader {
     if (piece !== undefined && piece.type !== 'range') {
       // Waiting for space helps only while some task's inputs are pinned, since those will be released.
       const hasTaskPins = (): boolean => job.pins.size > (job.pins.has(null) ? 1 : 0);
-      while (hasTaskPins() && !(await takes(freeSpacePerPiece * piece.bytes)))
+      while (hasTaskPins() && !(await hasSpaceFor(freeSpacePerPiece * piece.bytes)))
         await pause(clock, diskPollMs, options.signal);
       const file = await findUnchangedSource(source, store, options);
       const stored = await pieces
@@ -279,7 +279,9 @@ export class InputReader {
     }
 
     const readsInPlace =
-      earlierVersion !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)));
+      earlierVersion !== undefined ||
+      copy === 'never' ||
+      (copy === 'if-room' && !(await hasSpaceFor(2 * source.bytes)));
     if (readsInPlace) {
       const current =
         earlierVersion === undefined && piece === undefined ? await this.#withCurrentTime(job, source) : source;
@@ -322,7 +324,7 @@ export class InputReader {
     return { ...source, modifiedMs };
   }
 
-  #open({ id, submitter, manifest }: PartedJob): OpenJob {
+  #open({ id, submitter, manifest }: JobWithParts): OpenJob {
     const job = this.#jobs.get(manifest) ?? {
       id,
       submitter,

@@ -43,7 +43,7 @@ export async function chooseInputStorage(
   const unsupported = checkFeatureLevel(msg('feature.inputsInPlace'), levelOf.inputsInPlace, levels);
   const hasWorkspace = plan.workspace !== undefined;
   if (noCopy && unsupported !== null) throw new FailureError(unsupported);
-  if (noCopy) refuseTogether('--no-copy', { project: plan.spec.workdir !== undefined });
+  if (noCopy) refuseTogether('--no-copy', { '--project': plan.spec.workdir !== undefined });
   const isStdinInPlace = unsupported === null && !hasWorkspace && stdin?.type === 'file' && stdin.stays === true;
   const isLocal = ({ stored, path }: SelectedFile): boolean =>
     stored === undefined && !(isStdinInPlace && path === stdinStagingPath);

@@ -18,13 +18,13 @@ import { linkedInputs } from '../../../files/results/linked-inputs.ts';
 import { missingDiskOf, recordDisks } from '../check/missing-disks.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
-import type { ResultsPeer } from '../record/recorded-results.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
 import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
-  ResultsPeer & { readonly jobUploads: JobUploads; readonly followedFiles: FollowedFiles };
+  ResultLookupDependencies & { readonly jobUploads: JobUploads; readonly followedFiles: FollowedFiles };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
 const inlineResultListsTasksMin = 50;

@@ -93,7 +93,11 @@ export class OwnDhtRecords {
     if (!published.ok && (await this.#publishRemovals())) published = await this.#publish(name, record);
     if (published.ok) return record;
     this.#renewAfter(retryAfterMs);
-    throw new FailureError({ ...published.failure, code: 'unknown-outcome', hint: msg('messaging.recordWillBeRetried') });
+    throw new FailureError({
+      ...published.failure,
+      code: 'unknown-outcome',
+      hint: msg('messaging.recordWillBeRetried'),
+    });
   }
 
   /** `published` is false if no other machine has stored the removal yet. */

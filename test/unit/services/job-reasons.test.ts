@@ -41,7 +41,7 @@ const peerWith = (hints = {}) =>
     jobInfo: { sourceOf: none },
     etaEstimator: { format: () => '', endOf: none },
     transferProgress: { progressOf: none },
-    progress: { of: none },
+    progress: { progressOf: none },
     absentInputs: { reasonOf: none },
   }) as unknown as ExplainDependencies & JobViewDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));

@@ -89,7 +89,7 @@ function createScene() {
     jobInfo: { sourceOf: () => facts },
     etaEstimator: { format: () => '' },
     transferProgress: { progressOf: none },
-    progress: { of: none },
+    progress: { progressOf: none },
   } as unknown as StatusSources;
   return {
     log,

@@ -15,11 +15,11 @@ it('distinguishes a job that can never run from one that waits for an offline ma
   const ada = machine('ada', true, ['has no graphics card', 'has 8 of 32 GiB memory']);
   const ben = machine('ben', true, ['has no graphics card']);
   expect(english(unmetRequirementsAmong([ada, ben]))).toEqual({
-    words: 'no machine meets its requirements; ben comes closest, but has no graphics card',
+    reason: 'no machine meets its requirements; ben comes closest, but has no graphics card',
     isHopeless: true,
   });
   expect(english(unmetRequirementsAmong([ada, machine('cleo', false, [])]))).toEqual({
-    words: 'cleo meets its requirements but is offline',
+    reason: 'cleo meets its requirements but is offline',
     isHopeless: false,
   });
   expect(unmetRequirementsAmong([ada, machine('new', false, null)])).toMatchObject({ isHopeless: false });

@@ -15,7 +15,8 @@ export interface LanOptions extends Addressing {
  * A home network of Skein machines in network namespaces, with real mDNS. Check `whyNoLan()` first.
  *
  *     await using lan = await Lan.create();
- *     const [desk, laptop] = [await lan.add('desk'), await lan.add('laptop')];
+ *     const desk = await lan.add('desk');
+ *     const laptop = await lan.add('laptop');
  *     laptop.host.firewall();
  *     await lan.formSwarm();
  *     await desk.cli(['run', '--on', 'laptop', '--', 'true']);

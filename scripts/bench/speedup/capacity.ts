@@ -19,7 +19,8 @@ export const defaultSlots = (inside: readonly string[]): Promise<number> =>
  */
 export async function measureSpeeds(machines: readonly (readonly string[])[]): Promise<number[]> {
   const script = `
-    const [before, until] = [process.cpuUsage(), Date.now() + 2000];
+    const before = process.cpuUsage();
+    const until = Date.now() + 2000;
     while (Date.now() < until);
     const { user, system } = process.cpuUsage(before);
     console.log(String(user + system));`;
@@ -38,7 +39,8 @@ export async function measureLink(from: Host, to: Host): Promise<number> {
   const receive = `
     const connect = () => net.connect(5201, '${from.address}', function () {
       setTimeout(() => {
-        const [bytes, ms] = [this.bytesRead, performance.now()];
+        const bytes = this.bytesRead;
+        const ms = performance.now();
         setTimeout(() => {
           console.log(String(Math.round((1000 * (this.bytesRead - bytes)) / (performance.now() - ms))));
           this.destroy();

@@ -42,8 +42,8 @@ export const lockJobMutants: readonly Mutant[] = [
     ...inPlanner,
     name: 'lock-job-waits-add-up',
     fault: 'each job without a free slot delays the others again',
-    original: 'timers.fullSince ?? now);\n  if',
-    mutated: 'now);\n  if',
+    original: 'Math.min(timers.turnSince ?? now, timers.fullSince ?? now)',
+    mutated: 'Math.min(timers.turnSince ?? now, now)',
   },
   {
     ...inPlanner,

@@ -183,8 +183,8 @@ export const stateMutants: readonly Mutant[] = [
     name: 'delays-left-out-of-snapshot',
     fault: 'a delay is forgotten where a snapshot was restored',
     file: 'src-main/core/locks/lock-table.ts',
-    original: '...{ name, holders, delays, waiters, history },',
-    mutated: '...{ name, holders, delays: delays.slice(0, 0), waiters, history },',
+    original: '      delays,\n      waiters,\n      history,',
+    mutated: '      delays: delays.slice(0, 0),\n      waiters,\n      history,',
     seedsMax: 300,
   },
   {

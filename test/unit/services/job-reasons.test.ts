@@ -107,6 +107,6 @@ it('names no limit to the speed of a job whose tasks have not begun', () => {
     placement: () => ({ ...placement(), timeFor: () => log.job(1).submittedAt + 40_000 }),
   });
   expect(bottleneckOf(peer, log.job(1)).bottleneck).toBeDefined();
-  Object.assign(peer.taskActivities, { of: () => 'queued' });
+  Object.assign(peer.taskActivities, { activityOf: () => 'queued' });
   expect(bottleneckOf(peer, log.job(1))).toEqual({});
 });

@@ -130,7 +130,7 @@ describe('cmd /c', () => {
 
   it('refuses several lines, of which cmd would run only the first', async () => {
     const { code, output } = await swarm.onWin('--', 'cmd', '/c', 'echo one\necho two');
-    expect([code, output]).toEqual([126, expect.stringContaining('only the first line')]);
+    expect([code, output]).toEqual([125, expect.stringContaining('only the first line')]);
     expect(await succeed(swarm.onWin('--', 'cmd', '/c', 'echo one\n'))).toBe('one');
   });
 

@@ -105,11 +105,13 @@ export const levelOf = {
   releaseOneHolder: 38,
   reportFrames: 38,
 
-  // Skein 0.8, the next release. New capabilities go here.
+  // Skein 0.8
   /** Workspaces drop the ignored files that their submitter has changed or deleted, and can start afresh. */
   followedFiles: 39,
   /** A manifest's long list of shared inputs is stored in chunks. */
   chunkedFileLists: 39,
+
+  // The next release has level 40. New capabilities go here.
 } as const;
 
 /** What the machines at some level can do. */

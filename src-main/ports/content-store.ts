@@ -208,12 +208,12 @@ export interface ContentStore {
   placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>>;
   /**
    * Writes private files under their temporary names, and reads the blob only once. They need not be synced, and may be left
-   * behind on a failure. See `PlacingOptions` for `kept`.
+   * behind on a failure. See `PlacingOptions` for `retainedBlobs`.
    */
   extract(
     hash: ContentHash,
     files: readonly ExtractedFile[],
-    kept?: PlacingOptions['retainedBlobs'],
+    retainedBlobs?: PlacingOptions['retainedBlobs'],
   ): Promise<Result<null>>;
   /**
    * Reports that the files made from these blobs are in place and recorded, so the blobs will not be requested again
@@ -250,9 +250,13 @@ export interface ContentStore {
   age(hashes: Iterable<ContentHash>, byMs: number): Promise<void>;
   /**
    * Removes blobs until `bytes` are freed, least recently used first and useful ones last. Never removes needed or
-   * pinned blobs, or those that `mayGo` rejects. A blob unpinned while `kept` is running counts as pinned, because
-   * `kept` may have missed its record. Returns the bytes freed.
+   * pinned blobs, or those that `mayGo` rejects. A blob unpinned while `retainedBlobs` is running counts as pinned, because
+   * `retainedBlobs` may have missed its record. Returns the bytes freed.
    */
-  prune(bytes: number, kept: () => Promise<RetainedBlobs>, mayGo?: (blob: UnneededBlob) => boolean): Promise<number>;
+  prune(
+    bytes: number,
+    retainedBlobs: () => Promise<RetainedBlobs>,
+    mayGo?: (blob: UnneededBlob) => boolean,
+  ): Promise<number>;
   readonly bytes: number;
 }

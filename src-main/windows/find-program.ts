@@ -18,6 +18,13 @@ export const extensionOf = (file: string): string => extname(file).toLowerCase()
 /** Whether this is the folder of the aliases that start apps from the Microsoft Store. */
 export const isStoreAliasFolder = (folder: string): boolean => /WindowsApps[\\/]?$/i.test(folder);
 
+/** The folders of a Path. Windows ignores quotes and empty entries, such as the one after a final `;`. */
+export const splitWindowsPath = (path: string): readonly string[] =>
+  path
+    .replaceAll('"', '')
+    .split(';')
+    .filter((folder) => folder !== '');
+
 /** The file names that a program name can stand for, best first. */
 export function programFileNames(program: string, pathExt = directExtensions.join(';')): readonly string[] {
   const listed = pathExt.toLowerCase().split(';');
@@ -80,7 +87,9 @@ function findPosixShell(program: string, folders: readonly string[], env: Enviro
   const found = findFile(program, withoutWsl, env);
   if (found !== null) return found;
   const git = findFile('git', folders, env);
-  return git === null ? null : findFile(program, [join(dirname(git), '..', 'bin')], env);
+  if (git === null) return null;
+  const gitRoot = dirname(git).replace(/[\\/](cmd|mingw\d+[\\/]bin)$/i, '');
+  return findFile(program, [join(gitRoot, 'bin')], env);
 }
 
 function isSystemFolder(folder: string, env: Environment): boolean {

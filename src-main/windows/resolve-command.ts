@@ -1,12 +1,13 @@
 /** How a command is started on Windows, where Node itself finds and starts only `.exe` and `.com` files. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { delimiter, join, normalize, resolve } from 'node:path';
+import { join, normalize, resolve } from 'node:path';
 import { batchCommandLine, cmdCommandIndex, joinCmdCommand, refuseWindowsCommand } from './cmd-quoting.ts';
 import {
   batchExtensions,
   extensionOf,
   findCommand,
   nativeExtensions,
+  splitWindowsPath,
   variable,
   type Environment,
 } from './find-program.ts';
@@ -59,8 +60,8 @@ function concatenate(args: readonly string[]): SpawnArguments {
 const systemCmd = (): string => join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'cmd.exe');
 
 function pathFolders(env: Environment, cwd: string): readonly string[] {
-  const folders = (variable(env, 'PATH') ?? process.env['PATH'] ?? '').split(delimiter);
-  return folders.filter((folder) => folder !== '').map((folder) => resolve(cwd, folder.replaceAll('"', '')));
+  const folders = splitWindowsPath(variable(env, 'PATH') ?? process.env['PATH'] ?? '');
+  return folders.map((folder) => resolve(cwd, folder));
 }
 
 /** Returns the spawn arguments for a directly runnable file; null if it needs an interpreter. */

@@ -38,12 +38,14 @@ const dialects = {
 /** These take the rest of the line as their script, also where no shell starts them. */
 const windowsScript = /^(?:cmd(?:\.exe)? \/c|(?:powershell|pwsh)(?:\.exe)?(?: -\w+)* -c(?:ommand)?) /i;
 
-/**
- * Whether a line has an apostrophe that Windows passes on to the program, as in `print('hi')` or `O'Brien.txt`. Those
- * around a whole argument are taken as quotes, as in PowerShell.
- */
-const hasLiteralApostrophe = (line: string): boolean =>
-  line.replace(/"[^"]*"|(?<=^|[\s=])'[^']*'(?=\s|$)/g, '').includes("'");
+const doubleQuoted = /"[^"]*"/g;
+/** A whole argument or a flag's value in apostrophes, which quote it as in PowerShell. `quoteShellArgument` writes these too. */
+const singleQuotedArgument = /(?<=^|\s|\s-[\w-]+=)'[^']*'(?:\\''[^']*')*(?=\s|$)/;
+const quotedOrApostrophe = new RegExp(`${doubleQuoted.source}|${singleQuotedArgument.source}|\\\\?'`, 'g');
+
+/** Windows passes every other apostrophe on to the program, as in `print('hi')` or `O'Brien.txt`. */
+const protectApostrophes = (line: string): string =>
+  line.replace(quotedOrApostrophe, (text) => (text === "'" ? `"'"` : text));
 
 const backslashesIn = (text: string): number => text.split('\\').length;
 
@@ -58,32 +60,37 @@ export function shellOf(line: string, isWindows: boolean): Shell {
   const bare = line.trim().replace(quoted, (text) => (inQuotes.test(text) ? '|' : '-'));
   if (isWindows && windowsScript.test(bare)) return 'none';
   const needsShell = syntax.some((pattern) => pattern.test(bare));
-  return needsShell || (isWindows && losesTextWhenSplit(line)) ? shell : 'none';
+  return needsShell || (isWindows && losesBackslashWhenSplit(line)) ? shell : 'none';
 }
 
-/** Splitting follows POSIX, where backslashes and apostrophes quote. On Windows they are ordinary characters. */
-function losesTextWhenSplit(line: string): boolean {
-  if (hasLiteralApostrophe(line)) return true;
+/** Windows has no escape with a backslash, so a line is plain only if splitting it loses none. */
+function losesBackslashWhenSplit(line: string): boolean {
   if (!line.includes('\\')) return false;
-  const words = splitCommandLine(line);
+  const words = splitCommandLine(protectApostrophes(line));
   return !words.ok || backslashesIn(words.argv.join()) < backslashesIn(line);
 }
 
-export function argvOf(line: string, shell: Shell): ArgvResult {
+export function argvOf(line: string, shell: Shell, isWindows = false): ArgvResult {
   const text = line.trim();
   if (shell !== 'none' && text !== '') return { ok: true, argv: [...shells[shell], text] };
-  const start = windowsScript.exec(text)?.[0];
-  if (start === undefined || !needsItsApostrophes(start, text.slice(start.length))) return splitCommandLine(line);
-  return { ok: true, argv: [...start.trim().split(' '), text.slice(start.length)] };
+  if (!isWindows) return splitCommandLine(line);
+
+  const start = windowsScript.exec(text)?.[0] ?? '';
+  const script = text.slice(start.length);
+  if (start !== '' && mustStayWhole(start, script)) return { ok: true, argv: [...start.trim().split(' '), script] };
+  return splitCommandLine(protectApostrophes(line));
 }
 
-/** Whether the script after `cmd /c` or `powershell -c` must be passed on as it was typed. */
-function needsItsApostrophes(start: string, script: string): boolean {
+/** Whether the script after `cmd /c` or `powershell -c` would change its meaning if it were split into arguments. */
+function mustStayWhole(start: string, script: string): boolean {
   const words = splitCommandLine(script);
   const isQuotedAsWhole = /^\s*['"]/.test(script) && words.ok && words.argv.length === 1;
-  if (isQuotedAsWhole) return false;
-  // PowerShell joins its arguments and parses them again, so it needs every apostrophe.
-  return /^cmd/i.test(start) ? hasLiteralApostrophe(script) : script.includes("'");
+  const hasPosixQuoting = script.includes(`'\\''`);
+  if (isQuotedAsWhole || hasPosixQuoting) return false;
+  const unquoted = script.replace(doubleQuoted, '');
+  // PowerShell joins its arguments and parses them again, so it needs its quotes.
+  const isPowerShell = !/^cmd/i.test(start);
+  return unquoted.includes('\n') || (isPowerShell && unquoted.includes("'"));
 }
 
 /** Whether a line starts a process with `&` and does not wait for it. A task's processes end with the task. */

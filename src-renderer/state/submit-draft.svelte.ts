@@ -113,7 +113,7 @@ export class SubmitDraft {
   history: readonly string[] = [];
 
   readonly shell = $derived(this.chosenShell ?? shellOf(this.command, this.isForWindows));
-  readonly argv = $derived(argvOf(this.command, this.shell));
+  readonly argv = $derived(argvOf(this.command, this.shell, this.isForWindows));
   readonly problems = $derived.by(() => findProblems(this));
   readonly submission = $derived.by(() => toSubmission(this));
   readonly plan = $derived.by(() => toSchedule(this));

@@ -188,7 +188,7 @@ class FileContentStore implements ContentStore {
       references: this.#references,
       pathOf: async (hash) => (await this.pathOf(hash)) ?? departures.pathOf(hash),
       isVerified: (hash) => this.#verified.has(hash),
-      exportByLink: (file, to, kept) => this.#exportByLink(file, to, kept),
+      exportByLink: (file, to, retainedBlobs) => this.#exportByLink(file, to, retainedBlobs),
     });
     this.#dir = dir;
     this.#bytes = bytes;
@@ -351,21 +351,21 @@ class FileContentStore implements ContentStore {
   extract(
     hash: ContentHash,
     files: readonly ExtractedFile[],
-    kept?: PlacingOptions['retainedBlobs'],
+    retainedBlobs?: PlacingOptions['retainedBlobs'],
   ): Promise<Result<null>> {
-    return this.#output.extract(hash, files, kept);
+    return this.#output.extract(hash, files, retainedBlobs);
   }
 
   /** Moves a blob that is no longer needed to `to` by hard link. Returns false if the blob must be copied instead. */
   async #exportByLink(
     { hash, bytes }: StoredBlob,
     to: string,
-    kept: PlacingOptions['retainedBlobs'],
+    retainedBlobs: PlacingOptions['retainedBlobs'],
   ): Promise<boolean> {
     // A blob not verified since the node started has to be read anyway, so it is copied.
-    if (kept === undefined || bytes < movedFileBytesMin || !this.#verified.has(hash)) return false;
+    if (retainedBlobs === undefined || bytes < movedFileBytesMin || !this.#verified.has(hash)) return false;
     return this.#holds.deferReleases(async () => {
-      const { needed, useful } = await kept();
+      const { needed, useful } = await retainedBlobs();
       if (needed.has(hash) || useful.has(hash)) return false;
       const gone = await this.#exports.begin(hash, to, () => !this.#holds.has(hash));
       if (gone) this.#removed({ hash, bytes });
@@ -430,11 +430,11 @@ class FileContentStore implements ContentStore {
     for (const hash of new Set(hashes)) await utimes(this.#blobPath(hash), used, used).catch(() => undefined);
   }
 
-  async prune(bytes: number, kept: () => Promise<RetainedBlobs>, canEvict?: EvictionFilter): Promise<number> {
+  async prune(bytes: number, retainedBlobs: () => Promise<RetainedBlobs>, canEvict?: EvictionFilter): Promise<number> {
     // One at a time: while sweeps overlap, no hold is ever released.
     const pruning = this.#pruned.then(() =>
       this.#holds.deferReleases(async () =>
-        this.#sweep(bytes, await listEvictable(this.#dir, await kept(), canEvict), canEvict),
+        this.#sweep(bytes, await listEvictable(this.#dir, await retainedBlobs(), canEvict), canEvict),
       ),
     );
     this.#pruned = pruning.catch(() => undefined);
@@ -538,7 +538,7 @@ class FileContentStore implements ContentStore {
       to,
       digests: digests === null ? null : { path: `${to}${digestsEnding}`, bytes: digests },
     } as const;
-    const kept = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
+    const retainedBlobs = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
       const replaced = await this.#pool.run(order);
       this.#bytes += bytes - replaced;
       if (bytes <= pieceBytes) return;
@@ -546,9 +546,9 @@ class FileContentStore implements ContentStore {
       this.#verified.add(hash);
       this.#large.set(hash, bytes);
     });
-    const settled = kept.catch(() => undefined);
+    const settled = retainedBlobs.catch(() => undefined);
     this.#commits.set(hash, settled);
-    await kept.finally(() => {
+    await retainedBlobs.finally(() => {
       if (this.#commits.get(hash) === settled) this.#commits.delete(hash);
     });
   }

@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import type { ExecutableCheck, ExecutableResolver } from '../../ports/executable-lookup.ts';
-import { findCommand, needsSpecialSearch, programFileNames } from '../../windows/find-program.ts';
+import { findCommand, needsSpecialSearch, programFileNames, splitWindowsPath } from '../../windows/find-program.ts';
 import { isShimWithoutTool } from './mac-tool-shims.ts';
 import { usualFoldersOf, type UsualFolders } from './usual-folders.ts';
 
@@ -36,7 +36,7 @@ export const programPath = async (
 
 /** A program that is only in its usual folder is added to the end of the node's PATH, so that whatever starts it finds it. */
 async function foldersFor(program: string, path: string, patterns: UsualFolders): Promise<readonly string[]> {
-  const folders = path.split(delimiter);
+  const folders = process.platform === 'win32' ? splitWindowsPath(path) : path.split(delimiter);
   const usual = path === process.env['PATH'] ? await usualFoldersOf(patterns) : [];
   if (usual.length === 0 || (await find(program, folders, isExecutable)) !== null) return folders;
   const file = await find(program, usual, isExecutable);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import type { VersionQuery } from '../../ports/executable-version.ts';
 import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 import { lowerToolPriority } from './low-priority.ts';
-import { skipShims } from './mac-tool-shims.ts';
+import { skipShims, withoutInstallerDialog } from './mac-tool-shims.ts';
 
 /** The flags tried to get an executable's version. None of them can be mistaken for a file name. */
 const versionFlags = ['--version', '-version', '-V'];
@@ -30,7 +30,7 @@ export function parseVersionOutput(output: string): string | null {
 const runWithArgument = (program: string, argument: string, isKnown: boolean, isBackground: boolean): Promise<string> =>
   new Promise<string>((resolve) => {
     // Keep Windows from searching the working folder, which other users may be able to write to.
-    const env = { ...process.env, NoDefaultCurrentDirectoryInExePath: '1' };
+    const env = withoutInstallerDialog({ ...process.env, NoDefaultCurrentDirectoryInExePath: '1' });
     const { file, args, ...quoting } = resolveSpawnArguments([program, argument], tmpdir(), env);
     const executable = skipShims(file, process.env['PATH']);
     if (executable === null) return resolve('');

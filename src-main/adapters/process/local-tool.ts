@@ -4,7 +4,7 @@ import { fail, ok, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
 import { lowerToolPriority } from './low-priority.ts';
-import { skipShims } from './mac-tool-shims.ts';
+import { skipShims, withoutInstallerDialog } from './mac-tool-shims.ts';
 
 /** Enough for ffprobe's list of the packets of a video that lasts several days. */
 const maxBuffer = 256 * 1_024 * 1_024;
@@ -28,7 +28,7 @@ export const runTool: RunTool = (
     const [program = '', ...args] = typeof command === 'string' ? [command] : command;
     const options = {
       cwd,
-      env: { ...process.env, ...env },
+      env: withoutInstallerDialog({ ...process.env, ...env }),
       signal,
       maxBuffer,
       shell: typeof command === 'string',

@@ -3,12 +3,12 @@
  * tool. Where that is not installed, a shim fails, and may open an installer's dialog. Such a shim counts as absent.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 
-/** How long a toolkit that was not found is assumed to be absent still. */
-const absentForMs = 5_000;
-const locatorTimeoutMs = 5_000;
+/** While a toolkit is not found, its locator runs at most this often. It takes a few milliseconds. */
+const locateEveryMs = 5_000;
+const locatorTimeoutMs = 1_000;
 /** Shims have about 120 kB. */
 const shimBytesMax = 1_000_000;
 
@@ -19,7 +19,8 @@ class Toolkit {
   readonly #locator: readonly [program: string, ...args: string[]];
   readonly #mainTool: string;
   #folder: string | undefined;
-  #absentUntil = 0;
+  #locatedAt = -Infinity;
+  #hasLocatorAnswered = false;
 
   constructor(options: {
     marker: string;
@@ -38,16 +39,17 @@ class Toolkit {
 
   isAbsent(): boolean {
     if (this.#hasMainTool()) return false;
-    if (performance.now() < this.#absentUntil) return true;
+    if (performance.now() - this.#locatedAt >= locateEveryMs) this.#locate();
+    // Without an answer, the shim has to decide.
+    return this.#hasLocatorAnswered && !this.#hasMainTool();
+  }
 
+  #locate(): void {
     const [program, ...args] = this.#locator;
     const { error, status, stdout } = spawnSync(program, args, { encoding: 'utf8', timeout: locatorTimeoutMs });
-    // Without an answer, let the shim decide.
-    if (error !== undefined) return false;
     this.#folder = status === 0 ? stdout.trim() : undefined;
-    if (this.#hasMainTool()) return false;
-    this.#absentUntil = performance.now() + absentForMs;
-    return true;
+    this.#hasLocatorAnswered = error === undefined;
+    this.#locatedAt = performance.now();
   }
 
   #hasMainTool(): boolean {
@@ -99,16 +101,25 @@ function readToolkit(file: string): Toolkit | null {
 export function skipShims(program: string, path = ''): string | null {
   if (process.platform !== 'darwin') return program;
   const candidates = program.includes('/') ? [program] : path.split(delimiter).map((folder) => join(folder, program));
-  const [first, ...others] = candidates.filter((file) => isAbsolute(file) && existsSync(file));
+  const [first, ...others] = candidates.filter((file) => isAbsolute(file) && isExecutableFile(file));
   if (first === undefined || !isShimWithoutTool(first)) return program;
   return others.find((file) => !isShimWithoutTool(file)) ?? null;
+}
+
+function isExecutableFile(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 /**
  * Adds the variable that makes the developer tools' shims fail with a message instead of opening a dialog on the
  * owner's screen. It covers the shims that a script or another program starts.
  */
-export function withoutInstallerDialog(env: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function withoutInstallerDialog(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   if (process.platform !== 'darwin' || !developerTools.isAbsent()) return env;
   return { DEVELOPER_DIR: '/Library/Developer/CommandLineTools', ...env };
 }

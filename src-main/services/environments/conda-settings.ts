@@ -76,9 +76,10 @@ async function tlsOptions(verify: string): Promise<AgentOptions> {
 function proxyFor({ protocol, hostname }: URL, proxies: ReadonlyMap<string, string>): Record<string, string> {
   const { http_proxy, https_proxy, HTTPS_PROXY, all_proxy, ALL_PROXY, no_proxy, NO_PROXY } = process.env;
   const scheme = protocol.slice(0, -1);
-  const [named = (scheme === 'http' ? http_proxy : https_proxy || HTTPS_PROXY) || all_proxy || ALL_PROXY] = [
-    ...[`${scheme}://${hostname}`, scheme, `all://${hostname}`, 'all'],
-  ].flatMap((key) => proxies.get(key) ?? []);
+  const keys = [`${scheme}://${hostname}`, scheme, `all://${hostname}`, 'all'];
+  const fromSettings = keys.map((key) => proxies.get(key)).find((proxy) => proxy !== undefined);
+  const fromEnvironment = (scheme === 'http' ? http_proxy : https_proxy || HTTPS_PROXY) || all_proxy || ALL_PROXY;
+  const named = fromSettings ?? fromEnvironment;
   const exempt = (no_proxy || NO_PROXY || '').toLowerCase().match(/[^\s,.][^\s,]*/g) ?? [];
   if (!named || exempt.some((domain) => domain === '*' || `.${hostname}`.endsWith(`.${domain}`))) return {};
   const proxy = named.includes('://') ? named : `http://${named}`;

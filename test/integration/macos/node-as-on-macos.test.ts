@@ -163,21 +163,29 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
             has: await (await load('adapters/process/executable-search.ts')).hasProgram('${program}', PATH),
             version: await (await load('adapters/process/executable-version.ts')).queryVersion('${program}'),
             tool: (await (await load('adapters/process/local-tool.ts')).runTool(['${program}'], {})).failure?.code ?? 'ok',
+            hook: (await (await load('adapters/process/local-tool.ts')).runTool('${program}', {})).ok,
             task: await task('${program}'),
             script: await task('sh', '-c', '${program}'),
           }));`),
       );
-    const absent = { has: false, version: null, tool: 'not-found', task: 'ENOENT', script: 1 };
+    const absent = { has: false, version: null, tool: 'not-found', hook: false, task: 'ENOENT', script: 1 };
     expect(await ask('git')).toEqual(absent);
     expect(await ask('java')).toEqual(absent);
-    expect(await ask('git', 'later')).toEqual({ has: true, version: '2.51', tool: 'ok', task: 0, script: 1 });
+    expect(await ask('git', 'later')).toEqual({
+      has: true,
+      version: '2.51',
+      tool: 'ok',
+      hook: false,
+      task: 0,
+      script: 1,
+    });
     // An update of macOS leaves the folder without its tools.
     await sh(`echo ${disk}/later >~/developer-folder`);
     expect(await ask('git')).toEqual(absent);
     await sh('[ ! -e ~/shim-ran ]');
 
     await sh(`echo ${disk}/developer >~/developer-folder`);
-    expect(await ask('git')).toEqual({ has: true, version: '2.50', tool: 'ok', task: 0, script: 0 });
+    expect(await ask('git')).toEqual({ has: true, version: '2.50', tool: 'ok', hook: true, task: 0, script: 0 });
   });
 
   it('is found in its default home by the Python package', async () => {

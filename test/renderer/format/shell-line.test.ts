@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { argvOf, shellOf, startsBackground, wrappingShell } from '../../../src-renderer/format/shell-line.ts';
 
 test.each([
@@ -43,16 +44,21 @@ test.each([
 ])('%s needs no shell on Windows', (line) => expect(shellOf(line, true)).toBe('none'));
 
 test.each([
-  ["python -c print('hi')", ['cmd', '/c', "python -c print('hi')"]],
-  ["tool O'Brien.txt", ['cmd', '/c', "tool O'Brien.txt"]],
+  ["python -c print('hi')", ['python', '-c', "print('hi')"]],
+  ["python -c x='hi'", ['python', '-c', "x='hi'"]],
+  ["tool 'a b.txt' O'Brien.txt C:\\O'Neil\\a", ['tool', 'a b.txt', "O'Brien.txt", "C:\\O'Neil\\a"]],
   [`python -c "print('hi')"`, ['python', '-c', "print('hi')"]],
   ["python -c 'print(1)' --name='a b'", ['python', '-c', 'print(1)', '--name=a b']],
-  ["cmd /c python -c print('hi')", ['cmd', '/c', "python -c print('hi')"]],
+  ["cmd /c python -c print('hi')", ['cmd', '/c', 'python', '-c', "print('hi')"]],
+  ['cmd /c echo a\necho b', ['cmd', '/c', 'echo a\necho b']],
+  [`powershell -c "echo 'a'" x`, ['powershell', '-c', "echo 'a'", 'x']],
   ["cmd /c type 'a b.txt'", ['cmd', '/c', 'type', 'a b.txt']],
   ["powershell -c Get-Item 'a b.txt' | sort", ['powershell', '-c', "Get-Item 'a b.txt' | sort"]],
   ["powershell -c 'ls | sort'", ['powershell', '-c', 'ls | sort']],
-])('on Windows, %s keeps the apostrophes that its program needs', (line, argv) => {
-  expect(argvOf(line, shellOf(line, true))).toEqual({ ok: true, argv });
+])('on Windows, %s keeps the apostrophes and line breaks that its program needs', (line, argv) => {
+  expect(argvOf(line, shellOf(line, true), true)).toEqual({ ok: true, argv });
+  // The form shows a job that is edited again in this way.
+  expect(argvOf(quoteShellCommand(argv), 'none', true)).toEqual({ ok: true, argv });
 });
 
 test('a process that nothing waits for is pointed out', () => {

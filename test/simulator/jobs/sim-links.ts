@@ -79,7 +79,7 @@ export class SimLinks {
     const arrive = (length: number): void => {
       if (signal?.aborted === true) return;
       left -= length;
-      progress?.arrived(length);
+      progress?.onProgress(length);
       receiver.link.recordTraffic(priority());
       report();
       flow.acknowledge();

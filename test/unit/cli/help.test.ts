@@ -96,7 +96,7 @@ it.each([[[]], [['-h']], [['--json']]])('lists twelve commands and says how to s
   expect([code, err]).toEqual([0, '']);
   expect([...section(out, 'Get started'), ...section(out, 'Run jobs')]).toHaveLength(12);
   expect(overlongLines(out)).toEqual([]);
-  expect(out).toMatch(/Run “skein --help” for all \d+ commands\.\n$/);
+  expect(out).toMatch(/Run “skein --help” for all \d+ commands, and for options such as --json\.\n$/);
 });
 
 it.each([

@@ -27,7 +27,7 @@ describe('files on their way', () => {
     const job = jobId(7);
     const transfer = worker.track({ job, index: 3 }, 100 * mebibyte);
     for (let second = 1; second <= 3; second++) {
-      transfer.arrived(10 * mebibyte);
+      transfer.onProgress(10 * mebibyte);
       await clock.advance(1_000);
     }
     expect(submitter.progressOf(job, 3)).toEqual({

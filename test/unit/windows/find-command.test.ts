@@ -11,7 +11,16 @@ const git = ['Git/cmd/git.exe', 'Git/bin/sh.exe', 'Git/bin/bash.exe'];
 
 /** The path is as Windows and the installers order it. */
 function findOn(drive: string, program: string): string | null {
-  const path = ['Windows/System32', 'Windows', 'ImageMagick', 'Git/cmd', 'WindowsApps', 'Python', 'msys'];
+  const path = [
+    'Windows/System32',
+    'Windows',
+    'ImageMagick',
+    'Git/cmd',
+    'Git/mingw64/bin',
+    'WindowsApps',
+    'Python',
+    'msys',
+  ];
   const folders = path.map((folder) => join(drive, folder));
   return findCommand(program, folders, { SystemRoot: join(drive, 'WINDOWS') });
 }
@@ -37,6 +46,7 @@ it.each([
   ['bash', [...wsl, ...git], 'Git/bin/bash.exe'],
   ['bash.exe', [...wsl, ...git, 'msys/bash.exe'], 'msys/bash.exe'],
   ['sh', git, 'Git/bin/sh.exe'],
+  ['sh', ['Git/mingw64/bin/git.exe', 'Git/bin/sh.exe'], 'Git/bin/sh.exe'],
 ])('on Windows, %s with %j installed is %s', (program, installed, expected) => {
   const drive = driveWith(installed);
   const found = findOn(drive, program);

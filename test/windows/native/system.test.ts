@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { isOnBattery } from '../../../src-main/adapters/process/battery.ts';
 import { inhibitIdleSleep } from '../../../src-main/adapters/process/sleep-inhibitor.ts';
-import { programPath } from '../../../src-main/adapters/process/executable-search.ts';
+import { hasProgram, programPath } from '../../../src-main/adapters/process/executable-search.ts';
 import { win32 } from '../../../src-main/windows/win32.ts';
 import { testPrograms } from '../../programs-registry.ts';
 
@@ -39,4 +39,9 @@ it.each([
   const path = `${root}\\System32;${root}\\ImageMagick`;
   vi.stubEnv('SystemRoot', root).stubEnv('ProgramFiles', root).stubEnv('PATH', path);
   expect((await programPath(program, path, testPrograms.installationOf(program)?.folders)).file).toBe(join(root, file));
+});
+
+it('finds programs in a Path with quotes and a final semicolon, and no others', async () => {
+  const path = `"${dirname(process.execPath)}";`;
+  expect([await hasProgram('node', path), await hasProgram('nonesuch', path)]).toEqual([true, false]);
 });

@@ -36,7 +36,7 @@ interface BlobOutputOptions {
   pathOf(hash: ContentHash): Promise<string | null>;
   isVerified(hash: ContentHash): boolean;
   /** Moves a blob that is no longer needed. Returns false if it must be copied instead. */
-  exportByLink(blob: StoredBlob, to: string, kept: Kept): Promise<boolean>;
+  exportByLink(blob: StoredBlob, to: string, retainedBlobs: Kept): Promise<boolean>;
 }
 
 export class BlobOutput {
@@ -85,10 +85,10 @@ export class BlobOutput {
     }
   }
 
-  async extract(hash: ContentHash, files: readonly ExtractedFile[], kept: Kept): Promise<Result<null>> {
+  async extract(hash: ContentHash, files: readonly ExtractedFile[], retainedBlobs: Kept): Promise<Result<null>> {
     try {
       for (const { bytes, temporary } of files.filter((file) => file.bytes > pieceBytes)) {
-        const extracted = await this.#extractLarge({ hash, bytes }, temporary, kept);
+        const extracted = await this.#extractLarge({ hash, bytes }, temporary, retainedBlobs);
         if (!extracted.ok) return extracted;
       }
       const small = files.filter((file) => file.bytes <= pieceBytes);
@@ -108,7 +108,7 @@ export class BlobOutput {
   }
 
   /** The file is synced. Throws on disk errors. */
-  async #extractLarge(blob: StoredBlob, temporary: string, kept: Kept): Promise<Result<null>> {
+  async #extractLarge(blob: StoredBlob, temporary: string, retainedBlobs: Kept): Promise<Result<null>> {
     const { clone, workers, digestsEnding, references } = this.#options;
     const stored = (await this.#options.pathOf(blob.hash)) ?? references.get(blob.hash);
     if (stored === null) return absentBlob(blob.hash);
@@ -118,7 +118,7 @@ export class BlobOutput {
       await references.takeOut(stored, temporary);
       return ok(null);
     }
-    if (await this.#options.exportByLink(blob, temporary, kept)) return ok(null);
+    if (await this.#options.exportByLink(blob, temporary, retainedBlobs)) return ok(null);
     const isChecked = this.#options.isVerified(blob.hash);
     if (await copyBlobOut(stored, blob.hash, temporary, { clone, workers, digestsEnding, isChecked })) return ok(null);
     await removeFile(toFsPath(temporary));

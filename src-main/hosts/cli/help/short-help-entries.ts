@@ -41,7 +41,7 @@ export const flagSummaries: readonly FlagSummaries[] = [
       '--setup': 'install dependencies first, once per machine',
       '--output': 'return only these files; edited inputs replace yours',
       '--into': 'save the results in this folder',
-      '--apply': 'also replace, rename and delete your own files',
+      '--apply': 'repeat the tasks’ edits and deletions in your folder',
       '--overwrite': 'let results replace existing files',
       '--fresh': 'first delete the other machine’s copy of the project',
       '--on': 'run only on this machine; “all” runs on every one',
@@ -98,8 +98,8 @@ export const flagSummaries: readonly FlagSummaries[] = [
   {
     commands: ['daemon start', 'daemon run'],
     flags: {
-      '--port': 'port for other machines (at first 41731)',
-      '--session-ttl-ms': 'time offline until its locks and tasks are reassigned',
+      '--port': 'port for other machines (default: 41731)',
+      '--session-ttl-ms': 'lose locks and tasks after this long offline',
     },
   },
   {

@@ -36,7 +36,7 @@ function programSections(program: Command): string[] {
     exampleList(examplesOf(program)),
     [
       'Run “skein COMMAND -h” for a command’s examples and common options.',
-      `Run “skein --help” for all ${program.commands.length} commands.`,
+      `Run “skein --help” for all ${program.commands.length} commands, and for options such as --json.`,
     ].join('\n'),
   ];
 }

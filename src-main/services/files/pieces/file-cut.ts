@@ -85,7 +85,7 @@ export class FileCut {
 
   #earlyRelease(
     request: CutRequest,
-    turn: Promise<unknown>,
+    previousCut: Promise<unknown>,
     operationSignal: AbortSignal,
     onOutlined: (outline: Outline) => void,
   ): StoredRelease {
@@ -96,7 +96,7 @@ export class FileCut {
       outlined: (outline) => {
         this.#outline = outline;
         onOutlined(outline);
-        return turn;
+        return previousCut;
       },
       mayStore: (pieceIndex) => {
         if (taskOfPiece(pieceIndex, this.#outline?.firstPieceAt) < firstWaveTasks) return undefined;

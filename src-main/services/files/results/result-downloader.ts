@@ -199,7 +199,7 @@ export class ResultDownloader {
     const hashes = filesOf(files).map((file) => file.hash);
     const transfer = transferProgress.track(key, totalFileBytes(files));
     const onProgress = (bytes: number): void => {
-      transfer.arrived(bytes);
+      transfer.onProgress(bytes);
       onArrived(bytes);
     };
     const lengths = new Map(filesOf(files).map((file) => [file.hash, file.bytes]));

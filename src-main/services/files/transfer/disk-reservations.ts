@@ -29,7 +29,7 @@ export class DiskReservations {
    */
   async use<Value>(
     files: readonly StoredBlob[],
-    work: (arrived: (bytes: number) => void) => Promise<Value>,
+    work: (onProgress: (bytes: number) => void) => Promise<Value>,
   ): Promise<Value | null> {
     const reservation = { bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
     const fits = await this.#checking.run(async () => {

@@ -86,14 +86,14 @@ export class TransferProgressTracker {
   track(
     { job, index }: Pick<AttemptKey, 'job' | 'index'>,
     total: number,
-  ): { readonly arrived: (bytes: number) => void; readonly end: () => void } {
+  ): { readonly onProgress: (bytes: number) => void; readonly end: () => void } {
     const transfer = startTracking({ job, index }, 0, total, this.#options.clock.now());
     const key = keyOf(this.#options.self, transfer);
     this.#completed.delete(key);
     this.#local.add(transfer);
     this.#cancel ??= this.#options.clock.setTimer(publishMs, () => this.#publish());
     return {
-      arrived: (bytes) => {
+      onProgress: (bytes) => {
         transfer.bytes = Math.max(0, Math.min(total, transfer.bytes + bytes));
         transfer.movedAt = this.#options.clock.now();
       },

@@ -88,7 +88,7 @@ export class InputFetcher {
     if (missing.size === 0) return;
     progressed('fetching');
     const transfer = transferProgress.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
-    const { arrived: onProgress } = transfer;
+    const { onProgress } = transfer;
     const isPublic = work.spec.private !== true;
     const priority = () => (this.#isAwaited() ? 'awaited' : 'prefetch');
     const fetched = await exchange

@@ -538,7 +538,7 @@ class FileContentStore implements ContentStore {
       to,
       digests: digests === null ? null : { path: `${to}${digestsEnding}`, bytes: digests },
     } as const;
-    const retainedBlobs = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
+    const committed = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
       const replaced = await this.#pool.run(order);
       this.#bytes += bytes - replaced;
       if (bytes <= pieceBytes) return;
@@ -546,9 +546,9 @@ class FileContentStore implements ContentStore {
       this.#verified.add(hash);
       this.#large.set(hash, bytes);
     });
-    const settled = retainedBlobs.catch(() => undefined);
+    const settled = committed.catch(() => undefined);
     this.#commits.set(hash, settled);
-    await retainedBlobs.finally(() => {
+    await committed.finally(() => {
       if (this.#commits.get(hash) === settled) this.#commits.delete(hash);
     });
   }

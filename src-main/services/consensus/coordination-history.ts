@@ -1,3 +1,11 @@
+/**
+ * The coordination history since this node started: coordinator changes and their reasons, voter changes, and the most
+ * recent log entries. It is in memory, bounded, and for display only; the replicated log is authoritative.
+ *
+ * - The *coordinator* is the Paxos leader, and its *ballot* identifies its term. *Silence* is a time without a coordinator.
+ * - A *slot* is a position in the replicated log.
+ * - A *divergence* is the finding that a machine's log or state differs from the others'.
+ */
 import type { CoordinationEvent as ShownEvent } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
@@ -13,6 +21,10 @@ const eventsMax = 100;
 /** How many applied entries are retained for display. Kept small because each holds a whole command of up to 64 KiB. */
 export const recentEntriesMax = 200;
 
+/**
+ * An event as the API shows it (`ShownEvent`), but before rendering: its texts are messages that have not been translated
+ * yet, and `node` is the id of the machine that it concerns, if any.
+ */
 export interface CoordinationEvent extends Omit<Unrendered<ShownEvent>, 'node'> {
   readonly node: NodeId | null;
 }
@@ -20,25 +32,26 @@ export interface CoordinationEvent extends Omit<Unrendered<ShownEvent>, 'node'> 
 /** A log entry with the result of applying it on this machine. */
 export interface AppliedEntry {
   readonly slot: Slot;
+  /** The wall-clock time at which the entry was applied. */
   readonly at: number;
+  /** Null for entries that carry no command: no-ops, barriers and the stop-signs that end a configuration. */
   readonly request: Request | null;
   readonly result: CommandResult;
 }
 
-/**
- * The coordination history since this node started: coordinator changes and their reasons, voter changes, and the most
- * recent log entries. In memory, bounded, and for display only; the log is authoritative.
- */
 export class CoordinationHistory {
   readonly #clock: Clock;
   readonly #name: (node: NodeId) => string;
   #events: CoordinationEvent[] = [];
+  /** A ring buffer: once it is full, each new entry overwrites the oldest. */
   readonly #entries: AppliedEntry[] = [];
   /** The latest divergence of each machine. */
   readonly #divergences = new Map<NodeId, Divergence>();
-  #next = 0;
-  #nextId = 1;
-  #silentSince: number | null;
+  /** The index in `#entries` that the next applied entry gets. */
+  #nextEntryIndex = 0;
+  #nextEventId = 1;
+  /** Null while there is a coordinator. */
+  #noCoordinatorSince: number | null;
   #coordinator: NodeId | null = null;
   #ballot: Ballot | null = null;
   #snapshot: { readonly slot: number; readonly at: number | null } | null;
@@ -47,7 +60,7 @@ export class CoordinationHistory {
   constructor(clock: Clock, name: (node: NodeId) => string, snapshotSlot: number | null) {
     this.#clock = clock;
     this.#name = name;
-    this.#silentSince = clock.now();
+    this.#noCoordinatorSince = clock.now();
     // A founder's first snapshot is the empty initial state and covers no entries.
     this.#snapshot = snapshotSlot === null || snapshotSlot === 0 ? null : { slot: snapshotSlot, at: null };
   }
@@ -60,9 +73,10 @@ export class CoordinationHistory {
   /** The most recently applied entries, newest first. */
   entries(limit: number): readonly AppliedEntry[] {
     const count = Math.min(limit, this.#entries.length);
-    return Array.from({ length: count }, (_, back) => {
-      const at = (this.#next - 1 - back + this.#entries.length) % this.#entries.length;
-      return this.#entries[at];
+    const newestIndex = this.#nextEntryIndex - 1;
+    return Array.from({ length: count }, (_, stepsBack) => {
+      const index = (newestIndex - stepsBack + this.#entries.length) % this.#entries.length;
+      return this.#entries[index];
     }).filter((entry): entry is AppliedEntry => entry !== undefined);
   }
 
@@ -81,6 +95,7 @@ export class CoordinationHistory {
     return this.#ballot;
   }
 
+  /** Records that this node has stopped taking part in consensus. A halt is not a `NodeEvent`, so `record` never sees it. */
   recordHalt(reason: Text): void {
     this.#addEvent('halted', { text: msg('log.halted'), reason });
   }
@@ -88,16 +103,16 @@ export class CoordinationHistory {
   record(event: NodeEvent): void {
     switch (event.type) {
       case 'applied':
-        this.#entries[this.#next] = {
+        this.#entries[this.#nextEntryIndex] = {
           slot: event.slot,
           at: this.#clock.wall(),
           request: event.request,
           result: event.result,
         };
-        this.#next = (this.#next + 1) % recentEntriesMax;
+        this.#nextEntryIndex = (this.#nextEntryIndex + 1) % recentEntriesMax;
         return;
       case 'coordinator-changed':
-        this.#coordinatorChanged(event.coordinator, event.ballot, event.reason);
+        this.#recordCoordinatorChange(event.coordinator, event.ballot, event.reason);
         return;
       case 'config-changed': {
         const { voters, id, firstSlot } = event.config;
@@ -142,19 +157,19 @@ export class CoordinationHistory {
     }
   }
 
-  #coordinatorChanged(node: NodeId | null, ballot: Ballot | null, reason: Text): void {
+  #recordCoordinatorChange(node: NodeId | null, ballot: Ballot | null, reason: Text): void {
     const now = this.#clock.now();
     if (node === null) {
       const before = this.#coordinator;
-      this.#silentSince ??= now;
+      this.#noCoordinatorSince ??= now;
       this.#coordinator = null;
       const text =
         before === null ? msg('log.noCoordinator') : msg('log.coordinatorLost', { machine: this.#name(before) });
       this.#addEvent('silence', { node: before, text, reason });
       return;
     }
-    const silentMs = this.#silentSince === null ? null : now - this.#silentSince;
-    this.#silentSince = null;
+    const silentMs = this.#noCoordinatorSince === null ? null : now - this.#noCoordinatorSince;
+    this.#noCoordinatorSince = null;
     this.#coordinator = node;
     this.#ballot = ballot ?? this.#ballot;
     this.#addEvent('coordinator', {
@@ -172,7 +187,7 @@ export class CoordinationHistory {
       Partial<Pick<CoordinationEvent, 'node' | 'ballot' | 'silentMs'>>,
   ): void {
     this.#events = [
-      { id: this.#nextId++, at: this.#clock.wall(), kind, node: null, ballot: '', silentMs: null, ...fields },
+      { id: this.#nextEventId++, at: this.#clock.wall(), kind, node: null, ballot: '', silentMs: null, ...fields },
       ...this.#events.slice(0, eventsMax - 1),
     ];
   }

@@ -1,6 +1,9 @@
 /**
- * Manages the folder in Skein's home that holds each job's change log and the copies of the files that the job replaced or deleted. It
- * limits their size and age. The copies are not in the blob store, so no other machine can request them.
+ * Manages the folder in Skein's home that holds the data for `skein undo`, and limits its size and age. For each job, it has:
+ *
+ * - a *log* (`ChangeLog`) of what the job changed in the user's results folder;
+ * - *copies* of the files that the job replaced or deleted. They are not in the blob store, so no other machine can request them;
+ * - at times, a list of *parked* files: files of the user that have temporary names while they take each other's names, as in a swap.
  */
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -21,9 +24,18 @@ export const undoDays = 7;
 const retentionMs = undoDays * 24 * 3_600_000;
 const sweepIntervalMs = 3_600_000;
 const copiesSuffix = '.copies';
+/** A log is named `<job number>-<run id>`. Its copies are in a folder of that name plus `copiesSuffix`. */
 const isLogName = (name: string): boolean => /^\d+-[0-9a-f]+$/.test(name);
 
-/** A log on disk. Its `folder` is empty, since the path is recorded inside the log: see `locateFolder`. */
+/** Stands in for the results folder of a log that is opened by name. The real path is recorded inside the log. */
+const unknownFolder = '';
+
+interface DatedLog {
+  readonly name: string;
+  readonly modifiedAt: number;
+}
+
+/** A log found on disk. `log.folder` is `unknownFolder`; callers find the real one with `locateFolder`. */
 export interface StoredLog {
   readonly job: JobId;
   readonly log: ChangeLog;
@@ -33,7 +45,7 @@ export interface StoredLog {
 export interface UndoStoreOptions {
   readonly home: string;
   readonly store: ContentStore;
-  /** The limit of `skein keep`. */
+  /** The disk space that Skein may use for retained data, which the user sets with `skein keep`. */
   readonly limitBytes: () => number;
   /** Evicts caches that exceed the limit. Returns whether the disk has space for `bytes`, without waiting for any. */
   readonly makeRoom: (bytes: number) => Promise<boolean>;
@@ -44,8 +56,8 @@ export interface UndoStoreOptions {
 export class UndoStore {
   readonly #options: UndoStoreOptions;
   readonly #folder: string;
-  /** The size of each log's copies, by the log's name. */
-  readonly #sizes = new Map<string, number>();
+  /** The size of each log's copies, by the log's name. Complete only after `#measureOnce`. */
+  readonly #copyBytesByLog = new Map<string, number>();
   #bytes = 0;
   #measured: Promise<void> | null = null;
   #sweptAt = -Infinity;
@@ -68,18 +80,18 @@ export class UndoStore {
   async list(): Promise<readonly StoredLog[]> {
     const latest = new Map<JobId, StoredLog>();
     const names = (await listOwn(this.#folder)).filter(isLogName);
-    for (const { name, usedAt } of await this.#oldestFirst(names)) {
-      const log = this.#open(name, '');
-      latest.set(log.job, { job: log.job, log, writtenAt: usedAt });
+    for (const { name, modifiedAt } of await this.#oldestFirst(names)) {
+      const log = this.#open(name, unknownFolder);
+      latest.set(log.job, { job: log.job, log, writtenAt: modifiedAt });
     }
     return [...latest.values()];
   }
 
-  /** The logs that have files parked under temporary names. */
+  /** The logs that have parked files, which must be put back after a crash. */
   async withParkedFiles(): Promise<readonly ChangeLog[]> {
     const logs: ChangeLog[] = [];
     for (const name of await listKeys(this.#folder, records.parkedFiles)) {
-      const log = this.#open(name, '');
+      const log = this.#open(name, unknownFolder);
       const parked = await log.parked.read();
       if (parked !== null) logs.push(log.withFolder(parked.folder));
     }
@@ -87,31 +99,35 @@ export class UndoStore {
   }
 
   /**
-   * Deletes copies that are a week old, and the oldest ones while the copies alone exceed the limit. A log whose copies were deleted stays
-   * for another week, so that undo can say which files it cannot restore.
+   * Deletes the oldest copies while the copies alone exceed the limit, which can happen when the limit has shrunk. At most
+   * once an hour, it also deletes copies that are a week old, and week-old logs that have no copies.
    */
   async tidy(): Promise<void> {
     const { clock, limitBytes } = this.#options;
-    await this.#measure();
+    await this.#measureOnce();
     await this.evict(this.#bytes - limitBytes());
 
     if (Math.abs(clock.wall() - this.#sweptAt) < sweepIntervalMs) return;
     this.#sweptAt = clock.wall();
     const logs = (await listOwn(this.#folder)).filter(isLogName);
-    for (const { name, usedAt } of await this.#oldestFirst([...new Set([...logs, ...this.#sizes.keys()])])) {
-      if (clock.wall() - usedAt < retentionMs) return;
-      if (this.#sizes.has(name)) await this.#expire(name);
+    const names = [...new Set([...logs, ...this.#copyBytesByLog.keys()])];
+    for (const { name, modifiedAt } of await this.#oldestFirst(names)) {
+      if (clock.wall() - modifiedAt < retentionMs) return;
+      if (this.#copyBytesByLog.has(name)) await this.#expireCopies(name);
       else await removeFile(join(this.#folder, name));
     }
   }
 
-  /** Deletes the copies of whole jobs, oldest first, until `bytes` are freed. Returns the bytes freed. */
+  /**
+   * Deletes the copies of whole jobs, oldest first, until `bytes` are freed. Returns the bytes freed. Besides `tidy`, the
+   * clean-up of a full disk calls this, as its last resort.
+   */
   async evict(bytes: number): Promise<number> {
     if (bytes <= 0) return 0;
     const before = this.#bytes;
     const freed = (): number => before - this.#bytes;
-    for (const { name } of await this.#oldestFirst([...this.#sizes.keys()]))
-      if (freed() < bytes) await this.#expire(name);
+    for (const { name } of await this.#oldestFirst([...this.#copyBytesByLog.keys()]))
+      if (freed() < bytes) await this.#expireCopies(name);
     return freed();
   }
 
@@ -124,44 +140,53 @@ export class UndoStore {
       parked: new StoredRecord(records.parkedFiles, this.#folder, { key: name }),
       copies: {
         path: join(this.#folder, name + copiesSuffix),
-        reserve: (bytes, written) => this.#reserve(name, bytes, written),
+        reserve: (bytes, newDiskBytes) => this.#reserve(name, bytes, newDiskBytes),
         // If the copies have not been measured yet, there is nothing to subtract from.
         release: (bytes) => void this.#measured?.then(() => this.#addBytes(name, -bytes)),
       },
     });
   }
 
-  /** Refuses instead of evicting older copies, because an older copy may be all that is left of a file. */
-  async #reserve(name: string, bytes: number, written: number): Promise<boolean> {
+  /**
+   * Counts `bytes` of new copies against the limit, and creates their folder. Only `newDiskBytes` of them need free disk
+   * space, because a copy that is a hard link to the old file needs none. Returns false if there is no room: new copies
+   * never evict older ones, because an older copy may be all that is left of a file.
+   */
+  async #reserve(name: string, bytes: number, newDiskBytes: number): Promise<boolean> {
     const { limitBytes, makeRoom } = this.#options;
-    await this.#measure();
+    await this.#measureOnce();
     if (this.#bytes + bytes > limitBytes()) return false;
     this.#addBytes(name, bytes);
     const hasRoom =
-      (await makeRoom(written).catch(() => false)) &&
+      (await makeRoom(newDiskBytes).catch(() => false)) &&
       (await succeeds(mkdir(join(this.#folder, name + copiesSuffix), { recursive: true, mode: 0o700 })));
     if (!hasRoom) this.#addBytes(name, -bytes);
     return hasRoom;
   }
 
   #addBytes(name: string, bytes: number): void {
-    this.#sizes.set(name, (this.#sizes.get(name) ?? 0) + bytes);
+    this.#copyBytesByLog.set(name, (this.#copyBytesByLog.get(name) ?? 0) + bytes);
     this.#bytes += bytes;
   }
 
-  async #expire(name: string): Promise<void> {
+  /**
+   * Deletes a log's copies and appends a line to the log. That renews the log's modification time, so `tidy` keeps the log
+   * for another week, in which undo can say which files it cannot restore.
+   */
+  async #expireCopies(name: string): Promise<void> {
     const { logger } = this.#options;
     await removeTree(join(this.#folder, name + copiesSuffix));
-    this.#bytes -= this.#sizes.get(name) ?? 0;
-    this.#sizes.delete(name);
+    this.#bytes -= this.#copyBytesByLog.get(name) ?? 0;
+    this.#copyBytesByLog.delete(name);
     logger.info('deleted the copies of the files that a job replaced', { log: name });
-    await succeeds(
-      new LineLog(lineLogs.changes, this.#folder, name).append(JSON.stringify({ kind: 'expired' }), false),
-    );
+
+    const lines = new LineLog(lineLogs.changes, this.#folder, name);
+    const syncToDisk = false;
+    await succeeds(lines.append(JSON.stringify({ kind: 'expired' }), syncToDisk));
   }
 
   /** Adds up the sizes of the copies on disk. Does so only on the first call. */
-  #measure(): Promise<void> {
+  #measureOnce(): Promise<void> {
     const measure = async (): Promise<void> => {
       for (const name of await listOwn(this.#folder)) {
         if (!name.endsWith(copiesSuffix)) continue;
@@ -179,13 +204,16 @@ export class UndoStore {
     return this.#measured;
   }
 
-  async #oldestFirst(names: readonly string[]): Promise<{ readonly name: string; readonly usedAt: number }[]> {
+  /** Sorts logs by their modification time. */
+  async #oldestFirst(names: readonly string[]): Promise<DatedLog[]> {
     // A log may not exist yet although its copies do, since those are made first. The time of their folder counts then.
     const paths = names.flatMap((name) => [name, name + copiesSuffix]).map((name) => join(this.#folder, name));
     const stats = paths.length === 0 ? [] : await this.#options.store.statReader.stat(paths);
-    const usedAt = (index: number): number => (stats[2 * index] ?? stats[2 * index + 1])?.modifiedMs ?? Infinity;
     return names
-      .map((name, index) => ({ name, usedAt: usedAt(index) }))
-      .sort((one, other) => one.usedAt - other.usedAt);
+      .map((name, index) => {
+        const [logStat, copiesStat] = stats.slice(2 * index, 2 * index + 2);
+        return { name, modifiedAt: (logStat ?? copiesStat)?.modifiedMs ?? Infinity };
+      })
+      .sort((one, other) => one.modifiedAt - other.modifiedAt);
   }
 }

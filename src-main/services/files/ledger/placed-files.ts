@@ -1,3 +1,12 @@
+/**
+ * The part of the ledger that records which files in the user's folders are results, and of which tasks. Each results folder has
+ * a table, which maps a file's path to its *history*: the results that were delivered there, newest first.
+ *
+ * - A *run* is the ledger's record of one job: its command, its results folder and when it was submitted.
+ * - A *result* is one file that a task returned. Its `entry.path` is relative to the results folder, and `targetOf` gives the
+ *   absolute path. Lookups take absolute paths.
+ * - A *conflict name*, such as `a (from job 81).txt`, is given to a result whose own name is taken, or that a later result sets aside.
+ */
 import { dirname, join } from 'node:path';
 import { inBatches } from '../../../../shared/domain/collections.ts';
 import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
@@ -16,9 +25,16 @@ import { keys, newRunEntries, readFiles, readRuns } from './table-entries.ts';
 const resultsPerPathMax = 8;
 const batchSize = 512;
 
-/** The conflict names that a result may have: it gets one if its own name was taken, or when a later result sets it aside. */
+/**
+ * The counters of the conflict names that are looked for: 2 gives `a (from job 81, 2).txt`, and 1 gives `a (from job 81).txt`.
+ * Writers take the first free name, so the higher counter is the later file, and comes first. Writers count on without
+ * limit, but a result with a counter above 2 is not found.
+ */
+const conflictCounters = [2, 1];
+
+/** The conflict names under which a result is looked for, relative to its results folder. */
 export const conflictNamesOf = ({ run, task, entry }: TaskResult): readonly string[] =>
-  [2, 1].map((count) => conflictName(entry.path, formatProducer(run, task), count));
+  conflictCounters.map((counter) => conflictName(entry.path, formatProducer(run, task), counter));
 
 /**
  * How results reached their folder. `plain`: just now, under their own names. `conflict`: just now, with a file in the way. `earlier`: at
@@ -28,9 +44,18 @@ type Arrival = 'plain' | 'conflict' | 'earlier';
 
 type FileWithHash = SizeAndTime & { readonly hash: ContentHash | undefined };
 
-/** The part of the ledger that records which files in the user's folders are results, and of which tasks. Methods throw on disk errors. */
+/** A result, and a name under which it exists in its results folder. */
+interface LocatedResult {
+  readonly result: PlacedResult;
+  readonly relativePath: string;
+}
+
+/** Methods throw on disk errors. */
 export class PlacedFiles {
-  /** Resolves once the results that an earlier release delivered have been added. Lookups wait for it. */
+  /**
+   * Resolves once the results that an earlier release delivered have been added. Lookups wait for it. It is writable because
+   * the migration runs outside this class, and chains its work onto this promise.
+   */
   migrated: Promise<unknown> = Promise.resolve();
   readonly #tables: LedgerTables;
   readonly #store: ContentStore;
@@ -45,9 +70,9 @@ export class PlacedFiles {
     await this.migrated;
     const found = new Map<string, readonly PlacedResult[]>();
     // A result is recorded in the table of its job's results folder, which may be any folder above it.
-    for (const [folder, groups] of groupByAncestor(paths))
+    for (const [folder, siblingGroups] of groupByAncestor(paths))
       await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
-        for (const batch of inBatches(groups.flat(), batchSize)) {
+        for (const batch of inBatches(siblingGroups.flat(), batchSize)) {
           const recorded = await readResults(table, batch);
           for (const path of batch) {
             const results = [...(found.get(path) ?? []), ...(recorded.get(keys.file(path)) ?? [])];
@@ -92,7 +117,8 @@ export class PlacedFiles {
     if (entry.hash === file.hash) return true;
     // Release 0.1 gave large files another kind of hash.
     if (isPacked !== true) return entry.bytes > pieceBytes && isSameFile(path, entry, this.#store);
-    // A packed result has no hash of its own, so size and time must do. A mistake is harmless: a later result would only rename the file.
+    // A packed result was sent in one blob with other files, and `entry.hash` is the hash of that blob, so size and time must do.
+    // Mistaking a user's file for a result loses no data: at worst, a later result sets the file aside under a conflict name.
     return (entry.modifiedMs !== null && isUnmodifiedResult(result, file)) || isSameFile(path, entry, this.#store);
   }
 
@@ -112,50 +138,49 @@ export class PlacedFiles {
     batch: readonly PlacedResult[],
     arrival: Arrival,
   ): Promise<ReadonlyMap<string, unknown>> {
-    const recorded = await readResults(table, batch.map(targetOf));
-    const recordedAtPathOf = (result: PlacedResult): readonly PlacedResult[] =>
-      recorded.get(keys.file(targetOf(result))) ?? [];
-    const isRecorded = (result: PlacedResult): boolean =>
-      recordedAtPathOf(result).some((other) => isSameResult(result, other));
-    const added = arrival === 'earlier' ? batch.filter((result) => !isRecorded(result)) : batch;
+    const resultsByKey = await readResults(table, batch.map(targetOf));
+    const historyAtPathOf = (result: PlacedResult): readonly PlacedResult[] =>
+      resultsByKey.get(keys.file(targetOf(result))) ?? [];
+    const isInTable = (result: PlacedResult): boolean =>
+      historyAtPathOf(result).some((other) => isSameResult(result, other));
+    const added = arrival === 'earlier' ? batch.filter((result) => !isInTable(result)) : batch;
 
+    // A stored result refers to its run by id, so a run that the table does not have yet gets an entry too.
     const entries = newRunEntries(table, added);
-    const record = (path: string, results: readonly PlacedResult[]): void => {
-      const key = keys.file(join(folder, path));
-      recorded.set(key, results);
-      entries.set(key, {
-        path,
-        results: results.map(({ run, entry, ...rest }) => ({ ...rest, run: run.id, file: [entry] })),
-      });
+    const setHistory = (relativePath: string, results: readonly PlacedResult[]): void => {
+      const key = keys.file(join(folder, relativePath));
+      resultsByKey.set(key, results);
+      entries.set(key, { path: relativePath, results: results.map(toStoredResult) });
     };
 
     // After a conflict, the new result or an earlier one may be under a conflict name.
-    const possiblyRenamed = arrival === 'plain' ? [] : added.flatMap((result) => [result, ...recordedAtPathOf(result)]);
+    const possiblyRenamed = arrival === 'plain' ? [] : added.flatMap((result) => [result, ...historyAtPathOf(result)]);
     const underOwnName = new Set<PlacedResult>();
-    for (const { result, path } of await this.#locate(possiblyRenamed)) {
-      if (path === result.entry.path) underOwnName.add(result);
-      else record(path, [result]);
+    for (const { result, relativePath } of await this.#locate(possiblyRenamed)) {
+      if (relativePath === result.entry.path) underOwnName.add(result);
+      else setHistory(relativePath, [result]);
     }
 
     for (const result of added) {
-      const history = [result, ...recordedAtPathOf(result)];
+      const history = [result, ...historyAtPathOf(result)];
       if (arrival === 'earlier') history.sort(newestRunFirst);
       const latest = latestOfEachCommand(history);
+      // The result that is at the path now is remembered, however old it is.
       const occupant = history.find((candidate) => underOwnName.has(candidate));
       const remembered = history.filter((candidate) => candidate === occupant || latest.includes(candidate));
-      record(result.entry.path, remembered);
+      setHistory(result.entry.path, remembered);
     }
     return entries;
   }
 
   /** Finds the names under which these results exist unmodified in their folder: their own, or conflict names. */
-  async #locate(results: readonly PlacedResult[]): Promise<{ readonly result: PlacedResult; readonly path: string }[]> {
+  async #locate(results: readonly PlacedResult[]): Promise<LocatedResult[]> {
     if (results.length === 0) return [];
     const names = results.flatMap((result) =>
-      [result.entry.path, ...conflictNamesOf(result)].map((path) => ({ result, path })),
+      [result.entry.path, ...conflictNamesOf(result)].map((relativePath) => ({ result, relativePath })),
     );
     const stats = await this.#store.statReader
-      .stat(names.map(({ result, path }) => join(result.run.folder, path)))
+      .stat(names.map(({ result, relativePath }) => join(result.run.folder, relativePath)))
       .catch(() => []);
     return names.filter(
       ({ result }, index) => stats[index]?.type === 'file' && isUnmodifiedResult(result, stats[index]),
@@ -163,7 +188,10 @@ export class PlacedFiles {
   }
 }
 
-/** For every folder above any of these paths, the paths below it, in one group for each parent folder. */
+/**
+ * For every folder above any of these absolute paths, the paths below it. Paths with the same parent stay in one array that
+ * all their ancestors share, so that a path is not copied once for each ancestor.
+ */
 function groupByAncestor(paths: Iterable<string>): ReadonlyMap<string, readonly string[][]> {
   const byAncestor = new Map<string, string[][]>();
   for (const [parent, siblings] of Map.groupBy(new Set(paths), (path) => dirname(path))) {
@@ -182,13 +210,19 @@ const newestRunFirst = (one: TaskResult, other: TaskResult): number => other.run
 const isSameResult = (one: TaskResult, other: TaskResult): boolean =>
   one.run.id === other.run.id && one.task === other.task && one.entry.modifiedMs === other.entry.modifiedMs;
 
-/** Results that created a file are kept apart from those that updated it in place, so that the ledger still knows who created it. */
+/**
+ * The newest result of each command. A result that updated one of its task's inputs in place (`wasInput`) is counted apart from
+ * one that created the file, so that the ledger still knows which task created it.
+ */
 const latestOfEachCommand = (newestFirst: readonly PlacedResult[]): readonly PlacedResult[] =>
   [...Map.groupBy(newestFirst, ({ run, wasInput }) => `${run.command} ${wasInput}`).values()]
     .flatMap((results) => results.slice(0, 1))
     .slice(0, resultsPerPathMax);
 
-/** The results at these paths, by key. */
+/** The stored `file` field uses the codec for lists of files, so it is a list of one. `readResultsByKey` unwraps it. */
+const toStoredResult = ({ run, entry, ...rest }: PlacedResult) => ({ ...rest, run: run.id, file: [entry] });
+
+/** The results at these absolute paths, by table key. */
 const readResults = (table: KeyedLog, paths: readonly string[]) => readResultsByKey(table, paths.map(keys.file));
 
 async function readResultsByKey(

@@ -1,7 +1,13 @@
 /**
- * Changes a job's results folder after its results have been delivered. When the job ends, it is "settled": with
- * `--apply` its moves and deletions are carried out, and in any case a summary of its changes is recorded. `skein
- * apply` and `skein undo` run here too.
+ * Changes a job's results folder after its results have been delivered. When the job ends, it is *settled*: superseded
+ * lines are removed, with `--apply` its moves and deletions are carried out, and notices that summarize its changes are
+ * recorded for the user. `skein apply` and `skein undo` run here too.
+ *
+ * - A *postponed result* is a result file that is just an input under a new name. Delivery does not write it, because
+ *   moving the user's own file will produce it.
+ * - *Superseded lines* were appended to a file by an earlier job, for a task that this job has run again.
+ * - A *collision* is a task writing a file that another task has written. It is a *conflict* unless both created the
+ *   same content.
  */
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -59,8 +65,14 @@ export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
   readonly folder: string;
 }
 
-/** Writes the results of a job's attempt that delivery has postponed. */
+/** Writes the postponed results that an attempt has at `paths`. */
 type PlacePostponed = (job: ResultsJob, attempt: string, paths: ReadonlySet<string>) => Promise<void>;
+
+/** What settling a job has to record. */
+interface SettlementDraft {
+  /** The job's progress (see `progressOf`) that this settlement covers. */
+  progress: string;
+}
 
 /** A fingerprint of how far a job has got. A retry or a late result changes it, so that the job is settled again. */
 export const progressOf = ({ counts }: Job, { delivered }: SubmissionHistory): string =>
@@ -93,8 +105,10 @@ export class FolderChanges {
   /** Puts back the files that a crash has left under temporary names. */
   async recover(): Promise<void> {
     const { undo, store } = this.#options;
+    // `recover` can also remove the temporary files of unfinished writes, but none are named here.
+    const unfinishedWrites: readonly string[] = [];
     for (const log of await undo.withParkedFiles())
-      await this.#jobMutex.run(String(log.job), () => new FolderWriter(log, store).recover([]));
+      await this.#jobMutex.run(String(log.job), () => new FolderWriter(log, store).recover(unfinishedWrites));
   }
 
   /** Call when the job has ended and its results are delivered. With `--apply`, this moves and deletes files, and fails the tasks that conflict. */
@@ -104,22 +118,22 @@ export class FolderChanges {
     return this.#jobMutex.run(String(id), async () => {
       const job = replica.state().tasks.job(id);
       if (job === null || !needsSettling(job, record)) return;
-      const settling = { progress: progressOf(job, record) };
+      const draft: SettlementDraft = { progress: progressOf(job, record) };
       const notices = await this.#folderMutex
-        .run(record.folder, () => this.#settle(submitted, job, settling))
+        .run(record.folder, () => this.#carryOutChanges(submitted, job, draft))
         .catch((error: unknown): readonly ChangeNotice[] => {
           logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
-          return noticesOf(record.apply === true ? 'not-written' : 'not-edited', [record.folder], {
-            reason: 'unwritable',
-          });
+          // Tell the user that the folder could not be written or, without `--apply`, that its files were not edited.
+          const noticeKind = record.apply === true ? 'not-written' : 'not-edited';
+          return noticesOf(noticeKind, [record.folder], { reason: 'unwritable' });
         });
-      await records.recordSettled(manifest, { progress: settling.progress, notices: [...notices] });
+      await records.recordSettled(manifest, { progress: draft.progress, notices: [...notices] });
     });
   }
 
   /**
-   * Applies or undoes a job's changes. `job` is null if the job is no longer listed. Returns null if no changes are on
-   * record. Throws if the folder is gone, and on disk errors.
+   * Carries out `skein apply` or `skein undo`. `job` is null if the job is no longer listed, so that only its change log
+   * is left. Returns null if no changes are on record. Throws if the folder is gone, and on disk errors.
    */
   run(id: JobId, job: Job | null, { action, isPreview, cwd }: ChangeRequest): Promise<ChangeOutcome | null> {
     const { records, undo, replica } = this.#options;
@@ -135,7 +149,7 @@ export class FolderChanges {
       if (history.isEmpty) return null;
 
       const locatedLog = await this.#locate(log, history, cwd, record?.mount);
-      const run = this.#newRun(locatedLog, history, { isPreview });
+      const changeRun = this.#newRun(locatedLog, history, { isPreview });
       const recordSettled = async (settlement: Omit<Settlement, 'progress'>): Promise<void> => {
         if (submitted === null || isPreview) return;
         const progress = progressOf(replica.state().tasks.job(id) ?? submitted, submitted.record);
@@ -144,17 +158,20 @@ export class FolderChanges {
 
       if (action === 'undo') {
         await recordSettled({ notices: [], isUndone: true });
-        await undoChanges(run);
+        await undoChanges(changeRun);
       } else {
-        const canWriteResults = submitted !== null && run.log.folder === log.folder;
-        await applyChanges(run, {
+        // Postponed results can only be written for a listed job, and only to the path that it was submitted with.
+        const hasFolderMoved = changeRun.log.folder !== log.folder;
+        const canWriteResults = submitted !== null && !hasFolderMoved;
+        await applyChanges(changeRun, {
+          // Unlike `--apply`, an explicit `skein apply` also redoes undone changes and carries out doubtful deletions.
           isRequested: true,
           hasJobSucceeded: (history) => Promise.resolve(job === null ? history.hasSucceeded : hasSucceeded(job)),
           writeResults: canWriteResults ? this.#resultWriter(submitted) : undefined,
         });
-        await recordSettled({ notices: this.#summarize(id, run) });
+        await recordSettled({ notices: this.#summarize(id, changeRun) });
       }
-      return { done: run.report.done, left: run.report.left, folder: run.log.folder };
+      return { done: changeRun.report.done, left: changeRun.report.left, folder: changeRun.log.folder };
     });
   }
 
@@ -165,10 +182,10 @@ export class FolderChanges {
   }
 
   /**
-   * Returns the job's summary. Updates `settling.progress` if it rejects tasks, because that changes the job's
-   * progress.
+   * The work of `settle`. Returns the notices that summarize it. Failing a task changes the job's progress, so this
+   * updates `draft.progress` in place: the caller must record the new value even if a later step throws.
    */
-  async #settle(submitted: ResultsJob, job: Job, settling: { progress: string }): Promise<readonly ChangeNotice[]> {
+  async #carryOutChanges(submitted: ResultsJob, job: Job, draft: SettlementDraft): Promise<readonly ChangeNotice[]> {
     const { id, record } = submitted;
     const current = (): Job => this.#options.replica.state().tasks.job(id) ?? job;
     await requirePresent(record);
@@ -178,33 +195,41 @@ export class FolderChanges {
     const superseded =
       texts.length === 0 ? [] : await removeSupersededLines(this.#newRun(log, history, { isPreview: false }), texts);
 
+    const rejectConflictsThenCheckSuccess = async ({ collisions }: FolderHistory): Promise<boolean> => {
+      const hasRejectedTasks = record.apply === true && (await this.#rejectConflicts(id, collisions));
+      if (hasRejectedTasks) draft.progress = progressOf(current(), record);
+      return hasSucceeded(current());
+    };
+
     // Without `--apply`, the run only finds out what `skein apply` would do.
-    const run = this.#newRun(log, history, { isPreview: record.apply !== true });
-    await applyChanges(run, {
+    const changeRun = this.#newRun(log, history, { isPreview: record.apply !== true });
+    await applyChanges(changeRun, {
       isRequested: false,
-      hasJobSucceeded: async ({ collisions }) => {
-        if (record.apply === true && (await this.#rejectConflicts(id, collisions)))
-          settling.progress = progressOf(current(), record);
-        return hasSucceeded(current());
-      },
+      hasJobSucceeded: rejectConflictsThenCheckSuccess,
       writeResults: this.#resultWriter(submitted),
     });
 
-    if (hasSucceeded(current()) && run.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
-    return [...noticesOf('superseded', superseded), ...this.#summarize(id, run)];
+    // Deletions depend on whether the job succeeded. A later `skein apply` reads that from the change log if the job is
+    // no longer listed.
+    if (hasSucceeded(current()) && changeRun.history.deletions.size > 0)
+      await succeeds(log.add([{ kind: 'succeeded' }]));
+    return [...noticesOf('superseded', superseded), ...this.#summarize(id, changeRun)];
   }
 
-  #summarize(id: JobId, run: ChangeRun): ChangeNotice[] {
+  #summarize(id: JobId, changeRun: ChangeRun): ChangeNotice[] {
     const { tasks } = this.#options.replica.state();
-    return summarize(run, (attempt) => {
+    // An attempt has been retried if it is no longer the one whose result counts for its task.
+    const isRetried = (attempt: string): boolean => {
       const task = tasks.task(id, parseAttemptName(attempt).index);
       return task !== null && decidingAttemptName(task) !== attempt;
-    });
+    };
+    return summarize(changeRun, isRetried);
   }
 
-  /** Returns the callback that writes postponed results when their inputs cannot be moved after all. */
+  /** Returns the callback that writes postponed results when the moves that should have produced them are not possible. */
   #resultWriter(submitted: ResultsJob): ApplyOptions['writeResults'] {
     let isStale = true;
+    // `attempt` is optional in the change log's format, but every line with postponed results has it.
     return ({ attempt = '' }, paths) => {
       // The moves have added lines to the change log, so the placer must read it again.
       if (isStale) this.#placer.forget(submitted.record);
@@ -221,11 +246,14 @@ export class FolderChanges {
     return new ChangeRun(log, history, { store: this.#options.store, mutex: this.#placer.locks, isPreview });
   }
 
-  /** Returns the change log for the job's folder at its current location. Throws if the folder cannot be found. */
-  async #locate(log: ChangeLog, history: FolderHistory, cwd?: string, mount?: string) {
+  /**
+   * Returns the change log for the job's folder at its current location. Throws if the folder cannot be found.
+   * `mountPoint` is where the folder's disk was mounted, and serves to notice that the disk is unplugged.
+   */
+  async #locate(log: ChangeLog, history: FolderHistory, cwd?: string, mountPoint?: string) {
     const located = await locateFolder(log, history, this.#options.store, {
       cwd: cwd ? await realFolder(cwd) : cwd,
-      mount,
+      mount: mountPoint,
     });
     if (located === null) {
       const folder = readableName(history.folder?.path ?? log.folder);
@@ -235,22 +263,27 @@ export class FolderChanges {
     return located;
   }
 
-  /** The lines that earlier runs of these tasks appended, in the files to which the tasks have now appended again. */
+  /** The superseded lines to remove: those of tasks that have succeeded and have appended to the same file again. */
   #supersededTexts(id: JobId, { superseded = [], appendOffsets, appended }: SubmissionHistory): AppendedTexts {
     const { tasks } = this.#options.replica.state();
-    const replaced = superseded.flatMap(([index, texts]) =>
-      tasks.task(id, index)?.state === 'succeeded'
-        ? texts.filter(({ path }) => appendOffsets.of(index, path) !== undefined)
-        : [],
-    );
-    // If only one task wrote a file and the command line shows no append, the task may have rewritten it with more
-    // content. Its earlier lines then stay.
-    return [...Map.groupBy(replaced, ({ path }) => path)].flatMap(([path, texts]) =>
-      texts.length > 1 || appendRuleFor(appended, path) !== null ? texts : [],
-    );
+    const replacedTexts = superseded.flatMap(([taskIndex, earlierTexts]) => {
+      if (tasks.task(id, taskIndex)?.state !== 'succeeded') return [];
+      // An offset is recorded for each file to which this task's result has been appended.
+      const hasAppendedAgain = (path: string): boolean => appendOffsets.of(taskIndex, path) !== undefined;
+      return earlierTexts.filter(({ path }) => hasAppendedAgain(path));
+    });
+
+    return [...Map.groupBy(replacedTexts, ({ path }) => path)].flatMap(([path, texts]) => {
+      // Each text is all that one task appended to the file.
+      const isWrittenBySeveralTasks = texts.length > 1;
+      // If only one task wrote a file and the command line shows no append, the task may have rewritten it with more
+      // content. Its earlier lines then stay.
+      const isKnownAppend = isWrittenBySeveralTasks || appendRuleFor(appended, path) !== null;
+      return isKnownAppend ? texts : [];
+    });
   }
 
-  /** Fails the tasks that wrote a file in conflict with another task. Returns whether any task was rejected. */
+  /** Fails the tasks whose collisions are conflicts. Returns whether any task was rejected. */
   async #rejectConflicts(id: JobId, collisions: FolderHistory['collisions']): Promise<boolean> {
     const { replica } = this.#options;
     const conflicts = collisions.filter(({ isConflict }) => isConflict);
@@ -259,9 +292,9 @@ export class FolderChanges {
       .filter(({ state }) => state === 'succeeded');
     if (tasks.length === 0) return false;
     const names = formatNameList([...new Set(conflicts.map(({ path }) => path))]);
-    return succeeds(
-      rejectResults(replica, id, tasks.slice(0, tasksPerJobMax), msg('changes.taskConflicts', { names })),
-    );
+    // One command in the job log can name only this many tasks.
+    const rejectedTasks = tasks.slice(0, tasksPerJobMax);
+    return succeeds(rejectResults(replica, id, rejectedTasks, msg('changes.taskConflicts', { names })));
   }
 }
 

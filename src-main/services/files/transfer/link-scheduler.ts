@@ -1,3 +1,13 @@
+/**
+ * Shares this machine's network link among the blobs that it sends, and measures the link's rate. TCP would share it equally and
+ * fill every buffer on the way. Here, only as much is in flight as was delivered in the last moments, and the next slice goes to
+ * the most important transfer that can take it.
+ *
+ * - A *flow* is the sending side of one connection. Its writes are cut into *slices*, which the receiver acknowledges one by one.
+ * - A slice is *in flight* from when it is sent until it is acknowledged.
+ * - A *window* is a limit on the bytes in flight. Each receiving machine has one, and the link has one for all of them together.
+ * - A *probe* is a short time in which the link's window is lifted.
+ */
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { transferOrder } from '../../../core/tasks/measurements.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -5,7 +15,7 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { RateMeter } from './rate-meter.ts';
 import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
 
-/** The smallest slice that is scheduled and acknowledged. Shorter writes, such as headers, go at once. */
+/** The smallest slice. `paced-connection.ts` sends shorter writes, such as headers, at once, without this scheduler. */
 export const sliceBytesMin = 16 * 1_024;
 const sliceBytesMax = 1_024 * 1_024;
 const slicesPerWindow = 6;
@@ -33,6 +43,8 @@ const silentMs = 500;
  * is half duplex.
  */
 const quietMs = 100;
+/** While a flow has unsent data, the scheduler runs at least this often, since pauses end and trickles fall due without any event. */
+const recheckMs = quietMs;
 /** The rate of shorter writes is limited by round trips, and says nothing about the link. */
 const measuredBytesMin = 256 * 1_024;
 
@@ -56,16 +68,21 @@ export interface Flow {
   close(): void;
 }
 
-interface Slice {
+interface SentSlice {
   readonly bytes: number;
-  /** When the slice was sent, or in `acknowledged`, when its acknowledgement arrived. */
-  readonly at: number;
+  readonly sentAt: number;
+}
+
+interface AcknowledgedSlice {
+  readonly bytes: number;
+  readonly acknowledgedAt: number;
 }
 
 interface Receiver {
   readonly node: NodeId;
   readonly meter: RateMeter;
-  readonly acknowledged: Slice[];
+  /** The recently acknowledged slices, oldest first. `acknowledgedBytes` is their total. */
+  readonly acknowledged: AcknowledgedSlice[];
   acknowledgedBytes: number;
   inFlightBytes: number;
   /** When the receiver last acknowledged a slice, or when sending to it resumed. */
@@ -76,21 +93,19 @@ interface Receiver {
 
 interface FlowState {
   readonly receiver: Receiver;
-  readonly inFlight: Slice[];
+  readonly inFlight: SentSlice[];
   readonly openedAt: number;
   demand: Demand;
   write: { unsentBytes: number; readonly send: (length: number) => void; readonly done: () => void } | null;
+  /** Whether the latest write is long enough to measure the link's rate. */
   isMeasured: boolean;
+  /** When the latest slice was sent, or the current write began. */
   sentAt: number;
 }
 
+/** The position of a flow's priority: 0 is the most important. */
 const rankOf = ({ demand }: FlowState): number => transferPriorities.indexOf(demand.priority);
 
-/**
- * Shares this machine's link among the blobs that it sends, and measures it. TCP would share it equally and fill every buffer
- * on the way. Here, only as much is in flight as was delivered in the last moments, and the next slice goes to the most
- * important transfer that can take it.
- */
 export class LinkScheduler {
   readonly #clock: Clock;
   readonly #onRate: (to: NodeId | null, bytesPerMs: number) => void;
@@ -108,7 +123,7 @@ export class LinkScheduler {
   constructor(clock: Clock, onRate: (to: NodeId | null, bytesPerMs: number) => void = () => undefined) {
     this.#clock = clock;
     this.#onRate = onRate;
-    this.#timer = new EarliestTimer(clock, () => this.#send());
+    this.#timer = new EarliestTimer(clock, () => this.#sendSlices());
   }
 
   /** Records that a transfer has sent or received data. */
@@ -123,7 +138,7 @@ export class LinkScheduler {
   /** The demand that this machine reports to the sender of one of its downloads. */
   demandFor(priority: TransferPriority, bytesLeft: number): Demand {
     const now = this.#clock.now();
-    const isPaused = priority === 'copy' && now - this.#busyAt < quietMs;
+    const isPaused = this.#mustWaitForQuiet(priority, now);
     return { priority, bytesLeft, isPaused, isInteractive: now - this.#interactiveAt < interactiveMs };
   }
 
@@ -138,6 +153,7 @@ export class LinkScheduler {
       delayMs: 0,
     };
     this.#receivers.set(to, receiver);
+    // Until the receiver reports its demand, assume that a person or an idle task slot is waiting for the transfer.
     const demand = this.demandFor('awaited', 0);
     const flow: FlowState = {
       receiver,
@@ -158,14 +174,14 @@ export class LinkScheduler {
           flow.isMeasured = bytes >= measuredBytesMin;
           flow.sentAt = this.#clock.now();
           if (!this.#active.includes(flow)) this.#active.push(flow);
-          this.#send();
+          this.#sendSlices();
         }),
       acknowledge: () => this.#acknowledge(flow),
       close: () => {
         for (const { bytes } of flow.inFlight.splice(0)) receiver.inFlightBytes -= bytes;
         flow.write?.done();
         flow.write = null;
-        this.#send();
+        this.#sendSlices();
       },
     };
   }
@@ -176,36 +192,48 @@ export class LinkScheduler {
     const { receiver } = flow;
     const now = this.#clock.now();
     receiver.inFlightBytes -= slice.bytes;
-    receiver.acknowledged.push({ bytes: slice.bytes, at: now });
+    receiver.acknowledged.push({ bytes: slice.bytes, acknowledgedAt: now });
     receiver.acknowledgedBytes += slice.bytes;
     receiver.lastActiveAt = now;
-    receiver.delayMs = now - slice.at;
+    receiver.delayMs = now - slice.sentAt;
     this.recordTraffic(flow.demand.priority);
-    this.#measure(receiver, slice.bytes, now);
-    this.#send();
+    this.#updateRates(receiver, slice.bytes, now);
+    this.#sendSlices();
   }
 
-  /** Only the first receiver in the order gets all that it can take, so only its own rate is measured. */
-  #measure(receiver: Receiver, bytes: number, now: number): void {
+  /**
+   * Adds an acknowledgement to the rate of the whole link and to that of the most important flow's receiver. Only that
+   * receiver gets all that it can take, so the rates of the others would say nothing about them.
+   */
+  #updateRates(receiver: Receiver, bytes: number, now: number): void {
     const busyMs = now - this.#meteredAt;
     this.#meteredAt = now;
     const first = this.#active.find((flow) => !this.#isPaused(flow));
     if (first?.isMeasured !== true) return;
-    const add = (meter: RateMeter, to: NodeId | null, delivered: number): void => {
-      const rate = meter.add(delivered, busyMs, now) ? meter.rate(now) : null;
+    const addAndReport = (meter: RateMeter, to: NodeId | null, deliveredBytes: number): void => {
+      const isSampleComplete = meter.add(deliveredBytes, busyMs, now);
+      const rate = isSampleComplete ? meter.rate(now) : null;
       if (rate !== null) this.#onRate(to, rate.bytesPerMs);
     };
-    add(this.#meter, null, bytes);
-    add(first.receiver.meter, first.receiver.node, receiver === first.receiver ? bytes : 0);
+    addAndReport(this.#meter, null, bytes);
+    // The time has passed for the first receiver even if the bytes went to another.
+    const bytesToFirst = receiver === first.receiver ? bytes : 0;
+    addAndReport(first.receiver.meter, first.receiver.node, bytesToFirst);
   }
 
+  /** A flow pauses when its receiver asks for that, or when this machine needs its own link. */
   #isPaused({ demand }: FlowState): boolean {
-    return demand.isPaused || this.demandFor(demand.priority, 0).isPaused;
+    return demand.isPaused || this.#mustWaitForQuiet(demand.priority, this.#clock.now());
+  }
+
+  #mustWaitForQuiet(priority: TransferPriority, now: number): boolean {
+    return priority === 'copy' && now - this.#busyAt < quietMs;
   }
 
   /** Sends as many slices as the windows allow, the most important flow first. */
-  #send(): void {
+  #sendSlices(): void {
     const now = this.#clock.now();
+    // Within one priority, the transfer with the fewest bytes left goes first, but a long one moves up as it waits.
     const orderOf = ({ demand, openedAt }: FlowState): number => transferOrder(demand.bytesLeft, now - openedAt);
     this.#active = this.#active
       .filter(({ write, inFlight }) => write !== null || inFlight.length > 0)
@@ -217,21 +245,26 @@ export class LinkScheduler {
       now - this.#interactiveAt < interactiveMs || this.#active.some(({ demand }) => demand.isInteractive);
     const windowMs = queueMs[isInteractive ? 'interactive' : 'usual'];
 
+    this.#startProbeIfDue(receivers, now);
     let linkWindowLeft = this.#linkWindowLeft(receivers, windowMs, now);
     for (const flow of this.#active) {
-      const window = windowOf(flow.receiver, windowMs, now);
+      forgetAcknowledgedBefore(flow.receiver, now - windowMs);
+      const window = windowOf(flow.receiver, windowMs);
       const sliceBytes = Math.max(sliceBytesMin, Math.min(sliceBytesMax, Math.floor(window / slicesPerWindow)));
       while (flow.write !== null && linkWindowLeft > 0 && flow.receiver.inFlightBytes < window && !this.#isPaused(flow))
         linkWindowLeft -= sendSlice(flow, sliceBytes, now);
       if (flow.inFlight.length === 0 && now - flow.sentAt >= trickleMs) sendSlice(flow, sliceBytesMin, now);
-      if (flow.write !== null) this.#timer.onTick(quietMs);
+      if (flow.write !== null) this.#timer.onTick(recheckMs);
     }
   }
 
-  /** How many more bytes may be in flight to all receivers together. */
+  #startProbeIfDue(receivers: readonly Receiver[], now: number): void {
+    if (receivers.length >= 2 && now - this.#probedAt >= probe.everyMs) this.#probedAt = now;
+  }
+
+  /** How many more bytes may be in flight to all receivers together. There is no limit for one receiver, or during a probe. */
   #linkWindowLeft(receivers: readonly Receiver[], windowMs: number, now: number): number {
     if (receivers.length < 2) return Infinity;
-    if (now - this.#probedAt >= probe.everyMs) this.#probedAt = now;
     const rate = now - this.#probedAt < probe.forMs ? null : this.#meter.rate(now);
     if (rate === null) return Infinity;
     let bytesLeft = Math.max(windowBytesMin, linkWindowShare * windowMs * rate.bytesPerMs);
@@ -241,14 +274,18 @@ export class LinkScheduler {
   }
 }
 
+function forgetAcknowledgedBefore(receiver: Receiver, cutoff: number): void {
+  while ((receiver.acknowledged[0]?.acknowledgedAt ?? Infinity) < cutoff)
+    receiver.acknowledgedBytes -= receiver.acknowledged.shift()?.bytes ?? 0;
+}
+
 /**
  * By Little's law, a window of what was delivered in the last `windowMs` keeps data under way for about that long. Where
  * several senders' bursts queue up behind each other it takes longer, and the window shrinks in proportion.
  */
-function windowOf(receiver: Receiver, windowMs: number, now: number): number {
-  while ((receiver.acknowledged[0]?.at ?? Infinity) < now - windowMs)
-    receiver.acknowledgedBytes -= receiver.acknowledged.shift()?.bytes ?? 0;
-  return windowBytesMin + receiver.acknowledgedBytes * Math.min(1, windowMs / receiver.delayMs);
+function windowOf({ acknowledgedBytes, delayMs }: Receiver, windowMs: number): number {
+  const shrinkFactor = delayMs > windowMs ? windowMs / delayMs : 1;
+  return windowBytesMin + acknowledgedBytes * shrinkFactor;
 }
 
 /** Returns the number of bytes sent. A remainder that is too short to be a slice is sent with this one. */
@@ -258,7 +295,7 @@ function sendSlice(flow: FlowState, sliceBytes: number, now: number): number {
   const bytes = write.unsentBytes < sliceBytes + sliceBytesMin ? write.unsentBytes : sliceBytes;
   if (receiver.inFlightBytes === 0) receiver.lastActiveAt = now;
   receiver.inFlightBytes += bytes;
-  flow.inFlight.push({ bytes, at: now });
+  flow.inFlight.push({ bytes, sentAt: now });
   flow.sentAt = now;
   write.unsentBytes -= bytes;
   write.send(bytes);

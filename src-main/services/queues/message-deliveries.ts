@@ -1,3 +1,11 @@
+/**
+ * Tracks the queue messages that this node's clients hold. A client subscribes with `take`, is delivered one message at a
+ * time, calls `begin` before working on it, and then "settles" it by reporting the outcome.
+ *
+ * A message is held under the "lease" of this node's session. If the lease runs out, the swarm gives the message to another
+ * client. A client may have its command "guarded", which means that this node stops the command's processes before the
+ * message can go elsewhere. If a client dies while it works on a message, that uses up one of the message's tries.
+ */
 import { evictOldest } from '../../../shared/domain/collections.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
 import type { MessageOutcome } from '../../core/queues/commands.ts';
@@ -13,6 +21,7 @@ import type { SessionManager } from '../replica/session-manager.ts';
 const drainMs = 2_000;
 /** How often a client that never calls `begin` may abandon the same message before that counts as a failed try. */
 const freeReturns = 2;
+/** How many messages those abandonments are counted for. */
 const abandonedMax = 1_000;
 
 interface Peer {
@@ -24,6 +33,7 @@ interface Peer {
 interface DeliveryRef {
   readonly queue: string;
   readonly id: number;
+  /** A fencing token, which tells this delivery from other deliveries of the same message. */
   readonly token: number;
 }
 
@@ -31,27 +41,28 @@ interface Delivery {
   readonly peer: Peer;
   readonly taken: QueueDelivery;
   /** Identifies the message among all queues. */
-  readonly name: string;
-  readonly over: PromiseWithResolvers<void>;
+  readonly messageKey: string;
+  /** Resolves like `stopped`, but exists from the start, so it can be awaited before the stopping has begun. */
+  readonly ended: PromiseWithResolvers<void>;
+  /** `settling`: the client has reported an outcome. `revoked`: this node took the message back because of the lease. */
   state: 'delivered' | 'begun' | 'settling' | 'revoked';
-  /** The process that works on the message; 0 while it is about to start, null if none is guarded. */
+  /** The guarded process; null if there is none. A client passes 0 to announce a process that it is about to start. */
   pid: number | null;
-  /** Resolves when the delivery's processes have exited. */
+  /** Set when the delivery's processes are told to stop. Resolves when they have exited. */
   stopped?: Promise<void>;
 }
 
 /** One `take` subscription. */
 interface Subscription {
-  /** Records that the client is given this message. Returns the mark for the processes that will work on it. */
+  /**
+   * Records that the client is given this message. Returns a marker that the client puts in the environment of its
+   * command, by which the guard finds all of the command's processes.
+   */
   deliver(taken: QueueDelivery): string;
   /** The client has left: stops its command, then releases its message and its place in the queue. */
   close(): Promise<void>;
 }
 
-/**
- * The messages that this node's clients hold. Ensures that a guarded command is gone before its message can go to another taker,
- * and that a message whose taker dies uses up a try.
- */
 export class MessageDeliveries {
   readonly #processes: GuardedProcesses;
   readonly #clock: Clock;
@@ -65,31 +76,38 @@ export class MessageDeliveries {
     this.#clock = clock;
   }
 
+  /**
+   * `owner` identifies the subscription among those that wait on the queue. `callsBegin` is the client's promise to call
+   * `begin` for each message that it works on.
+   */
   subscribe(peer: Peer, queue: QueueName, owner: string, callsBegin: boolean): Subscription {
     let current: Delivery | null = null;
-    let count = 0;
+    let deliveredCount = 0;
     const unwatch = peer.sessionManager.onState((state) => {
-      if (state !== 'held' && current !== null && current.pid !== null) void this.#revoke(current);
+      const isLeaseInDoubt = state !== 'held';
+      if (isLeaseInDoubt && current !== null && current.pid !== null) void this.#revoke(current);
     });
     return {
       deliver: (taken) => {
+        // The next message only comes once the previous one has been settled or taken back, so there is nothing to report.
         if (current !== null) void this.#release(current);
-        const name = nameOf({ queue, id: taken.message });
-        current = { peer, taken, name, over: Promise.withResolvers(), state: 'delivered', pid: null };
-        count += 1;
-        this.#open.set(keyOf(name, taken.token), current);
-        return this.#processes.open(name, taken.token);
+        const messageKey = messageKeyOf({ queue, id: taken.message });
+        current = { peer, taken, messageKey, ended: Promise.withResolvers(), state: 'delivered', pid: null };
+        deliveredCount += 1;
+        this.#open.set(deliveryKeyOf(messageKey, taken.token), current);
+        return this.#processes.open(messageKey, taken.token);
       },
       close: async () => {
         unwatch();
         if (current !== null) {
-          // Only the first message is suspect: later ones are prefetched, and a client that wanted just one never reads
-          // them.
-          const hasDied = this.#hasDied(current, !callsBegin && count === 1);
+          // Without `begin`, it is unknown whether the client was working on the message. Assume so only for its first one.
+          // Each later one is sent as soon as the previous one is settled, even if the client was about to leave.
+          const mayHaveBegunSilently = !callsBegin && deliveredCount === 1;
+          const isFailedTry = this.#recordDisconnect(current, mayHaveBegunSilently) === 'failed-try';
           await this.#release(current);
-          if (hasDied) report(current, { type: 'failed', reason: consumerDiedReason });
+          if (isFailedTry) report(current, { type: 'failed', reason: consumerDiedReason });
         }
-        // Do this even if the session is uncertain: should it survive, nothing else would remove this taker.
+        // Do this even if the session is uncertain: should it survive, nothing else would remove this subscription from the queue.
         const { session } = peer.sessionManager;
         if (session !== null)
           void peer.replica.propose({ type: 'message-unwanted', queue, session, owner }, { timeoutMs: noTimeoutMs });
@@ -99,17 +117,23 @@ export class MessageDeliveries {
 
   /** Returns false if the client must not work on the message. `pid` is as in `Delivery`. */
   begin(ref: DeliveryRef, pid: number | null): boolean {
-    const delivery = this.#open.get(keyOf(nameOf(ref), ref.token));
-    if (delivery?.state !== 'begun' && (delivery?.state !== 'delivered' || this.#isDraining)) return false;
+    const delivery = this.#open.get(deliveryKeyOf(messageKeyOf(ref), ref.token));
+    if (delivery === undefined) return false;
+    // A client may call again to name its process, even during shutdown. New work does not start then.
+    const mayBegin = delivery.state === 'begun' || (delivery.state === 'delivered' && !this.#isDraining);
+    if (!mayBegin) return false;
     if (!isLeased(delivery)) {
       void this.#revoke(delivery);
       return false;
     }
     delivery.state = 'begun';
     if (pid === null) return true;
-    if (delivery.pid === null) delivery.peer.sessionManager.trackWork(delivery.over.promise);
+
+    // With the first guarded process, tell the session not to give up what it holds until the processes have exited.
+    if (delivery.pid === null) delivery.peer.sessionManager.trackWork(delivery.ended.promise);
     delivery.pid = pid;
-    return this.#processes.add(delivery.name, ref.token, pid);
+    // This fails if the delivery's processes are already being stopped.
+    return this.#processes.add(delivery.messageKey, ref.token, pid);
   }
 
   /**
@@ -117,7 +141,7 @@ export class MessageDeliveries {
    * command was stopped because the lease ran out, so that the exit code says nothing about the message.
    */
   async finish(ref: DeliveryRef, outcome: MessageOutcome): Promise<boolean> {
-    const delivery = this.#open.get(keyOf(nameOf(ref), ref.token));
+    const delivery = this.#open.get(deliveryKeyOf(messageKeyOf(ref), ref.token));
     if (delivery === undefined) return true;
     // After a sleep or a hang, this call can come before the session's lease timer has fired.
     if (delivery.pid !== null && !isLeased(delivery)) await this.#revoke(delivery);
@@ -125,7 +149,7 @@ export class MessageDeliveries {
     delivery.state = 'settling';
     // A command that succeeded may leave a daemon behind on purpose.
     if (outcome.type === 'done' && delivery.pid !== null)
-      this.#processes.forget(delivery.name, ref.token, delivery.pid);
+      this.#processes.forget(delivery.messageKey, ref.token, delivery.pid);
     await this.#stop(delivery);
     return true;
   }
@@ -134,18 +158,22 @@ export class MessageDeliveries {
   async drain(): Promise<void> {
     this.#isDraining = true;
     const busy = [...this.#open.values()].filter(({ state }) => state === 'begun');
-    const drained = new AbortController();
-    void Promise.all(busy.map(({ over }) => over.promise)).then(() => drained.abort());
-    await pause(this.#clock, drainMs, drained.signal);
+    const cutPauseShort = new AbortController();
+    void Promise.all(busy.map(({ ended }) => ended.promise)).then(() => cutPauseShort.abort());
+    await pause(this.#clock, drainMs, cutPauseShort.signal);
   }
 
-  #hasDied(delivery: Delivery, isSuspect: boolean): boolean {
-    if (this.#isDraining || !isLeased(delivery)) return false;
-    if (delivery.state !== 'delivered' || !isSuspect) return delivery.state === 'begun';
-    const times = (this.#abandoned.get(delivery.name) ?? 0) + 1;
-    this.#abandoned.set(delivery.name, times);
+  /** Decides whether a client that has left with this message uses up a try, and counts the cases that are uncertain. */
+  #recordDisconnect(delivery: Delivery, mayHaveBegunSilently: boolean): 'failed-try' | 'no-penalty' {
+    // The message is not to blame for a shutdown or a lost lease.
+    if (this.#isDraining || !isLeased(delivery)) return 'no-penalty';
+    if (delivery.state === 'begun') return 'failed-try';
+    if (delivery.state !== 'delivered' || !mayHaveBegunSilently) return 'no-penalty';
+
+    const times = (this.#abandoned.get(delivery.messageKey) ?? 0) + 1;
+    this.#abandoned.set(delivery.messageKey, times);
     evictOldest(this.#abandoned, abandonedMax);
-    return times > freeReturns;
+    return times > freeReturns ? 'failed-try' : 'no-penalty';
   }
 
   /** The lease may be over. If the session survives after all, the message goes back without using up a try. */
@@ -157,21 +185,21 @@ export class MessageDeliveries {
   }
 
   async #release(delivery: Delivery): Promise<void> {
-    this.#open.delete(keyOf(delivery.name, delivery.taken.token));
+    this.#open.delete(deliveryKeyOf(delivery.messageKey, delivery.taken.token));
     await this.#stop(delivery);
   }
 
   #stop(delivery: Delivery): Promise<void> {
-    const { name, taken, peer, over } = delivery;
-    return (delivery.stopped ??= this.#processes
-      .end(name, taken.token, peer.sessionManager.graceMs)
-      .then(over.resolve));
+    const { messageKey, taken, peer, ended } = delivery;
+    delivery.stopped ??= this.#processes.end(messageKey, taken.token, peer.sessionManager.graceMs).then(ended.resolve);
+    return delivery.stopped;
   }
 }
 
-const nameOf = ({ queue, id }: Omit<DeliveryRef, 'token'>): string => `${id} ${queue}`;
-const keyOf = (name: string, token: number): string => `${token} ${name}`;
+const messageKeyOf = ({ queue, id }: Omit<DeliveryRef, 'token'>): string => `${id} ${queue}`;
+const deliveryKeyOf = (messageKey: string, token: number): string => `${token} ${messageKey}`;
 
+/** Whether the session that took the message is still this node's, and its lease has time left. */
 const isLeased = ({ peer: { sessionManager }, taken }: Delivery): boolean =>
   sessionManager.held === taken.session && sessionManager.trustLeftMs() > 0;
 

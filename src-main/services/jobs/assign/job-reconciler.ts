@@ -1,3 +1,11 @@
+/**
+ * Unblocks or cancels jobs that wait for something their own log cannot see: other logs, the delivery of results, removed
+ * machines, and time. Once a second it looks at the unfinished jobs, and proposes at most one command for each.
+ *
+ * A job is recorded in a replicated log, which a `JobStore` gives access to. The log's "writer" is the machine that
+ * currently appends to it; it is null while none is reachable. A job's "dependencies" are the jobs in its `spec.after`.
+ * Results are "delivered" when they are in the submitter's results folder.
+ */
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -28,11 +36,11 @@ interface JobReconcilerOptions {
   readonly clock: Clock;
   readonly isRemoved: (node: NodeId) => boolean;
   readonly nameOf: (node: NodeId) => string;
+  /** Whether this machine is still delivering the results of a job that it submitted. */
   readonly isDelivering?: (job: JobId) => boolean;
   readonly isSubmitterPresent?: (job: Job) => boolean;
 }
 
-/** Unblocks or cancels tasks that wait for something their own log cannot see: other logs, results, removed machines, and time. */
 export class JobReconciler {
   readonly #options: JobReconcilerOptions;
   /** The jobs for which a proposal is waiting for its answer. */
@@ -46,11 +54,13 @@ export class JobReconciler {
 
   start(): void {
     const { self, stores } = this.#options;
-    // The CLI commands that waited for these attended jobs ended with the previous run of the node.
+    // An attended job has a single task, for which a `skein run` waits. Those commands ended with the previous run of the node.
     for (const store of stores.all)
-      for (const job of store.state.tasks.unfinishedJobs())
-        if (job.submitter === self && job.attended === true && !hasStarted(store.state.tasks.task(job.id, 0)))
+      for (const job of store.state.tasks.unfinishedJobs()) {
+        const wasAttendedHere = job.submitter === self && job.attended === true;
+        if (wasAttendedHere && !hasStarted(store.state.tasks.task(job.id, 0)))
           this.#propose(store, job, cancelAbandonedCommand(job.id));
+      }
     this.#tick();
   }
 
@@ -77,7 +87,8 @@ export class JobReconciler {
     for (const store of stores.all) {
       if (store.writer === null) continue;
       for (const job of store.state.tasks.unfinishedJobs()) {
-        if (this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self)) continue;
+        const isResponsible = store.writer === self || job.submitter === self;
+        if (!isResponsible || this.#pending.has(job.id)) continue;
         const command =
           this.#commandForRemovedNodes(job) ?? this.#commandForDependencies(job) ?? this.#commandForBlame(store, job);
         if (command !== null) this.#propose(store, job, command);
@@ -87,6 +98,7 @@ export class JobReconciler {
 
   #propose(store: JobStore, { id }: Job, command: Command): void {
     this.#pending.add(id);
+    // A refusal resolves the promise too. If the command is still needed then, the next tick proposes it again.
     void store.propose(command, { timeoutMs: noTimeoutMs }).then(() => this.#pending.delete(id));
   }
 
@@ -94,25 +106,39 @@ export class JobReconciler {
   #commandForRemovedNodes(job: MutableJob): Command | null {
     const { isRemoved, nameOf } = this.#options;
     const { spec, submitter } = job;
+    // Despite its id, the message suits any machine: "{machine} was removed from the swarm". Null cancels all tasks.
     const cancelFor = (node: NodeId, indices: readonly number[] | null): Command =>
       cancelCommand(job, indices, msg('placement.submitterRemoved', { machine: nameOf(node) }));
+    // The grace period is only for workers, whose finished tasks may not be known yet.
     if (isRemoved(submitter)) return cancelFor(submitter, null);
-    const allowed = spec.on === null ? (spec.among ?? []) : [spec.on];
-    if (allowed[0] !== undefined && allowed.every((node) => this.#isGone(node))) return cancelFor(allowed[0], null);
 
-    const isEachMachine = spec.eachMachine === true;
-    if (!isEachMachine && traitsOf(spec).mayRepeat) return null;
-    // Each of these tasks waits for one machine: its own, or the one on which it may still be running.
-    for (const { index, attempts } of isEachMachine ? waitingTasks(job) : requeuedTasks(job)) {
-      const awaited = isEachMachine ? allowed[index] : attempts.find(isOpen)?.node;
-      if (awaited !== undefined && this.#isGone(awaited)) return cancelFor(awaited, [index]);
+    // A job may be restricted to one machine (`on`) or to several (`among`). The list is empty if any machine will do.
+    const allowedNodes = spec.on === null ? (spec.among ?? []) : [spec.on];
+    const [firstAllowed] = allowedNodes;
+    if (firstAllowed !== undefined && allowedNodes.every((node) => this.#trackRemoval(node) === 'gone'))
+      return cancelFor(firstAllowed, null);
+
+    if (spec.eachMachine === true) {
+      // Such a job has one task per machine: task i can only run on the i-th allowed machine.
+      for (const { index } of waitingTasks(job)) {
+        const node = allowedNodes[index];
+        if (node !== undefined && this.#trackRemoval(node) === 'gone') return cancelFor(node, [index]);
+      }
+    } else if (!traitsOf(spec).mayRepeat) {
+      // Such a job's tasks must not run twice. A task that is back in the queue with an attempt still open may be running
+      // on that attempt's machine, so it waits for that machine.
+      for (const { index, attempts } of requeuedTasks(job)) {
+        const node = attempts.find(isOpen)?.node;
+        if (node !== undefined && this.#trackRemoval(node) === 'gone') return cancelFor(node, [index]);
+      }
     }
     return null;
   }
 
   /**
    * Makes the log settle whether failures were the fault of tasks or of machines, once that is due. Only the writer
-   * proposes this, because its clock stamps the entry.
+   * proposes this, because its clock stamps the entry. There is no command for the purpose: `job-unblocked` does nothing
+   * to a job that is not blocked, but the log runs `settleBlame` after applying it.
    */
   #commandForBlame({ state, writer }: JobStore, job: MutableJob): Command | null {
     const { self, clock } = this.#options;
@@ -120,27 +146,39 @@ export class JobReconciler {
     return isDue ? { type: 'job-unblocked', job: job.id } : null;
   }
 
-  /** Whether a machine has been known to be removed for at least `removalGraceMs`. */
-  #isGone(worker: NodeId): boolean {
+  /** Notes when a machine was first seen to be removed. It is `gone` once that was `removalGraceMs` ago. */
+  #trackRemoval(worker: NodeId): 'member' | 'just-removed' | 'gone' {
     const { isRemoved, clock } = this.#options;
-    if (!isRemoved(worker)) this.#removalSeenAt.delete(worker);
-    else if (!this.#removalSeenAt.has(worker)) this.#removalSeenAt.set(worker, clock.now());
-    return clock.now() - (this.#removalSeenAt.get(worker) ?? Infinity) >= removalGraceMs;
+    if (!isRemoved(worker)) {
+      this.#removalSeenAt.delete(worker);
+      return 'member';
+    }
+    const seenAt = this.#removalSeenAt.get(worker) ?? clock.now();
+    this.#removalSeenAt.set(worker, seenAt);
+    return clock.now() - seenAt >= removalGraceMs ? 'gone' : 'just-removed';
   }
 
-  /** Cancels a job whose dependency has failed, or unblocks one whose dependencies are all met. */
+  /** Cancels a job whose dependency has ended in the wrong way, or unblocks one whose dependencies are all met. */
   #commandForDependencies(job: Job): Command | null {
     const { self, stores, isDelivering, isSubmitterPresent } = this.#options;
     if (job.spec.after === undefined || job.counts.waiting === 0) return null;
     const jobs = { job: (id: JobId) => stores.of(id)?.state.tasks.job(id) ?? null };
-    const failedDependency = findFailedDependency(jobs, job.spec);
-    // Only the submitter sees its results arrive. While it is away, its jobs go on without them.
-    const isAwaited = ({ id }: Job): boolean =>
-      (job.submitter === self ? isDelivering?.(id) : isSubmitterPresent?.(job)) === true;
-    const awaited = dependenciesWithResults(jobs, job).filter(isAwaited);
-    if (failedDependency !== null && !(failedDependency.state === 'succeeded' && awaited.includes(failedDependency)))
-      return cancelCommand(job, null, describeFailedDependency(failedDependency));
-    if (awaited.length > 0) return null;
+    // A job may require a dependency to succeed or to fail, so even one that succeeded can have the wrong outcome.
+    const wronglyEnded = findFailedDependency(jobs, job.spec);
+
+    // The job also waits until its dependencies' results are delivered. Only the submitter sees that, so another machine
+    // leaves the decision to the submitter while it is present. While it is away, its jobs go on without the results.
+    const mayBeDelivering = (dependency: Job): boolean =>
+      job.submitter === self ? isDelivering?.(dependency.id) === true : isSubmitterPresent?.(job) === true;
+    const undelivered = dependenciesWithResults(jobs, job).filter(mayBeDelivering);
+
+    if (wronglyEnded !== null) {
+      // A dependency that succeeded still fails if its results are rejected on delivery.
+      const mayStillFail = wronglyEnded.state === 'succeeded' && undelivered.includes(wronglyEnded);
+      if (!mayStillFail) return cancelCommand(job, null, describeFailedDependency(wronglyEnded));
+    }
+    if (undelivered.length > 0) return null;
+
     // The submitter knew every dependency, so one that it no longer knows has ended. Another machine may just lack that
     // job's log.
     const knowsAll =

@@ -1,7 +1,14 @@
-/** The execute phase of an attempt: starts the task's command, connects its streams, and watches it until it ends. */
+/**
+ * The execute phase of an attempt, which is one try at running a task on this machine. It starts the task's command,
+ * connects its streams, and watches it until it ends. The inputs are in place before, and the results are returned after.
+ *
+ * The phase ends with the process's exit, or with an `AttemptEnd` if something else decides the outcome. A "workspace" is
+ * the prepared folder of a project or environment. A "checkpoint" is a saved copy of the task's state folder, from which a
+ * later attempt can continue.
+ */
 import { join } from 'node:path';
 import { saveStateMs } from '../../../../../shared/domain/task.ts';
-import { english } from '../../../../../shared/language/message.ts';
+import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
@@ -49,7 +56,15 @@ interface ReadyTask extends PreparedTask {
   readonly launcher: Launcher;
   readonly lock: TaskLock | null;
   readonly variables: Variables;
+  /** Keeps the blobs that the attempt fetches from being pruned. Unrelated to `RunningProcess.hold`, which suspends. */
   readonly hold: BlobPin;
+}
+
+interface StopSignals {
+  /** Aborts when the attempt is stopped. Its reason says why. */
+  readonly attemptStopped: AbortSignal;
+  /** Aborts then too, and also when the task's lock is lost. */
+  readonly stoppedOrLockLost: AbortSignal;
 }
 
 /** Starts a task's process and supervises it until it has ended. */
@@ -57,38 +72,47 @@ export async function runProcess(
   work: AttemptWork,
   task: ReadyTask,
   context: ExecuteContext,
-  signal: AbortSignal,
+  attemptStopped: AbortSignal,
 ): Promise<VerifiedExit | AttemptEnd> {
   const { spec } = work;
-  const { manifest, item, lock, variables, hold, files, workspace, launcher } = task;
-  const stop = lock === null ? signal : AbortSignal.any([signal, lock.lost]);
-  stop.throwIfAborted();
+  const { manifest, item, lock, variables, hold: blobPin, files, workspace, launcher } = task;
+  const stoppedOrLockLost = lock === null ? attemptStopped : AbortSignal.any([attemptStopped, lock.lost]);
+  stoppedOrLockLost.throwIfAborted();
   const refusal = await context.admission.refuseBeforeStart(work, manifest, item);
   if (refusal !== null) return refusal;
 
   const argv = await context.programs.adaptCommand(taskCommand(spec.argv, item), launcher.versionOf);
+  // The task can pass this number to other systems, so that they can refuse an earlier attempt or holder of the lock.
+  const fencingToken = lock?.token ?? work.key.token;
+  // Another machine's task runs at idle priority. So does this machine's own, if the other tasks of its job have input
+  // files of their own: it must not starve the node, which sends those files to the other machines.
+  const isSendingTaskInputs = work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0;
+  const hasIdlePriority = work.submitter !== context.self || isSendingTaskInputs;
   const baseRequest: ProcessRequest = {
     argv,
     cwd: context.folder.work,
-    env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
+    env: { ...taskEnvironment(work, item, context.self, fencingToken, context.folder), ...variables },
     stdoutPath: context.folder.stdout,
     stderrPath: context.folder.stderr,
     outputBytesMax: spec.stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
+    // A client such as `skein run` reads the output live, from its first byte.
     isFollowed: manifest.isFollowed === true,
     timeoutMs: context.timeLimit(),
     memoryBytes: spec.memoryBytes,
     cores: spec.cores,
     outlivesLease: !context.isLeased,
-    // A submitter's own tasks must not starve the node that sends the other machines their inputs.
-    yields: work.submitter !== context.self || (work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0),
+    yields: hasIdlePriority,
   };
-  const request = (await workspace?.enter(files, baseRequest, hold, stop)) ?? baseRequest;
+  const request = (await workspace?.enter(files, baseRequest, blobPin, stoppedOrLockLost)) ?? baseRequest;
 
+  // These matter for a task that converts a piece of a split file. `isWhole` says that it got the whole file after all.
+  // `probed` is what the submitter found out about the piece's format when it cut the file.
   const isWhole = filesOf(files.own).some((file) => file.isWhole);
   const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
+  // `runVerified` runs the command through the callback. To check a conversion, it may run further commands.
   return runVerified(
-    { spec, item, isWhole, probed, request, launcher, programs: context.programs, signal: stop },
-    (command) => supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
+    { spec, item, isWhole, probed, request, launcher, programs: context.programs, signal: stoppedOrLockLost },
+    (command) => supervise(work, task, { ...request, argv: command }, context, { attemptStopped, stoppedOrLockLost }),
   );
 }
 
@@ -101,7 +125,7 @@ class SharedSuspension {
     this.#process = process;
   }
 
-  /** Returns a handle on the process for one party, whose `hold` only changes that party's request. */
+  /** Returns a handle on the process for one party, whose `hold` (suspend or continue) only changes that party's request. */
   createHandle(): RunningProcess {
     const hold = (suspends: boolean): void => {
       const wasSuspended = this.#suspendedBy.size > 0;
@@ -115,32 +139,35 @@ class SharedSuspension {
   }
 }
 
-/**
- * Starts one process, waits for its exit and tidies up. `signal` aborts when the attempt is stopped. `stop` aborts then
- * too, and also when the task's lock is lost.
- */
+/** Starts one process, waits for its exit and tidies up. */
 async function supervise(
   work: AttemptWork,
-  { manifest, item, lock, hold, workspace, launcher }: ReadyTask,
+  task: ReadyTask,
   request: ProcessRequest,
   context: ExecuteContext,
-  { signal, stop }: { readonly signal: AbortSignal; readonly stop: AbortSignal },
+  { attemptStopped, stoppedOrLockLost }: StopSignals,
 ): Promise<ProcessExit | AttemptEnd> {
+  const { manifest, item, lock, hold: blobPin, workspace, launcher } = task;
   const { spec } = work;
   const { argv } = request;
-  const { state, stdoutTo, interactive } = spec;
-  const input = new StdinSource((reading) => context.stdin.of(work, reading));
-  const folder = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
+  const { state: stateFolder, stdoutTo, interactive } = spec;
+  const stdinSource = new StdinSource((reading) => context.stdin.of(work, reading));
+  // `context.folder` has the paths of the attempt's own folder. With a workspace, the task's files are in that instead.
+  const taskPaths = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
   const scriptFailure = await windowsScriptFailure(argv, request.cwd);
   if (scriptFailure !== null) return notStarted(scriptFailure, work, item, context);
-  const scratch = join(folder.root, 'checkpoint');
+  const scratch = join(taskPaths.root, 'checkpoint');
   const checkpoints =
-    state === undefined ? null : new Checkpoints(work, { ...context, folder: request.cwd, state, scratch });
-  await checkpoints?.restore(hold, stop);
+    stateFolder === undefined
+      ? null
+      : new Checkpoints(work, { ...context, folder: request.cwd, state: stateFolder, scratch });
+  await checkpoints?.restore(blobPin, stoppedOrLockLost);
 
-  const stdin = await resolveProcessStdin(manifest, folder, () => input.parts());
+  const stdin = await resolveProcessStdin(manifest, taskPaths, () => stdinSource.parts());
+  const stdinFile = typeof stdin === 'string' ? stdin : null;
   const client = manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work) : null;
-  const streams = client !== null && interactive !== undefined ? connectedTo(client, stop) : { input: stdin };
+  const streams =
+    client !== null && interactive !== undefined ? connectedTo(client, stoppedOrLockLost) : { input: stdin };
   const started = await launcher.runner.start({
     ...request,
     ...streams,
@@ -150,56 +177,75 @@ async function supervise(
     client?.close();
     return notStarted(started.failure, work, item, context);
   }
+  // The first call reports to the job's log. The second sets the finer status that is only displayed.
   context.progressed('running');
   context.setActivity('running');
 
+  // The process is suspended while the machine's owner needs the machine, and while a checkpoint is taken.
   const suspension = new SharedSuspension(started.value);
-  const forOwner = suspension.createHandle();
+  const forMachineOwner = suspension.createHandle();
   const forCheckpoints = suspension.createHandle();
-  // A task with a state folder that moves to another machine is resumed, and gets time to save its state.
+  // A task with a state folder that moves to another machine gets time to save its state, so it must not stay suspended.
   const maySaveState = (): boolean =>
-    state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
+    stateFolder !== undefined && attemptStopped.reason instanceof PlannedMove && lock?.lost.aborted !== true;
   const kill = (): void => {
     forCheckpoints.hold(false);
-    if (maySaveState()) forOwner.hold(false);
-    started.value.kill(maySaveState() ? saveStateMs : graceMsAfter(signal, launcher.killGraceMs));
+    if (maySaveState()) forMachineOwner.hold(false);
+    started.value.kill(maySaveState() ? saveStateMs : graceMsAfter(attemptStopped, launcher.killGraceMs));
   };
-  const killSignals = [signal, lock?.lost, client?.interrupt.signal].filter((killSignal) => killSignal !== undefined);
-  for (const killSignal of killSignals) killSignal.addEventListener('abort', kill, { once: true });
-  if (killSignals.some(({ aborted }) => aborted)) kill();
-  const checkpointing = checkpoints?.follow(forCheckpoints, stop);
-  const stopTracking = launcher.trackProcess(forOwner, argv);
+  const stopListening = onAnyAbort([attemptStopped, lock?.lost, client?.interrupt.signal], kill);
+  const checkpointing = checkpoints?.follow(forCheckpoints, stoppedOrLockLost);
+  const stopTracking = launcher.trackProcess(forMachineOwner, argv);
   const exit = await started.value.exit;
 
+  // The task's status now shows that its results are being sent back.
   context.setActivity('returning');
   stopTracking();
-  input.stop();
+  stdinSource.stop();
   // The attempt's folder is retained for its output. Without this, it would also retain each task's piece of a large
   // input.
-  if (typeof stdin === 'string') await succeeds(removeFile(stdin));
-  const wasInterrupted = client?.interrupt.signal.aborted === true && !stop.aborted;
+  if (stdinFile !== null) await succeeds(removeFile(stdinFile));
+  const wasInterrupted = client?.interrupt.signal.aborted === true && !stoppedOrLockLost.aborted;
   if (interactive !== undefined) await client?.stream.closeWrite();
   client?.close();
+  // The links to the workspace's installed files must not be mistaken for results.
   await workspace?.removeLinks();
+  // If the task wrote beside its working folder, as in `../out`, mark those files as Skein's so that clean-up deletes them.
   claimStrayFiles(context.folder);
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
-  for (const killSignal of killSignals) killSignal.removeEventListener('abort', kill);
+  stopListening();
   await checkpointing;
 
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
-  const mayContinueLater = stop.aborted ? maySaveState() : !isDone;
+  const mayContinueLater = stoppedOrLockLost.aborted ? maySaveState() : !isDone;
   if (mayContinueLater) {
-    const fallsBack = await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs));
-    if (fallsBack === true)
+    // `finish` saves a last checkpoint, unless the program failed at once on the checkpoint that it was given. Then the
+    // outcome `returned` puts the task back in the queue, and its next attempt gets the checkpoint before.
+    const needsPreviousCheckpoint = await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs));
+    if (needsPreviousCheckpoint === true)
       return { outcome: { type: 'returned', reason: english(msg('run.tryingPreviousCheckpoint')) }, outputs: null };
   }
 
   if (stdoutTo !== undefined && exit.dropped.stdout === 0)
-    await moveStdoutTo(folder, expandPlaceholders(stdoutTo, item));
-  if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);
-  if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
-  // Unlike a cancelled task, an interrupted one returns its files.
+    await moveStdoutTo(taskPaths, expandPlaceholders(stdoutTo, item));
+  if (lock?.lost.aborted === true) return retryableFailure(msg('run.lockRevoked', { lock: spec.lock ?? '' }));
+  if (exit.type === 'killed' && !attemptStopped.aborted && stdinSource.failure !== null)
+    return finalFailure(stdinSource.failure.message);
+  // A task that its client interrupted counts as ended by SIGINT. Unlike a cancelled one, it still sends its results back.
   return wasInterrupted && exit.type === 'killed' ? { ...exit, type: 'signalled', signal: 'SIGINT' } : exit;
+}
+
+const retryableFailure = (reason: Text): AttemptEnd => broken(reason, true);
+const finalFailure = (reason: Text): AttemptEnd => broken(reason, false);
+
+/** Calls `listener` whenever one of the signals aborts, and at once if one already has. Returns a function that ends this. */
+function onAnyAbort(optionalSignals: readonly (AbortSignal | undefined)[], listener: () => void): () => void {
+  const signals = optionalSignals.filter((signal) => signal !== undefined);
+  for (const signal of signals) signal.addEventListener('abort', listener, { once: true });
+  if (signals.some(({ aborted }) => aborted)) listener();
+  return () => {
+    for (const signal of signals) signal.removeEventListener('abort', listener);
+  };
 }
 
 /** The standard streams of an interactive task. When its client has gone, the process is interrupted. */

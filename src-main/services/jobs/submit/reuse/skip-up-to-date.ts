@@ -1,6 +1,13 @@
 /**
  * The planning step for `--new-only`. It compares each task with the ledger, which is this machine's record of finished
- * tasks and their results. A task's "position" is its place in the plan before any task is left out.
+ * tasks and their results, and leaves out the tasks that need not run again.
+ *
+ * - A task's "element" is the file, line, row or number that it runs for. The ledger finds earlier tasks by element.
+ * - Its "item" is its entry in the plan: the element and the task's own input files. "Shared" inputs go to all tasks.
+ * - Its "position" is its place in the plan before any task is left out.
+ * - A "run" is an earlier job as the ledger records it.
+ * - A "long" plan has very many lines or numbers. It lists them compactly in `plan.long`, and has no items.
+ * - A "table" is a file that tasks append lines to, unless it is a log (see `isLog`).
  */
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -13,11 +20,18 @@ import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isDeleted } from '../../../../core/tasks/job.ts';
+import type { AppendedFiles } from '../../../../formats/job-records.ts';
 import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { digestsOfLines } from '../../../files/changes/superseded-lines.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
+import {
+  elementKeys,
+  type DoneTask,
+  type ElementKey,
+  type SharedInputs,
+  type Work,
+} from '../../../files/ledger/done-tasks.ts';
 import {
   hashOfArgv,
   identityOf,
@@ -42,6 +56,9 @@ import { composed, decomposed } from '../../../../os/composed-names.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;
+
+/** A log is a record of all runs: a task that runs again does not replace its lines, and it may have been rotated. */
+const isLog = (path: string): boolean => path.endsWith('.log');
 
 export interface UpToDateDependencies extends ResultLookupDependencies {
   readonly recorder: Pick<JobRecorder, 'catchUp'>;
@@ -74,32 +91,37 @@ export class AllUpToDateError extends FailureError {
  * element, with the same input files, and its results still exist. Throws `AllUpToDateError`
  * if no task is left.
  */
-export async function skipUpToDateTasks(peer: UpToDateDependencies, plan: SubmissionPlan): Promise<SubmissionPlan> {
+export async function skipUpToDateTasks(
+  dependencies: UpToDateDependencies,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> {
   if (plan.stdin !== undefined) return plan;
   const work = await workOf(plan);
-  await peer.recorder.catchUp(work.command);
-  const check = new UpToDateCheck(peer, plan, work);
-  const positions: number[] = [];
+  // Tasks of this command that have only just finished may not be in the ledger yet.
+  await dependencies.recorder.catchUp(work.command);
+  const check = new UpToDateCheck(dependencies, plan, work);
+  const outdatedPositions: number[] = [];
   for (let from = 0; from < plan.taskCount; from += batchSize) {
     const batch = Array.from({ length: Math.min(batchSize, plan.taskCount - from) }, (_, offset) => from + offset);
-    positions.push(...(await check.outdated(batch)));
+    outdatedPositions.push(...(await check.checkAndRecord(batch)));
     await setImmediate();
   }
 
   const { reused } = check;
-  const superseded = positions.flatMap((position, index) => {
-    const texts = check.appendedBy.get(position);
-    return texts === undefined ? [] : [[index, texts] as const];
+  const superseded = outdatedPositions.flatMap((position, indexInJob) => {
+    const lines = check.supersededLines.get(position);
+    return lines === undefined ? [] : [[indexInJob, lines] as const];
   });
-  const skippedCount = plan.taskCount - positions.length;
+  const skippedCount = plan.taskCount - outdatedPositions.length;
   if (skippedCount === 0) return { ...plan, superseded };
-  if (positions.length === 0) throw new AllUpToDateError(skippedCount, reused);
-  const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, positions);
-  const items = positions.flatMap((position) => plan.items[position] ?? []);
+  if (outdatedPositions.length === 0) throw new AllUpToDateError(skippedCount, reused);
+
+  const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, outdatedPositions);
+  const items = outdatedPositions.flatMap((position) => plan.items[position] ?? []);
   // The remaining tasks keep the folder names that they have in the whole job.
   const names =
     plan.isPerTask === true && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
-  const taskFolders = names && positions.flatMap((position) => names[position] ?? []);
+  const taskFolders = names && outdatedPositions.flatMap((position) => names[position] ?? []);
   return withFiles(
     { ...plan, long, reused, superseded, taskFolders, remarks: [...plan.remarks, skippedRemark(skippedCount)] },
     { items },
@@ -111,18 +133,19 @@ const skippedRemark = (skippedCount: number): Text =>
 
 /** Compares the tasks of a plan with those in the ledger. */
 class UpToDateCheck {
-  /** The rows that the outdated tasks have appended before, by position. */
-  readonly appendedBy = new Map<number, AppendedTexts>();
-  readonly #peer: ResultLookupDependencies;
+  /** The lines that outdated tasks appended to tables last time and will now replace, by position. */
+  readonly supersededLines = new Map<number, AppendedTexts>();
+  readonly #dependencies: ResultLookupDependencies;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
   #plannedArgvHashes: ReadonlySet<string> | undefined;
   readonly #lineDigests = new Map<string, Promise<ReadonlySet<string> | null>>();
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
-  readonly #isSharedUnchanged = new Map<string | undefined, Promise<boolean>>();
+  /** Caches `#isSharedListUnchanged` by the hash of the list, because many earlier tasks have the same one. */
+  readonly #sharedVerdicts = new Map<string | undefined, Promise<boolean>>();
 
-  constructor(peer: ResultLookupDependencies, plan: SubmissionPlan, work: Work) {
-    this.#peer = peer;
+  constructor(dependencies: ResultLookupDependencies, plan: SubmissionPlan, work: Work) {
+    this.#dependencies = dependencies;
     this.#plan = plan;
     this.#work = work;
   }
@@ -134,25 +157,42 @@ class UpToDateCheck {
       .map(({ run, tasks }, index) => ({
         job: run.job,
         run: run.id,
+        // Without `tasks`, all tasks of the run are meant.
         ...(tasks.size < run.taskCount && { tasks: [...tasks] }),
+        // `work` is the same for all runs, so the format has it only in the first entry.
         ...(index === 0 && { work: this.#work }),
       }));
   }
 
-  /** Returns those of the positions whose tasks have to run, and records the others as reused. */
-  async outdated(positions: readonly number[]): Promise<readonly number[]> {
-    const { spec, items, long, shared } = this.#plan;
-    const { tasks } = this.#peer.ledger;
+  /**
+   * Checks a batch of tasks, and returns the positions of those that have to run. Records the outcome in `reused`,
+   * `supersededLines` and the ledger.
+   */
+  async checkAndRecord(positions: readonly number[]): Promise<readonly number[]> {
+    const { spec, items, long, shared: sharedInputs } = this.#plan;
     const keyOf = elementKeys(spec);
     const elements = positions.map((position) => {
       const item = items[position];
       return keyOf(item ? valuesOfItem(item) : (taskItemAt({ items: [], long }, position) ?? { index: position }));
     });
-    const histories = await this.#findDone(elements, long === undefined || shared.length > 0);
+    // The ledger has an extra key, with the results folder, for tasks that had input files. The tasks of a long plan have
+    // no files of their own, so that key need not be looked up unless there are shared inputs.
+    const mayHaveInputFiles = long === undefined || sharedInputs.length > 0;
+    const histories = await this.#findDone(elements, mayHaveInputFiles);
     const upToDate = await Promise.all(
       positions.map((position, offset) => this.#findUpToDate(histories[offset] ?? [], items[position])),
     );
 
+    await this.#recordReused(elements, upToDate);
+    for (const [offset, position] of positions.entries()) {
+      const isOutdated = upToDate[offset] === undefined;
+      if (isOutdated) await this.#recordSupersededLines(position, histories[offset] ?? []);
+    }
+    return positions.filter((_, offset) => upToDate[offset] === undefined);
+  }
+
+  /** `upToDate` has, for each element, the earlier task that is reused, if any. */
+  async #recordReused(elements: readonly ElementKey[], upToDate: readonly (DoneTask | undefined)[]): Promise<void> {
     // The ledger must keep a task for good once `newOnly` has relied on it.
     const madePermanent: [ElementKey, DoneTask][] = [];
     for (const [offset, element] of elements.entries()) {
@@ -164,37 +204,40 @@ class UpToDateCheck {
       this.#reused.set(run.id, { run, tasks: reusedTasks });
       if (mayExpire) madePermanent.push([element, { ...task, mayExpire: false }]);
     }
-    await tasks.add(this.#work, madePermanent);
+    await this.#dependencies.ledger.tasks.add(this.#work, madePermanent);
+  }
 
-    // A task that runs again replaces the rows that it appended last time. A log keeps its lines, as a record of runs.
-    for (const [offset, position] of positions.entries()) {
-      if (upToDate[offset] !== undefined) continue;
-      const last = histories[offset]?.find(({ run }) => run.folder === this.#work.folder);
-      const rows = last?.appended?.filter(({ path }) => !path.endsWith('.log')) ?? [];
-      if (last === undefined || rows.length === 0) continue;
-      // If the task's own file has new content, the old rows stay, as when each day's export has the same name.
-      const item = items[position];
-      if (await this.#areInputsUnchanged(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
-        this.appendedBy.set(position, rows);
-    }
-    return positions.filter((_, offset) => upToDate[offset] === undefined);
+  /** A task that runs again replaces the lines that it appended to tables last time, so that they are not there twice. */
+  async #recordSupersededLines(position: number, newestFirst: readonly DoneTask[]): Promise<void> {
+    const last = newestFirst.find(({ run }) => run.folder === this.#work.folder);
+    const tableLines = last?.appended?.filter(({ path }) => !isLog(path)) ?? [];
+    if (last === undefined || tableLines.length === 0) return;
+    // If the task's own file has new content, the old lines stay. For example, each day's export may have the same name.
+    const item = this.#plan.items[position];
+    if (await this.#areInputsUnchanged(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
+      this.supersededLines.set(position, tableLines);
   }
 
   /** Each element's earlier tasks, newest first. Releases up to 0.7 recorded names on macOS decomposed, so that form is tried too. */
-  async #findDone(elements: readonly ElementKey[], hasFiles: boolean): Promise<readonly (readonly DoneTask[])[]> {
-    const { tasks } = this.#peer.ledger;
-    const histories = await tasks.find(this.#work, elements, hasFiles);
+  async #findDone(
+    elements: readonly ElementKey[],
+    mayHaveInputFiles: boolean,
+  ): Promise<readonly (readonly DoneTask[])[]> {
+    const { tasks } = this.#dependencies.ledger;
+    const histories = await tasks.find(this.#work, elements, mayHaveInputFiles);
     const olderKeys = elements.map((element) => (typeof element === 'string' ? decomposed(element) : element));
     if (olderKeys.every((key, index) => key === elements[index])) return histories;
-    const underOlderKeys = await tasks.find(this.#work, olderKeys, hasFiles);
+    const underOlderKeys = await tasks.find(this.#work, olderKeys, mayHaveInputFiles);
     return histories.map((found, index) => (found.length > 0 ? found : (underOlderKeys[index] ?? [])));
   }
 
+  /** The newest of an element's earlier tasks that makes the planned task unnecessary. */
   async #findUpToDate(
     newestFirst: readonly DoneTask[],
     planned: PlannedItem | undefined,
   ): Promise<DoneTask | undefined> {
     for (const task of newestFirst) {
+      // Pass over a task whose results are wanted now, but were thrown away or will never arrive.
       if (task.results === 'discarded' && returnsFiles(this.#plan.spec)) continue;
       if (task.results === 'pending' && !this.#mayStillDeliver(task.run)) continue;
       if (await this.#isUpToDate(task, planned)) return task;
@@ -205,88 +248,122 @@ class UpToDateCheck {
   }
 
   #mayStillDeliver(run: Run): boolean {
-    const job = this.#peer.replica.state().tasks.job(jobId(run.job));
+    const job = this.#dependencies.replica.state().tasks.job(jobId(run.job));
     return job !== null && runIdOf(job.manifest) === run.id && !isDeleted(job);
   }
 
   async #isUpToDate(
-    { run, index, shared, inputs = [], source, results, appended = [] }: DoneTask,
+    { run, index, shared: sharedList, inputs = [], source, results, appended: appendedLines = [] }: DoneTask,
     planned: PlannedItem | undefined,
   ): Promise<boolean> {
-    if (!this.#isSharedUnchanged.has(shared?.hash))
-      this.#isSharedUnchanged.set(
-        shared?.hash,
-        (shared?.read() ?? Promise.resolve([])).then((sent) => sent !== null && this.#hasSameShared(sent, run)),
-      );
-    if ((await this.#isSharedUnchanged.get(shared?.hash)) !== true) return false;
+    if (!(await this.#isSharedListUnchanged(sharedList, run))) return false;
 
-    // Only a file that was split has a `source`.
+    // If the task worked on a piece of a split file, `source` has the size and time of the whole file.
     if (source !== undefined) {
       if (!planned?.file || !hasSameSizeAndTime(source, planned.file)) return false;
     } else if (planned !== undefined && !(await this.#areInputsUnchanged(filesOfItem(planned), inputs, run)))
       return false;
-    if (typeof results === 'string') return results !== 'unknown';
+
+    // There are no files to check in these cases. `#findUpToDate` has made sure that pending results can still arrive,
+    // and that discarded ones are not wanted.
+    if (results === 'pending' || results === 'discarded') return true;
+    if (results === 'unknown') return false;
 
     // Files that are appended to need not exist, unless they are the only results: a log may have been rotated.
-    const wholeResults = filesOf(results).filter(
-      ({ path }) => appendRuleFor(this.#plan.appended, path) === null && !appended.some((text) => text.path === path),
-    );
+    const isAppendedTo = (path: string): boolean =>
+      appendRuleFor(this.#plan.appended, path) !== null || appendedLines.some((lines) => lines.path === path);
+    const wholeResults = filesOf(results).filter(({ path }) => !isAppendedTo(path));
+    const requiredResults = wholeResults.length > 0 ? wholeResults : filesOf(results);
     const inputsByPath = new Map(filesOf(inputs).map((input) => [input.path, input]));
-    for (const entry of wholeResults.length > 0 ? wholeResults : filesOf(results))
+    for (const entry of requiredResults)
       if (!(await this.#isStillThere({ run, task: index, entry }, inputsByPath.get(entry.path)))) return false;
 
-    // The first row that the task appended to a table must still be there.
-    for (const { path, head } of appended)
-      if (!path.endsWith('.log') && (await this.#linesOf(path))?.has(head) === false) return false;
+    // The first line that the task appended to a table must still be there, if the table can be read.
+    for (const { path, head: firstLineDigest } of appendedLines) {
+      if (isLog(path)) continue;
+      const lineDigests = await this.#lineDigestsOf(path);
+      if (lineDigests !== null && !lineDigests.has(firstLineDigest)) return false;
+    }
     return true;
   }
 
   /** The digests of a table's lines; null if it cannot be read. */
-  #linesOf(name: string): Promise<ReadonlySet<string> | null> {
+  #lineDigestsOf(name: string): Promise<ReadonlySet<string> | null> {
     const lines = this.#lineDigests.get(name) ?? digestsOfLines(join(this.#work.folder, name)).catch(() => null);
     this.#lineDigests.set(name, lines);
     return lines;
   }
 
-  /** In a project, other tasks' items do not count, nor do results that have appeared since. */
-  async #hasSameShared(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
-    const { shared, projectList, items } = this.#plan;
-    if (projectList === undefined) return this.#areInputsUnchanged(shared, sent, run);
-    const skipped = new Set([
-      ...(projectList.uncompared ?? []),
-      ...items.flatMap(filesOfItem).flatMap(({ path }) => (projectList.named.has(path) ? [] : path)),
-    ]);
-    const sentPaths = new Set(sent.map(({ path }) => composed(path)));
-    const added = shared
-      .filter((entry) => entry.type === 'file')
-      .filter(({ path }) => !sentPaths.has(path) && !projectList.named.has(path));
-    const results = await ResultIndex.of(this.#peer, added, () => true);
-    for (const file of added) if (results.find(file) !== undefined) skipped.add(file.path);
-    const isCompared = ({ path }: { readonly path: string }): boolean => !skipped.has(composed(path));
-    return this.#areInputsUnchanged(shared.filter(isCompared), sent.filter(isCompared), run);
+  /** Compares the plan's shared inputs with the ledger's list for `run`. The list is undefined if the run had none. */
+  #isSharedListUnchanged(sharedList: SharedInputs | undefined, run: Run): Promise<boolean> {
+    let verdict = this.#sharedVerdicts.get(sharedList?.hash);
+    if (verdict === undefined) {
+      const reading = sharedList?.read() ?? Promise.resolve([]);
+      verdict = reading.then((sent) => sent !== null && this.#areSharedInputsUnchanged(sent, run));
+      this.#sharedVerdicts.set(sharedList?.hash, verdict);
+    }
+    return verdict;
   }
 
   /**
-   * Whether the inputs are unchanged. Files that the command itself has since created or updated in place do not count
-   * as changes.
+   * A job in a project (`projectList`) shares the whole project folder, which also holds the files of the other tasks
+   * and earlier results. Those are left out of the comparison, or one new file would make every task outdated.
+   */
+  async #areSharedInputsUnchanged(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
+    const { shared: sharedInputs, projectList, items } = this.#plan;
+    if (projectList === undefined) return this.#areInputsUnchanged(sharedInputs, sent, run);
+
+    // Every task depends on the files that `--input` or the project's set-up names.
+    const isNamedInput = (path: string): boolean => projectList.named.has(path);
+    const itemPaths = items.flatMap(filesOfItem).map(({ path }) => path);
+    // `uncompared` lists the items and this command's own results that planning has found among the project's files.
+    const ignoredPaths = new Set([
+      ...(projectList.uncompared ?? []),
+      ...itemPaths.filter((path) => !isNamedInput(path)),
+    ]);
+
+    // Also ignore the results of any job that have appeared since the run.
+    const sentPaths = new Set(sent.map(({ path }) => composed(path)));
+    const added = sharedInputs
+      .filter((entry) => entry.type === 'file')
+      .filter(({ path }) => !sentPaths.has(path) && !isNamedInput(path));
+    const results = await ResultIndex.of(this.#dependencies, added, () => true);
+    for (const file of added) if (results.find(file) !== undefined) ignoredPaths.add(file.path);
+
+    const isCompared = ({ path }: { readonly path: string }): boolean => !ignoredPaths.has(composed(path));
+    return this.#areInputsUnchanged(sharedInputs.filter(isCompared), sent.filter(isCompared), run);
+  }
+
+  /**
+   * Whether the files `selected` now are the same as those that were `sent` to `run`. Two kinds of difference do not
+   * count: a file that the command itself has since created or updated in place, and a file that the command appends to
+   * but does not read, because its content cannot affect the results.
    */
   async #areInputsUnchanged(
     selected: readonly SelectedEntry[],
     sent: readonly StagedEntry[],
     run: Run,
   ): Promise<boolean> {
-    const peer = this.#peer;
-    for await (const { path, now } of inputDifferences(selected, sent, peer.store, run.submittedAt)) {
-      const { appended } = this.#plan;
-      const isMerged = appendRuleFor(appended, path) === 'merged';
-      const isRead = appended?.read.includes(path) === true;
-      if (isMerged && !isRead) continue;
+    const { store } = this.#dependencies;
+    const appendedFiles = this.#plan.appended;
+    for await (const { path, now: selectedEntry } of inputDifferences(selected, sent, store, run.submittedAt)) {
+      const isRead = isReadByCommand(appendedFiles, path);
+      // `merged` means that the command line shows that the tasks append to this file.
+      const isKnownAppendTarget = appendRuleFor(appendedFiles, path) === 'merged';
+      if (isKnownAppendTarget && !isRead) continue;
 
-      const file = now ?? (await this.#fileAt(path));
+      // A file that is no longer selected may still exist.
+      const file = selectedEntry ?? (await this.#fileAt(path));
       if (file?.type !== 'file') return false;
-      const ownResults = await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command);
-      const isOnlyAppendedTo = ownResults.wasAppended(file) && !isMerged && !isRead;
-      if (!ownResults.has(file) && !isOnlyAppendedTo) return false;
+      const ownResults = await ResultIndex.of(
+        this.#dependencies,
+        [file],
+        ({ command }) => command === this.#work.command,
+      );
+      const isUneditedOwnResult = ownResults.has(file);
+      // The ledger also knows of appends that the command line does not show, such as those of a script.
+      const isOnlyAppendedTo = ownResults.wasAppended(file) && !isRead;
+      if (!isUneditedOwnResult && !isOnlyAppendedTo) return false;
     }
     return true;
   }
@@ -296,39 +373,59 @@ class UpToDateCheck {
    * replaced, or if a later job with another command has replaced it with its own result.
    */
   async #isStillThere(result: TaskResult, input: StagedFile | undefined): Promise<boolean> {
-    const file = await locateResult(this.#peer, result);
+    const file = await locateResult(this.#dependencies, result);
     if (file === null) return false;
     if (file.absolute === targetOf(result) && isUnmodifiedResult(result, file)) return true;
-    const { store } = this.#peer;
+
+    // The result has been edited or replaced, or it was saved under a conflict name such as `a (from job 81).txt`.
+    const { store } = this.#dependencies;
     const isReverted =
       input !== undefined &&
       (await isSameFile(file.absolute, input, store)) &&
       !(await isSameFile(file.absolute, result.entry, store));
     if (isReverted) return false;
+
+    // The occupant is the file that now has the result's intended name.
     const occupant = await this.#fileAt(result.entry.path);
     if (occupant === null || (await this.#wasMadeForRemovedRow(occupant, result))) return false;
-    const otherResults = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);
-    // If this task was sent a file of that name and another job's unedited result is there now, this task's result only
-    // counts if it was saved beside it.
-    const ownResults = await ResultIndex.of(this.#peer, [occupant], ({ id }) => id === result.run.id);
-    if (ownResults.wasInput(occupant) && otherResults.has(occupant)) return file.absolute !== occupant.absolute;
-    return (otherResults.find(occupant)?.run.submittedAt ?? -Infinity) < result.run.submittedAt;
+    const otherResults = await ResultIndex.of(
+      this.#dependencies,
+      [occupant],
+      ({ command }) => command !== this.#work.command,
+    );
+    const ownResults = await ResultIndex.of(this.#dependencies, [occupant], ({ id }) => id === result.run.id);
+    // If this task updated an input in place, and another command's unedited result has that name now, then this task's
+    // result has only survived if it is a separate file with a conflict name.
+    const hasConflictName = file.absolute !== occupant.absolute;
+    if (ownResults.wasInput(occupant) && otherResults.has(occupant)) return hasConflictName;
+    const otherResult = otherResults.find(occupant);
+    return otherResult === undefined || otherResult.run.submittedAt < result.run.submittedAt;
   }
 
-  /** Whether a later run made the file for a row or line that is no longer listed, as when an edit has been undone. */
+  /**
+   * Whether a later run of the same command made the file for a row or line that is no longer listed. For example, the
+   * user edits a row, runs the job, and changes the row back. The ledger still has the original row's task, but its result
+   * has been overwritten with that of the edited row.
+   */
   async #wasMadeForRemovedRow(file: SelectedFile, { run }: TaskResult): Promise<boolean> {
     const { items, spec } = this.#plan;
-    if (items[0]?.file !== null) return false;
+    // Files are compared by their content instead, and a long plan has no items to compare.
+    const listsRowsOrLines = items[0]?.file === null;
+    if (!listsRowsOrLines) return false;
     const isLater = ({ command, submittedAt }: Run): boolean =>
       command === run.command && submittedAt > run.submittedAt;
-    const argv = (await ResultIndex.of(this.#peer, [file], isLater)).find(file)?.argv;
+    const argvHash = (await ResultIndex.of(this.#dependencies, [file], isLater)).find(file)?.argv;
     this.#plannedArgvHashes ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
-    return argv !== undefined && !this.#plannedArgvHashes.has(argv);
+    return argvHash !== undefined && !this.#plannedArgvHashes.has(argvHash);
   }
 
   async #fileAt(name: string): Promise<SelectedFile | null> {
     const absolute = join(this.#work.folder, name);
-    const [found] = await statEach(this.#peer.store.statReader, [absolute]);
+    const [found] = await statEach(this.#dependencies.store.statReader, [absolute]);
     return found?.type === 'file' ? toSelectedFile(name, absolute, found) : null;
   }
 }
+
+/** Whether the command line shows that the command reads a file that it also appends to. */
+const isReadByCommand = (appendedFiles: AppendedFiles | undefined, path: string): boolean =>
+  appendedFiles?.read.includes(path) === true;

@@ -91,6 +91,8 @@ function publish(folder: string): string {
   const git = (...args: string[]): string => run('git', args, { cwd: root });
   git('init', '--quiet', '--bare', '--initial-branch=main', repository);
   git('--git-dir', repository, 'config', 'receive.shallowUpdate', 'true');
+  // `stash create` fails without a message if a file's time has changed but not its content.
+  git('update-index', '-q', '--refresh');
   const changed = git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'stash', 'create');
   git('push', '--quiet', repository, `${changed || git('rev-parse', 'HEAD')}:refs/heads/main`);
   return `git+file://${repository}`;

@@ -21,7 +21,7 @@ describe('exporting a large blob to a file', () => {
   const keeping = (...hashes: ContentHash[]) => ({
     mode: 0o640,
     modifiedMs,
-    kept: () => Promise.resolve({ needed: new Set(hashes), useful: new Set<ContentHash>() }),
+    retainedBlobs: () => Promise.resolve({ needed: new Set(hashes), useful: new Set<ContentHash>() }),
   });
   const place = async (name: string, options = keeping()) => {
     expect(await store.place(film, join(root, name), options)).toEqual({ ok: true, value: null });

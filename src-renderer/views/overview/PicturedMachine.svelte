@@ -63,7 +63,7 @@
     >
     <span class="caption">
       <strong>{peer.name}{peer.self ? ` ${t('common.you')}` : ''}</strong>
-      {#if peer.coordinator}<span class="sr-only">{t('common.coordinator')}</span>{/if}
+      {#if peer.coordinator}<span class="sr-only">{t('overview.coordinator')}</span>{/if}
       <span class="hint" title={peer.status.text} aria-hidden="true">{caption}</span>
       <span class="sr-only">{peer.status.text}</span>
       {#each shownTasks as task, at (at)}

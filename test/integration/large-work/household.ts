@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
-import { until } from '../../../scripts/swarm/node-process.ts';
+import { until, type NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { UserShell } from '../docs/user-shell.ts';
 
 /** Real nodes for the tests of one file, and a user's shell on the first. Stopped machines return after each test. */
@@ -21,7 +21,7 @@ export function household(machines: string[], options: Partial<Parameters<typeof
   }, 120_000);
   afterEach(async () => {
     shell.stopAll();
-    await Promise.all(swarm.nodes.filter(({ running }) => !running).map((node) => node.start()));
+    await Promise.all(swarm.nodes.filter(({ callable }) => !callable).map(restart));
     await ready();
   }, 120_000);
   afterAll(async () => {
@@ -52,4 +52,10 @@ export function household(machines: string[], options: Partial<Parameters<typeof
       };
     },
   };
+}
+
+/** A test can end as soon as it sees that a node's socket has closed, which is before the killed process has exited. */
+async function restart(node: NodeProcess): Promise<void> {
+  await node.kill();
+  await node.start();
 }

@@ -6,10 +6,13 @@ import { failureOf, type SkeinClient } from './client.ts';
 import { dependentPrograms } from './dependent-programs.ts';
 import { programWaitMsMax, tasksLeft, waitWhile, type MachineRef, type Waiting } from './drain-machine.ts';
 import { managedClient, withNewInput } from './managed-client.ts';
+import type { Peer } from './peers.ts';
 import { RestartPause, restartPauseMinutes } from './restart-pause.ts';
 
 /** Stopping waits for tasks to save their state. */
 const returnMsMax = 180_000;
+/** Limits the wait for other machines, since one of them may have gone to sleep during the restart. */
+const reconnectMsMax = 10_000;
 const pollMs = 250;
 
 type Machine = MachineRef & { readonly self: boolean };
@@ -113,6 +116,7 @@ class MachineRestart {
       throw failureError('unsupported-version', msg('restart.tooOld', { name, version }), msg('restart.byHand'));
     await (drain ? this.#drain() : this.#warn());
     const wasInSwarm = await this.#isInSwarm();
+    const wereOnline = await this.#onlinePeers();
     const { startedAt } = await host.process();
     this.#report(msg('restart.restarting', { name }));
     if (this.#machine.self) this.#options.onOwnRestart?.(true);
@@ -126,6 +130,7 @@ class MachineRestart {
     if (installed && after.isReplaced)
       throw failureError('internal', msg('restart.notLoaded', { name, version: after.version }));
     this.isMissing = false;
+    if (this.#machine.self && this.#mustRejoin) await this.#waitForConnections(wereOnline);
     return after;
   }
 
@@ -178,13 +183,28 @@ class MachineRestart {
     throw failureError('timed-out', message, sentences(...this.#remarks));
   }
 
-  /** Whether the swarm has a coordinator and the machine has a session. */
-  async #isInSwarm(): Promise<boolean> {
+  /** The local node can be in the swarm before it reaches every member, and the caller's next command may need them. */
+  async #waitForConnections(peers: readonly Peer[]): Promise<void> {
+    const deadline = Date.now() + reconnectMsMax;
+    while (Date.now() < deadline) {
+      const online = new Set((await this.#onlinePeers()).map(({ id }) => id));
+      if (peers.every(({ id }) => online.has(id))) return;
+      await this.#options.sleep(pollMs);
+    }
+  }
+
+  /** The members that the local node reaches; none while it does not answer. */
+  async #onlinePeers(): Promise<readonly Peer[]> {
     const frame = await this.#options
       .connect()
       .then(({ peers }) => peers.list())
       .catch(() => null);
-    const online = frame?.view.peers.filter(({ state }) => state === 'online') ?? [];
+    return frame?.view.peers.filter(({ state }) => state === 'online') ?? [];
+  }
+
+  /** Whether the swarm has a coordinator and the machine has a session. */
+  async #isInSwarm(): Promise<boolean> {
+    const online = await this.#onlinePeers();
     return (
       online.some(({ coordinator }) => coordinator) &&
       online.some(({ id, slots }) => id === this.#machine.id && slots !== null)

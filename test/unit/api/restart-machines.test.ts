@@ -139,3 +139,34 @@ it('says that the pause of a killed series ends by itself', async () => {
   expect((await restart({ paused: { until: 290_000 } })).texts[0]).toMatch(/paused for at most 5 minutes\.$/);
   expect((await restart({ paused: { until: 7_200_000 } })).texts[0]).toMatch(/stays paused\.$/);
 });
+
+it.for([
+  ['waits until it has reconnected to the others', 3_000, 3_000],
+  ['gives up on a machine that has gone meanwhile', Infinity, 10_250],
+] as const)("a restart of the caller's own machine %s", async ([, reconnectsAt, endsAt]) => {
+  const own = new Machine('own');
+  const self = { id: 'own', name: 'own', self: true, state: 'online', coordinator: true, slots: 1 };
+  const other = () => ({
+    id: 'other',
+    state: own.startedAt === 0 || Date.now() >= reconnectsAt ? 'online' : 'unreachable',
+  });
+  const client = {
+    peers: { list: async () => ({ view: { peers: [self, other(), { id: 'off', state: 'unreachable' }] } }) },
+    host: {
+      process: async () => ({ startedAt: own.startedAt, version: '0.8.0', installedVersion: '0.8.0' }),
+      restart: async () => own.answer('host.restart'),
+    },
+  } as unknown as SkeinClient;
+  const outcomes = await Array.fromAsync(
+    restartMachines([self], {
+      installed: true,
+      drain: false,
+      signal: new AbortController().signal,
+      connect: async () => client,
+      sleep: async (ms) => void vi.advanceTimersByTime(ms),
+      onProgress: () => undefined,
+    }),
+  );
+  expect(outcomes).toMatchObject([{ version: '0.8.0' }]);
+  expect(Date.now()).toBe(endsAt);
+});

@@ -157,16 +157,14 @@ it.for([
       restart: async () => own.answer('host.restart'),
     },
   } as unknown as SkeinClient;
-  const outcomes = await Array.fromAsync(
-    restartMachines([self], {
-      installed: true,
-      drain: false,
-      signal: new AbortController().signal,
-      connect: async () => client,
-      sleep: async (ms) => void vi.advanceTimersByTime(ms),
-      onProgress: () => undefined,
-    }),
-  );
-  expect(outcomes).toMatchObject([{ version: '0.8.0' }]);
+  const series = restartMachines([self], {
+    installed: true,
+    drain: false,
+    signal: new AbortController().signal,
+    connect: async () => client,
+    sleep: async (ms) => void vi.advanceTimersByTime(ms),
+    onProgress: () => undefined,
+  });
+  expect((await series.next()).value).toMatchObject({ version: '0.8.0' });
   expect(Date.now()).toBe(endsAt);
 });

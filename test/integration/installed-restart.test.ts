@@ -123,8 +123,11 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
       job=$(skein submit --name slow --on nas -- sh -c "$(wait_for task)")
       on nas skein lock deploy -- sh -c "$(wait_for lock)" & holder=$!
       on nas skein run --on pc -- sh -c "$(wait_for run)" & runner=$!
-      on nas skein wait $site & waiter=$!
       eventually ls site-started task-started lock-started run-started
+      # The NAS knows the job only once it has received it, which the start of its task proves.
+      on nas skein wait $site & waiter=$!
+      # Shows what the series was waiting for if a step fails.
+      trap 'cat notes; jobs' ERR
       skein daemon restart --machine all 2> notes &
       eventually grep 'Waiting for 1 task on nas.*slow' notes; touch task-ends
       eventually grep 'locks: deploy.*waits for job.*waits for job' notes

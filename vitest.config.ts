@@ -15,44 +15,23 @@ const limits = {
 };
 const slow = { ...limits, testTimeout: 180_000, hookTimeout: 180_000 };
 
+/** A file's name carries its tags, as in `ledger.heavy.test.ts` or `recipes.media.ci.test.ts`. */
+const tagged = (tag: string): string[] => [`test/**/*.${tag}.{,ci.}test.ts`];
+
 /** Unit tests that take more than about five seconds. `npm test` leaves them out. */
-const heavy = [
-  'test/{simulator,folder-model}/**/*.test.ts',
-  'test/properties/{cut-records,membership,state-machine,work-folder-reuse}.test.ts',
-  'test/unit/adapters/**/{crash-states,departures,optimised-noise,outside-files,pieces}.test.ts',
-  'test/unit/cli/{autostart-service,daemon}.test.ts',
-  'test/unit/scripts/package-desktop.test.ts',
-  'test/unit/core/tasks/long-jobs.test.ts',
-  'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts}.test.ts',
-  'test/unit/services/**/{folder-changes,glob-matcher,input-copies,ledger,retention}.test.ts',
-  'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor,undo-changes}.test.ts',
-];
+const heavy = ['test/{simulator,folder-model}/**/*.test.ts', ...tagged('heavy')];
 
 /** These encode or render. They run one at a time, because they would starve the timers of other tests' swarms. */
-const media = [
-  'test/unit/services/{overlapping,planned}-pieces.test.ts',
-  'test/integration/searchable-pdf.test.ts',
-  'test/integration/differential/{blender,blender-reading,checked-recipes,damage-and-losses}.test.ts',
-  'test/integration/differential/{differential,growing-library,video-library}.test.ts',
-  'test/integration/docs/{doc-commands,recipes}.test.ts',
-  'test/integration/large-work/{broken-machine,early-pieces,split}.test.ts',
-  'test/e2e/windowed-real/{blender-drop,first-job,other-members,week}.test.ts',
-];
+const media = tagged('media');
 
 /** The integration tests that run jobs from a user's shell. */
 const jobs = ['test/integration/{differential,docs,environments,large-work}/**/*.test.ts'];
 
-/** These replace the global timers. In a shared process they would also drive whatever an earlier file has left running. */
-const fakeTimers = [
-  'test/unit/adapters/**/{dial-schedule,lease-watchdog,liveness,mdns,membership-sync,pausable-timeout}.test.ts',
-  // It replaces `spawn`, and would find the guard that an earlier file has started.
-  'test/unit/cli/command-guard.test.ts',
-  'test/unit/client/silent-node.test.ts',
-  'test/unit/services/blob-protocol.test.ts',
-];
+/** These replace the global timers or a module. In a shared process they would also affect what an earlier file has left running. */
+const fakeTimers = tagged('timers');
 
 /** The test with real nodes that `npm test` runs. */
-const smoke = ['test/e2e/cluster/three-nodes.test.ts'];
+const smoke = tagged('smoke');
 
 // By default vitest leaves one core idle, which is half of a small machine.
 const maxWorkers = Math.min(availableParallelism(), 8);

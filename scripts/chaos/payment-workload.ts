@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isFailure } from '../../shared/domain/failure.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { serveCommand } from '../../src-main/hosts/cli/command-server.ts';
+import { serveCommand } from '../../src-main/hosts/cli/services/command-server.ts';
 import { checkCallEffects, type ReportedCall } from '../../test/checkers/call-effects.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
 import type { MachineClient } from './machine-clients.ts';

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { systemdUnit } from '../../src-main/hosts/cli/autostart.ts';
+import { systemdUnit } from '../../src-main/hosts/cli/daemon/autostart.ts';
 import { archiveSeconds, type ArchiveFile } from './package-archives.ts';
 
 const assets = fileURLToPath(new URL('../../assets/', import.meta.url));

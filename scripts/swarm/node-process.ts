@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { lightweightRpcPath } from '../../shared/contract/rpc-frames.ts';
-import { RpcLink } from '../../src-main/hosts/cli/rpc-link.ts';
+import { RpcLink } from '../../src-main/hosts/cli/connection/rpc-link.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 
 export const sourceProgram = fileURLToPath(new URL('../../src-main/hosts/node/main.ts', import.meta.url));

@@ -5,11 +5,11 @@ const expectedSkips = [
   // Where Electron is installed, the tests of its download cannot run.
   /\/electron-download\.test\.ts: /,
   // PowerShell is too large to install for each run.
-  /\/shell-quoting\.test\.ts: a value in a script for PowerShell /,
+  /\/shell-quoting\.heavy\.test\.ts: a value in a script for PowerShell /,
   // CI runs as root, which can write to any folder.
   /: .*go next to a folder that an earlier job made read-only$/,
   // These depend on the kernel's configuration.
-  /\/services\.test\.ts: reaches a server on ::1/,
+  /\/services\.ci\.test\.ts: reaches a server on ::1/,
   /\/process-runner\.test\.ts: .*gets a low autogroup priority$/,
 ];
 

@@ -1,13 +1,13 @@
 /** `npm run test:ci`: the steps of `.ci/run`. They do not depend on what has changed, so a commit always runs the same tests. */
-import { ciFiles, ciProjects } from './ci-files.ts';
 import { faultRuns, parts, scriptPart, tools, vitestPart } from './parts.ts';
 import { runParts } from './run-parts.ts';
+import { ciFilter, ciProjects } from './test-suites.ts';
 
 await runParts([
   ['npm run test:tools', tools],
   ['npm run check', parts.check],
   ['npm test', parts.unit],
-  ['the desktop journey', scriptPart('scripts/desktop/test-desktop.ts journey.test electron.test hardening.test')],
-  ['every feature area', vitestPart(ciProjects, ciFiles)],
+  ['the desktop journey', scriptPart(`scripts/desktop/test-desktop.ts ${ciFilter}`)],
+  ['every feature area', vitestPart(ciProjects, [ciFilter])],
   ['faults', scriptPart(...faultRuns)],
 ]);

@@ -30,6 +30,13 @@ export const projects = {
   endToEnd: ['e2e', 'pages'],
 };
 
+/**
+ * Selects the slow test files that CI runs after `npm test`. Each subject should have one with real nodes, disks or programs. To make room
+ * for another, start from the slowest files that `.ci/run` prints.
+ */
+export const ciFilter = '.ci.test.ts';
+export const ciProjects = [...projects.heavy, ...projects.integration, ...projects.media, ...projects.endToEnd];
+
 export interface VitestOptions {
   readonly timeoutMs: number;
   /** Extra arguments, such as a file to run alone. */

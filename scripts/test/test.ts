@@ -17,7 +17,7 @@ if (args.length > 0) {
   const isWindows = process.platform === 'win32';
   if (isWindows)
     process.stdout.write('On Windows, only the unit tests of the protocols run: others need links, modes or sh.\n');
-  const portable = ['core', 'domain', 'runtime', 'swarm', 'wire'].map((name) => `test/unit/${name}/`);
+  const portable = ['core', 'shared/domain', 'runtime', 'swarm', 'wire'].map((name) => `test/unit/${name}/`);
   const unit = await runVitest(projects.unit, { timeoutMs: 15 * minuteMs, args: isWindows ? portable : [] });
   // The simulator uses one core, and the nodes mostly wait.
   const swarms = await Promise.all([

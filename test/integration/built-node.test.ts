@@ -8,7 +8,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { buildNodeBundle } from '../../scripts/build/build-desktop.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess } from '../../scripts/swarm/node-process.ts';
-import { controlPath } from '../../src-main/hosts/cli/control-socket-path.ts';
+import { controlPath } from '../../src-main/hosts/cli/connection/control-socket-path.ts';
 
 async function post(node: NodeProcess, procedure: string, body: Response): Promise<unknown> {
   const asking = request({

@@ -32,7 +32,7 @@ const posixOnly = [
 /** The tests that vitest runs on Node.js for Windows. */
 export default defineConfig({
   test: {
-    include: ['test/windows/native/*.test.ts', ...portable.map((name) => `test/integration/${name}.test.ts`)],
+    include: ['test/windows/native/*.test.ts', ...portable.map((name) => `test/integration/${name}.{,ci.}test.ts`)],
     testNamePattern: new RegExp(`^(?!.*(?:${posixOnly.join('|')}))`),
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -1,11 +1,11 @@
 import type { Provenance } from '../../../shared/contract/common-schemas.ts';
 import { FailureError, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { escapeControls } from '../../../shared/domain/escape-controls.ts';
-import type { NodeConnection } from './node-connection.ts';
-import { formatJsonDocument, provenanceFields } from './json-output.ts';
-import type { Paint } from './terminal-colours.ts';
-import { formatTable } from './format-table.ts';
-import { sanitizeForTerminal, sanitizeCell } from './sanitize-output.ts';
+import type { NodeConnection } from './connection/node-connection.ts';
+import { formatJsonDocument, provenanceFields } from './terminal/json-output.ts';
+import type { Paint } from './terminal/terminal-colours.ts';
+import { formatTable } from './terminal/format-table.ts';
+import { sanitizeForTerminal, sanitizeCell } from './terminal/sanitize-output.ts';
 
 export const outputFormats = ['table', 'json', 'name'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
@@ -102,7 +102,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
   const closing = new AbortController();
   const connect = async (): Promise<NodeConnection> => {
     // Imported lazily so that commands which need no node do not pay for loading the module.
-    const { connectToNode } = await import('./node-connection.ts');
+    const { connectToNode } = await import('./connection/node-connection.ts');
     closing.signal.throwIfAborted();
     return (connection = await connectToNode(
       options.home,

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { ActionFactory } from './command-action.ts';
-import { groupCommands } from './help-groups.ts';
-import { addRequestTimeouts } from './request-timeout.ts';
+import { groupCommands } from './help/help-groups.ts';
+import { addRequestTimeouts } from './arguments/request-timeout.ts';
 
 type AddCommands = (program: Command, run: ActionFactory) => void;
 
@@ -12,77 +12,80 @@ interface CommandGroup {
 
 /** All commands, by the module that defines them. Their order in the help is set in `help-groups.ts`. */
 const groups: readonly CommandGroup[] = [
-  { names: ['run'], load: async () => (await import('./commands/run-command.ts')).addRunCommand },
+  { names: ['run'], load: async () => (await import('./submit/run-command.ts')).addRunCommand },
   {
     names: ['submit', 'ps', 'ls', 'show', 'cancel', 'retry', 'again', 'explain', 'wait', 'logs'],
-    load: async () => (await import('./commands/task-commands.ts')).addTaskCommands,
+    load: async () => (await import('./jobs/task-commands.ts')).addTaskCommands,
   },
-  { names: ['here'], load: async () => (await import('./commands/here-command.ts')).addHereCommand },
-  { names: ['split'], load: async () => (await import('./commands/split-command.ts')).addSplitCommand },
-  { names: ['remove'], load: async () => (await import('./commands/remove-command.ts')).addRemoveCommand },
-  { names: ['uninstall'], load: async () => (await import('./commands/uninstall-command.ts')).addUninstallCommand },
-  { names: ['apply', 'undo'], load: async () => (await import('./commands/change-commands.ts')).addChangeCommands },
-  { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
+  { names: ['here'], load: async () => (await import('./submit/here-command.ts')).addHereCommand },
+  { names: ['split'], load: async () => (await import('./submit/split-command.ts')).addSplitCommand },
+  { names: ['remove'], load: async () => (await import('./jobs/remove-command.ts')).addRemoveCommand },
+  { names: ['uninstall'], load: async () => (await import('./daemon/uninstall-command.ts')).addUninstallCommand },
+  { names: ['apply', 'undo'], load: async () => (await import('./jobs/change-commands.ts')).addChangeCommands },
+  { names: ['fetch'], load: async () => (await import('./jobs/fetch-command.ts')).addFetchCommand },
   {
     names: ['plans', 'schedules', 'plan'],
-    load: async () => (await import('./commands/plan-commands.ts')).addPlanCommands,
+    load: async () => (await import('./plans/plan-commands.ts')).addPlanCommands,
   },
   {
     names: ['hold', 'release', 'priority'],
-    load: async () => (await import('./commands/job-control-commands.ts')).addJobControlCommands,
+    load: async () => (await import('./jobs/job-control-commands.ts')).addJobControlCommands,
   },
   {
     names: ['save', 'saved', 'unsave'],
-    load: async () => (await import('./commands/saved-job-commands.ts')).addSavedJobCommands,
+    load: async () => (await import('./plans/saved-job-commands.ts')).addSavedJobCommands,
   },
-  { names: ['progress'], load: async () => (await import('./commands/progress-command.ts')).addProgressCommand },
+  { names: ['progress'], load: async () => (await import('./jobs/progress-command.ts')).addProgressCommand },
   {
     names: ['send', 'inbox'],
-    load: async () => (await import('./commands/transfer-commands.ts')).addTransferCommands,
+    load: async () => (await import('./sending/transfer-commands.ts')).addTransferCommands,
   },
-  { names: ['status'], load: async () => (await import('./commands/status-command.ts')).addStatusCommand },
+  { names: ['status'], load: async () => (await import('./swarm/status-command.ts')).addStatusCommand },
   {
     names: ['init', 'join', 'leave'],
-    load: async () => (await import('./commands/swarm-commands.ts')).addSwarmCommands,
+    load: async () => (await import('./swarm/swarm-commands.ts')).addSwarmCommands,
   },
   {
     names: ['invite', 'invitations', 'uninvite', 'requests', 'approve', 'deny'],
-    load: async () => (await import('./commands/invitation-commands.ts')).addInvitationCommands,
+    load: async () => (await import('./swarm/invitation-commands.ts')).addInvitationCommands,
   },
-  { names: ['handover'], load: async () => (await import('./commands/handover-command.ts')).addHandoverCommand },
-  { names: ['nearby'], load: async () => (await import('./commands/nearby-command.ts')).addNearbyCommand },
-  { names: ['doctor'], load: async () => (await import('./commands/doctor-command.ts')).addDoctorCommand },
-  { names: ['recover'], load: async () => (await import('./commands/recover-command.ts')).addRecoverCommand },
+  { names: ['handover'], load: async () => (await import('./jobs/handover-command.ts')).addHandoverCommand },
+  { names: ['nearby'], load: async () => (await import('./swarm/nearby-command.ts')).addNearbyCommand },
+  { names: ['doctor'], load: async () => (await import('./troubleshooting/doctor-command.ts')).addDoctorCommand },
+  { names: ['recover'], load: async () => (await import('./troubleshooting/recover-command.ts')).addRecoverCommand },
   {
     names: ['peer', 'accept', 'refuse', 'tag', 'wake', 'pause', 'resume'],
-    load: async () => (await import('./commands/peer-commands.ts')).addPeerCommands,
+    load: async () => (await import('./swarm/peer-commands.ts')).addPeerCommands,
   },
-  { names: ['stay-awake'], load: async () => (await import('./commands/stay-awake-command.ts')).addStayAwakeCommand },
-  { names: ['sandbox'], load: async () => (await import('./commands/sandbox-command.ts')).addSandboxCommand },
-  { names: ['keep'], load: async () => (await import('./commands/keep-command.ts')).addKeepCommand },
-  { names: ['lock', 'barrier'], load: async () => (await import('./commands/lock-commands.ts')).addLockCommands },
+  { names: ['stay-awake'], load: async () => (await import('./sharing/stay-awake-command.ts')).addStayAwakeCommand },
+  { names: ['sandbox'], load: async () => (await import('./sharing/sandbox-command.ts')).addSandboxCommand },
+  { names: ['keep'], load: async () => (await import('./sharing/keep-command.ts')).addKeepCommand },
+  { names: ['lock', 'barrier'], load: async () => (await import('./locks/lock-commands.ts')).addLockCommands },
   {
     names: ['services', 'serve', 'call', 'forward'],
-    load: async () => (await import('./commands/service-commands.ts')).addServiceCommands,
+    load: async () => (await import('./services/service-commands.ts')).addServiceCommands,
   },
   {
     names: ['queue'],
-    load: async () => (await import('./commands/queue-commands.ts')).addQueueCommands,
+    load: async () => (await import('./messages/queue-commands.ts')).addQueueCommands,
   },
   {
     names: ['topic'],
-    load: async () => (await import('./commands/topic-commands.ts')).addTopicCommands,
+    load: async () => (await import('./messages/topic-commands.ts')).addTopicCommands,
   },
-  { names: ['mail'], load: async () => (await import('./commands/mail-commands.ts')).addMailCommands },
-  { names: ['dht'], load: async () => (await import('./commands/dht-commands.ts')).addDhtCommands },
-  { names: ['kv'], load: async () => (await import('./commands/kv-commands.ts')).addKvCommands },
-  { names: ['consensus'], load: async () => (await import('./commands/consensus-commands.ts')).addConsensusCommands },
-  { names: ['open'], load: async () => (await import('./commands/open-command.ts')).addOpenCommand },
-  { names: ['service'], load: async () => (await import('./commands/autostart-command.ts')).addAutostartCommand },
-  { names: ['daemon'], load: async () => (await import('./commands/daemon-commands.ts')).addDaemonCommands },
+  { names: ['mail'], load: async () => (await import('./messages/mail-commands.ts')).addMailCommands },
+  { names: ['dht'], load: async () => (await import('./values/dht-commands.ts')).addDhtCommands },
+  { names: ['kv'], load: async () => (await import('./values/kv-commands.ts')).addKvCommands },
+  {
+    names: ['consensus'],
+    load: async () => (await import('./troubleshooting/consensus-commands.ts')).addConsensusCommands,
+  },
+  { names: ['open'], load: async () => (await import('./daemon/open-command.ts')).addOpenCommand },
+  { names: ['service'], load: async () => (await import('./daemon/autostart-command.ts')).addAutostartCommand },
+  { names: ['daemon'], load: async () => (await import('./daemon/daemon-commands.ts')).addDaemonCommands },
   {
     names: ['help', 'version', 'completion'],
-    load: async () => (await import('./commands/help-commands.ts')).addHelpCommands,
+    load: async () => (await import('./help/help-commands.ts')).addHelpCommands,
   },
 ];
 

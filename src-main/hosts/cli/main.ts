@@ -2,7 +2,7 @@ import { constants, fstatSync } from 'node:fs';
 import { exitCodes } from './exit-codes.ts';
 import type { CliEnvironment } from './cli-context.ts';
 import { runCli } from './run-cli.ts';
-import { rawCwd, rawArgv } from './raw-argv.ts';
+import { rawCwd, rawArgv } from './arguments/raw-argv.ts';
 
 /** Ctrl+C, a termination request and a closed terminal all mean that the command should stop. */
 const interrupts = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -22,7 +22,7 @@ function onReaderGone(listener: () => void): () => void {
   readerGoneListeners.add(listener);
   let unwatch = (): void => undefined;
   const watch = async (): Promise<void> => {
-    const { watchForClosedPipe: watchReader } = await import('./closed-pipe-watcher.ts');
+    const { watchForClosedPipe: watchReader } = await import('./terminal/closed-pipe-watcher.ts');
     if (readerGoneListeners.has(listener)) unwatch = watchReader(process.stdout.fd, listener);
   };
   const isPipe = process.platform === 'linux' && fstatSync(process.stdout.fd).isFIFO();
@@ -60,7 +60,7 @@ function stdinKind(): CliEnvironment['stdinKind'] {
 }
 
 async function main(): Promise<void> {
-  if (process.argv[2] === '--kill-guarded') return (await import('./command-guard.ts')).killGuarded();
+  if (process.argv[2] === '--kill-guarded') return (await import('./child-processes/command-guard.ts')).killGuarded();
   const exitCode = await runCli({
     argv: rawArgv(),
     env: process.env,

@@ -12,11 +12,11 @@ import {
 import type { ActionFactory } from './command-action.ts';
 import { addCommands, mayNeedMajority } from './command-registry.ts';
 import { exitCodeOf, exitCodes } from './exit-codes.ts';
-import { printFailure } from './failure-output.ts';
-import { suggestCommand } from './command-suggestions.ts';
-import { withRequestTimeout } from './request-timeout.ts';
-import { choosePaint } from './terminal-colours.ts';
-import { warnIfNoMajority } from './wait-notice.ts';
+import { printFailure } from './terminal/failure-output.ts';
+import { suggestCommand } from './help/command-suggestions.ts';
+import { withRequestTimeout } from './arguments/request-timeout.ts';
+import { choosePaint } from './terminal/terminal-colours.ts';
+import { warnIfNoMajority } from './terminal/wait-notice.ts';
 
 interface GlobalFlags {
   readonly home?: string;

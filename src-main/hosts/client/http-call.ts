@@ -12,7 +12,7 @@ import {
   callTimedOutFailure,
 } from '../../../shared/contract/service-calls.ts';
 import { isFailure } from '../../../shared/domain/failure.ts';
-import { controlPath } from '../cli/control-socket-path.ts';
+import { controlPath } from '../cli/connection/control-socket-path.ts';
 import type { Failure } from './contract.ts';
 import { connectWithRetry, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';

@@ -6,7 +6,7 @@ import { submitJob } from '../../../shared/contract/submit-job.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { decodeOutput } from '../../windows/code-page.ts';
-import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
+import { isDelivering, isOver, selectedState } from '../cli/jobs/job-outcome.ts';
 import { anySignal, Cancellation } from '../operations/cancellation.ts';
 import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';

@@ -2,7 +2,7 @@ import { request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { callInterruptedFailure, serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { isFailure, type Failure } from '../../../shared/domain/failure.ts';
-import { connectTimeoutMs, controlPath, NoAnswerError } from '../cli/control-socket-path.ts';
+import { connectTimeoutMs, controlPath, NoAnswerError } from '../cli/connection/control-socket-path.ts';
 import { muxFrameKinds, CallMux, muxProtocol, type MuxFrameKind } from '../call-mux.ts';
 import { SkeinError } from './skein-error.ts';
 import { StreamedBody } from './streamed-body.ts';

@@ -6,7 +6,7 @@ import { german } from '../../../shared/language/german/german.ts';
 import { setLanguage, t } from '../../../shared/language/i18n.ts';
 import { readersLanguage, type Language } from '../../../shared/language/languages.ts';
 import { NotificationDetector } from '../../../shared/notifications/notification-detector.ts';
-import { controlRequest } from '../cli/control-request.ts';
+import { controlRequest } from '../cli/connection/control-request.ts';
 import { needsLocalNetworkAccess } from '../node-flags.ts';
 import { diagnostics } from './diagnostics/diagnostics.ts';
 import { askAfterFailure, showMessage, reportFailure } from './dialogs.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { defaultProgram } from '../../../scripts/swarm/node-process.ts';
 import { joinSwarm } from '../../../shared/contract/client.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import { connectToNode, type NodeConnection } from '../../../src-main/hosts/cli/node-connection.ts';
+import { connectToNode, type NodeConnection } from '../../../src-main/hosts/cli/connection/node-connection.ts';
 
 const readyWithinMs = 20_000;
 

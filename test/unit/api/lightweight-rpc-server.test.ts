@@ -3,7 +3,7 @@ import { english } from '../../../shared/language/message.ts';
 import { LightweightRpcServer, lightweightRpcCallsMax } from '../../../src-main/api/lightweight-rpc-server.ts';
 import type { BoundProcedure } from '../../../src-main/api/procedure-table.ts';
 import { createProcedureTable } from '../../../src-main/api/procedure-table.ts';
-import { RpcLink, type RpcTransport, type RpcLinkOptions } from '../../../src-main/hosts/cli/rpc-link.ts';
+import { RpcLink, type RpcTransport, type RpcLinkOptions } from '../../../src-main/hosts/cli/connection/rpc-link.ts';
 import { createSkeinClient, failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import { contract } from '../../../shared/contract/contract.ts';
 import { FailureError, ok } from '../../../shared/domain/failure.ts';

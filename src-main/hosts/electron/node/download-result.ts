@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { resultPath } from '../../../../shared/contract/results.ts';
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import { t } from '../../../../shared/language/i18n.ts';
-import { controlPath } from '../../cli/control-socket-path.ts';
+import { controlPath } from '../../cli/connection/control-socket-path.ts';
 
 export async function* downloadResult(home: string, ticket: string): AsyncGenerator<Uint8Array> {
   const request = get({ socketPath: await controlPath(home), path: `${resultPath}${ticket}` });

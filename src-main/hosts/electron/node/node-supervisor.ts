@@ -5,7 +5,7 @@ import { failureOf, type SkeinClient } from '../../../../shared/contract/client.
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import type { Failure } from '../../../../shared/domain/failure.ts';
 import { t } from '../../../../shared/language/i18n.ts';
-import { connectToNode, type NodeConnection } from '../../cli/node-connection.ts';
+import { connectToNode, type NodeConnection } from '../../cli/connection/node-connection.ts';
 import { homeFiles } from '../../home-folder.ts';
 import { extractNodeFlags } from '../../node-flags.ts';
 import { isProcessAlive } from '../../process-alive.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { MessageChannelMain, type MessagePortMain } from 'electron';
-import { controlPath } from '../../cli/control-socket-path.ts';
-import { dialWebSocket } from '../../cli/web-socket-channel.ts';
+import { controlPath } from '../../cli/connection/control-socket-path.ts';
+import { dialWebSocket } from '../../cli/connection/web-socket-channel.ts';
 
 /** Connects the page to the node. */
 export class PagePorts {

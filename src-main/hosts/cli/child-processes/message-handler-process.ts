@@ -1,0 +1,90 @@
+import { createReadStream } from 'node:fs';
+import { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
+import { setLongTimeout } from '../../../../shared/domain/long-timer.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { ConfirmedOutput } from '../terminal/confirmed-output.ts';
+import { startGroup, type ProcessGroup } from './process-group.ts';
+import { formatTimeSpan } from '../terminal/format.ts';
+
+const graceMs = 2_000;
+/** How long to wait for the rest of the output of a failed command: a process that left its group may hold the pipe open. */
+const outputDrainMs = 1_000;
+const reasonCharsMax = 400;
+
+interface MessageRun {
+  /** The command's standard input: the file if there is one, else the body. */
+  readonly message: { readonly body: string; readonly file?: string | undefined };
+  readonly variables: Readonly<Record<string, string>>;
+  readonly output: ConfirmedOutput;
+  /** Stops the command without counting the message as failed. */
+  readonly signal: AbortSignal;
+  readonly timeoutMs?: number | undefined;
+  /** Makes the node kill the command before it redelivers the message. `watch` resolves with false if the command must not continue. */
+  readonly guard?: { readonly mark: string; watch(pid: number): Promise<boolean> } | undefined;
+}
+
+/**
+ * Runs the command after `--` for one message. The message is done once the command has exited with 0 and its output
+ * has been written.
+ */
+export async function runForMessage({ world, command }: CliContext, run: MessageRun): Promise<MessageOutcome> {
+  const { message, output, signal, timeoutMs, guard } = run;
+  if (signal.aborted) return { type: 'back' };
+  const env = { ...world.env, ...run.variables };
+  const group = startGroup({ argv: command ?? [], cwd: world.cwd, env, isPiped: true, mark: guard?.mark });
+
+  // The first reason to stop decides the outcome, whatever exit code the command then gives.
+  let stop: (outcome: MessageOutcome) => void = () => undefined;
+  const stopped = new Promise<MessageOutcome>((resolve) => (stop = resolve));
+  const requeue = (): void => stop({ type: 'back' });
+  signal.addEventListener('abort', requeue, { once: true });
+  const cleanUps = [() => signal.removeEventListener('abort', requeue)];
+  if (timeoutMs !== undefined)
+    cleanUps.push(setLongTimeout(() => stop(failed(`took over ${formatTimeSpan(timeoutMs)}`)), timeoutMs));
+  if (group.pid !== undefined) void guard?.watch(group.pid).then((isGuarded) => isGuarded || requeue(), requeue);
+  cleanUps.push(feedInput(group, message, (error) => stop(failed(`the message cannot be read: ${error.message}`))));
+  const copied = copyOutput(group, output);
+  void group.exit.then(async ({ code, problem }) => {
+    if (code !== 0) stop(failed(problem === '' ? `exit code ${code}` : problem));
+    else stop({ type: (await copied) ? 'done' : 'back' });
+  });
+
+  const outcome = await stopped;
+  if (outcome.type !== 'done') {
+    // The command's children must not keep processing a message that will be retried.
+    group.stop(graceMs);
+    await group.exit;
+    await Promise.race([copied, sleep(outputDrainMs, null, { ref: false })]);
+    if (group.output instanceof Socket) group.output.unref();
+  }
+  for (const cleanUp of cleanUps) cleanUp();
+  return outcome;
+}
+
+const failed = (reason: string): MessageOutcome => ({ type: 'failed', reason: reason.slice(0, reasonCharsMax) });
+
+/** Pipes the message to the command's standard input. Returns a function that closes the message's file. */
+function feedInput({ input }: ProcessGroup, { body, file }: MessageRun['message'], onError: (error: Error) => void) {
+  // A command need not read its input.
+  input?.on('error', () => undefined);
+  if (file === undefined) input?.end(body);
+  const source = file === undefined ? null : createReadStream(file).on('error', onError);
+  if (input) source?.pipe(input);
+  return (): void => void source?.destroy();
+}
+
+/**
+ * Copies the command's output and returns whether all of it was written. Keeps reading after a failed write, so that
+ * the command is stopped by a signal rather than a broken pipe.
+ */
+async function copyOutput(group: ProcessGroup, output: ConfirmedOutput): Promise<boolean> {
+  let isWritten = true;
+  try {
+    for await (const part of (group.output ?? []) as AsyncIterable<Buffer>) isWritten &&= await output.write(part);
+  } catch {
+    return false;
+  }
+  return isWritten;
+}

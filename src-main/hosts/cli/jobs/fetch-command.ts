@@ -1,0 +1,34 @@
+import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { createdFilesLimits, deferredDays } from '../../../../shared/domain/created-files.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { isDelivering } from './job-outcome.ts';
+import { reportResultFiles, waitForJob } from './wait-for-job.ts';
+
+const help = `
+Without --output, the files that a task creates are returned automatically, up
+to ${formatIecSize(createdFilesLimits.bytes)} and ${createdFilesLimits.fileCount} files. Larger results stay on the machine that
+produced them for ${deferredDays} days.`;
+
+export function addFetchCommand(program: Command, run: ActionFactory): void {
+  program
+    .command('fetch')
+    .argument('<job>', 'job id')
+    .description('download large results from the machines that produced them')
+    .summary('download a job’s large results')
+    .addHelpText('after', help)
+    .action(run((context, _flags, selector: string) => fetchResults(context, selector)));
+}
+
+async function fetchResults(context: CliContext, selector: string): Promise<number> {
+  const { client } = await context.node();
+  const { job, tasks } = await client.results.fetch({ selector });
+  const detail = await waitForJob(context, String(job), null, (latest) => !isDelivering(latest));
+  if (!context.outJson('Job', detail.job)) {
+    if (tasks === 0) context.note(`No results of job ${job} are waiting to be fetched.`);
+    reportResultFiles(context, detail.job);
+  }
+  return detail.job.delivery?.error ? exitCodes.error : exitCodes.done;
+}

@@ -1,0 +1,44 @@
+import type { Command } from 'commander';
+import type { CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { ProgressLine } from '../terminal/progress-line.ts';
+
+export function addHandoverCommand(program: Command, run: ActionFactory): void {
+  program
+    .command('handover')
+    .summary('prepare for turning this machine off while its jobs run')
+    .description(
+      'copy inputs and results to other machines now, so that jobs can go on while this machine is off or asleep, and wait until that is done (exit code 6 if this machine is still needed)',
+    )
+    .action(
+      run(async (context) => {
+        const neededFor = await handOver(context);
+        if (!context.outJson('Handover', { neededFor }) && neededFor.length === 0)
+          context.note('You can close this machine now.');
+        return neededFor.length === 0 ? exitCodes.done : exitCodes.preconditionFailed;
+      }),
+    );
+}
+
+/** Shows the progress of a handover, and then prints and returns what still needs this machine. */
+export async function handOver(context: CliContext): Promise<readonly string[]> {
+  const { client } = await context.node();
+  const line = new ProgressLine(context);
+  const stop = new AbortController();
+  const showProgress = async (): Promise<void> => {
+    for await (const { view } of await client.tasks.watch(undefined, { signal: stop.signal }))
+      line.show(view.jobs.find(({ handover }) => handover?.state === 'copying')?.handover?.words ?? 'Handing over…');
+  };
+  // The handover itself reports a lost connection.
+  const showing = line.isVisible ? showProgress().catch(() => undefined) : null;
+  const { neededFor } = await client.swarm.handOver().finally(async () => {
+    stop.abort();
+    await showing;
+    line.show('');
+  });
+  if (context.machine !== undefined && neededFor.length > 0)
+    context.note(`${context.machine.name} is still needed, and reports:`);
+  for (const reason of neededFor) context.note(reason);
+  return neededFor;
+}

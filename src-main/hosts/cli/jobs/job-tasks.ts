@@ -1,0 +1,52 @@
+import type { Task } from '../../../../shared/contract/job-views.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { writeAndFlush, type CliContext } from '../cli-context.ts';
+import { selectsOneTask } from './job-outcome.ts';
+import { describeMissingOutput, followLog } from '../task-streams/task-output-reader.ts';
+
+const tasksPerPage = 1_000;
+
+/** Yields a job's tasks in order, fetching them page by page. */
+export async function* listTasks(
+  context: CliContext,
+  selector: string,
+): AsyncGenerator<{ readonly task: Task; readonly isOnlyOne: boolean }> {
+  for (let offset = 0; ; offset += tasksPerPage) {
+    const { client } = await context.node();
+    const { tasks, job, tasksTotal } = (await client.tasks.show({ selector, offset, limit: tasksPerPage })).view;
+    const isOnlyOne = selectsOneTask(selector) || job.taskCount === 1;
+    for (const task of tasks) yield { task, isOnlyOne };
+    if (isOnlyOne || offset + tasks.length >= tasksTotal || tasks.length === 0) return;
+  }
+}
+
+/** Copies the output of a finished task's last attempt to the same streams here. Returns whether all of it was there. */
+export async function printTaskOutput(
+  context: CliContext,
+  { job, index, attempts }: Task,
+  streams: readonly ('stdout' | 'stderr')[],
+): Promise<boolean> {
+  const selector = `${job}.${index}`;
+  const last = attempts.at(-1);
+  if (last === undefined) return true;
+  const how = {
+    selector,
+    attempt: last.number,
+    follow: false,
+    hold: false,
+    encoding: 'base64',
+    signal: new AbortController().signal,
+  } as const;
+  const problems: string[] = [];
+  try {
+    for (const stream of streams)
+      for await (const { bytes, chunk } of followLog(context, { ...how, stream })) {
+        problems.push(describeMissingOutput(chunk, stream));
+        await writeAndFlush(context.world[stream], bytes);
+      }
+  } catch (error) {
+    problems.push(english(context.failureOf(error).message));
+  }
+  for (const problem of problems.filter(Boolean)) context.note(`${selector}: ${problem}`);
+  return !problems.some(Boolean);
+}

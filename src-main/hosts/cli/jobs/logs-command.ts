@@ -1,0 +1,164 @@
+import type { Command } from 'commander';
+import type { JobDetail, Task } from '../../../../shared/contract/job-views.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { finalTaskStates, type TaskState } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { usage, writeAndFlush, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodeOf, exitCodes } from '../exit-codes.ts';
+import { isOver, selectsOneTask } from './job-outcome.ts';
+import { listTasks } from './job-tasks.ts';
+import { describeMissingOutput, followLog, outputRetentionHelp, readLog } from '../task-streams/task-output-reader.ts';
+import { waitForJob } from './wait-for-job.ts';
+import { withWaitNotice } from '../terminal/wait-notice.ts';
+
+const failedStates: ReadonlySet<TaskState> = new Set(['failed', 'timed-out', 'lost']);
+const newline = 0x0a;
+
+interface LogFlags {
+  readonly follow?: boolean;
+  readonly stderr?: boolean;
+  readonly attempt?: string;
+  readonly failed?: boolean;
+  readonly raw?: boolean;
+}
+
+export function addLogsCommand(program: Command, run: ActionFactory): void {
+  program
+    .command('logs')
+    .argument('<id>', 'job or task id, such as 81, 81.3 or last')
+    .description('print the output of a job or task')
+    .option('-f, --follow', 'keep printing output until it finishes')
+    .option('--stderr', 'print standard error instead of standard output')
+    .option('--attempt <n>', 'print the output of an earlier attempt')
+    .option('--failed', 'only failed tasks')
+    .option('--raw', 'do not prefix each line with its task')
+    .addHelpText('after', `\nTasks are printed in order, one after another.\n${outputRetentionHelp}`)
+    .action(run((context, flags: LogFlags, id: string) => logs(context, flags, id)));
+}
+
+async function logs(context: CliContext, flags: LogFlags, selector: string): Promise<number> {
+  const attempt = parseIntegerOption('--attempt', flags.attempt, 1, 1_000_000);
+  if (selectsOneTask(selector) && flags.failed === true)
+    throw usage('--failed needs a job, not a task', `Give only the job id, such as ${selector.split('.')[0] ?? ''}.`);
+  let code: number = exitCodes.done;
+  for await (const { task, isOnlyOne } of listTasks(context, selector)) {
+    if (flags.failed === true && !failedStates.has(task.state)) continue;
+    const number = attempt ?? task.attempts.at(-1)?.number;
+    // With several tasks, one unreachable machine must not hide the output of the others.
+    if (isOnlyOne) await printAttempts(context, flags, { task, attempt: number, mark: '' });
+    else code = (await printOneOfMany(context, flags, task, number)) ?? code;
+  }
+  return code;
+}
+
+/** Prints one task's output as part of a job's. Returns an exit code if the output could not be read, otherwise null. */
+async function printOneOfMany(
+  context: CliContext,
+  flags: LogFlags,
+  task: Task,
+  attempt: number | undefined,
+): Promise<number | null> {
+  // Skip tasks that have no such attempt, for example because they never ran.
+  if (!task.attempts.some(({ number }) => number === attempt) && flags.follow !== true) return null;
+  try {
+    await printAttempts(context, flags, {
+      task,
+      attempt,
+      mark: flags.raw === true ? '' : `${task.job}.${task.index}: `,
+    });
+    return null;
+  } catch (error) {
+    const failure = context.failureOf(error);
+    context.note(`skein: ${english(failure.message)}`);
+    return exitCodeOf(failure);
+  }
+}
+
+interface LogSource {
+  readonly task: Task;
+  readonly attempt: number | undefined;
+  /** The prefix of each output line. */
+  readonly mark: string;
+}
+
+/** A task that is followed may be tried again, as after a restart of its machine. */
+async function printAttempts(context: CliContext, flags: LogFlags, source: LogSource): Promise<void> {
+  const selector = `${source.task.job}.${source.task.index}`;
+  await printLog(context, flags, source);
+  if (flags.follow !== true || flags.attempt !== undefined || finalTaskStates.has(source.task.state)) return;
+  const nextOf = ({ tasks: [task] }: JobDetail) =>
+    task?.attempts.find(
+      ({ number, startedAt, exitCode }) => number > (source.attempt ?? 1) && (startedAt ?? exitCode) !== null,
+    );
+  const detail = await waitForJob(
+    context,
+    selector,
+    null,
+    (latest) => isOver(latest, true) || nextOf(latest) !== undefined,
+  );
+  const next = nextOf(detail);
+  if (next === undefined) return;
+  context.note(`${source.mark}Attempt ${next.number}, on ${next.node.name}.`);
+  return printAttempts(context, flags, { ...source, attempt: next.number });
+}
+
+async function printLog(context: CliContext, flags: LogFlags, { task, attempt, mark }: LogSource): Promise<void> {
+  const stream = flags.stderr === true ? 'stderr' : 'stdout';
+  const selector = `${task.job}.${task.index}`;
+  const asJson = context.format === 'json';
+  const prefixer = new LinePrefixer(mark);
+  const transcoder = new OutputTranscoder();
+  const converts = flags.raw !== true || context.world.stdout.isTTY === true;
+  const { signal } = new AbortController();
+  const how = { follow: flags.follow === true, hold: false, encoding: asJson ? 'text' : 'base64', signal } as const;
+  const request = { selector, attempt, stream, ...how } as const;
+  const parts = request.follow ? followLog(context, request) : readLog(await context.node(), request);
+  const waiting = task.state === 'waiting' ? `Waiting for output of ${selector}. Why: skein explain ${selector}` : '';
+  let isEmpty = true;
+  for await (const { bytes, chunk } of withWaitNotice(context, waiting, parts)) {
+    isEmpty = false;
+    const missing = describeMissingOutput(chunk, stream);
+    if (missing !== '') context.note(`${mark}${missing}`);
+    if (!context.outJson('LogChunk', { task: selector, stream, ...chunk }))
+      await writeAndFlush(
+        context.world.stdout,
+        prefixer.next(converts ? transcoder.next(bytes, chunk?.codePage) : bytes),
+      );
+  }
+  if (asJson) return;
+  await writeAndFlush(context.world.stdout, prefixer.next(transcoder.end()));
+  await writeAndFlush(context.world.stdout, prefixer.end());
+  if (isEmpty && stream === 'stdout' && task.state === 'failed' && attempt !== undefined && flags.raw !== true)
+    context.note(`${selector} failed without standard output. To see its errors, add --stderr.`);
+}
+
+/** Prefixes every line of a byte stream, whatever its encoding. With an empty prefix the bytes pass through unchanged. */
+class LinePrefixer {
+  readonly #prefix: Buffer;
+  #atStart = true;
+
+  constructor(mark: string) {
+    this.#prefix = Buffer.from(mark);
+  }
+
+  next(bytes: Uint8Array): Uint8Array {
+    if (this.#prefix.length === 0) return bytes;
+    const parts: Uint8Array[] = [];
+    for (let from = 0; from < bytes.length;) {
+      const end = bytes.indexOf(newline, from);
+      const to = end === -1 ? bytes.length : end + 1;
+      if (this.#atStart) parts.push(this.#prefix);
+      parts.push(bytes.subarray(from, to));
+      this.#atStart = end !== -1;
+      from = to;
+    }
+    return Buffer.concat(parts);
+  }
+
+  /** Terminates an unfinished last line so that the next task's output starts on a new line. */
+  end(): string {
+    return this.#atStart ? '' : '\n';
+  }
+}

@@ -1,0 +1,416 @@
+import type { Command } from 'commander';
+import { rereadTasksOf } from '../../../../shared/contract/submit-job.ts';
+import { jobStatusOf, taskStatusOf } from '../../../../shared/contract/task-status.ts';
+import type { Job, JobDetail } from '../../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../../shared/contract/submission.ts';
+import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+import { parseDuration } from '../../../../shared/domain/duration.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
+import { jobFields } from '../../../../shared/domain/job-fields.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { isPlanNumber } from '../../../../shared/domain/plan-number.ts';
+import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { localTimeZone } from '../../../os/local-time-zone.ts';
+import { usage, warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { describeFailures } from './describe-failures.ts';
+import { dryRun } from '../submit/dry-run.ts';
+import { addEachFlags } from '../submit/each-flags.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { formatFields } from '../terminal/format-table.ts';
+import { formatArgv, formatCountOf, formatTimeAgo, formatTimeSpan } from '../terminal/format.ts';
+import { groupJobFlags } from '../help/help-groups.ts';
+import { outcomeExitCode, selectsOneTask } from './job-outcome.ts';
+import { jobTable } from './job-table.ts';
+import { offerDownload } from '../submit/offer-download.ts';
+import { parseSizeArgument } from '../arguments/option-values.ts';
+import { reportSubmission, waitsForJob, type WaitFlags } from '../submit/report-submission.ts';
+import { resolveRequestedJobs } from '../submit/requested-jobs.ts';
+import { stdinUnsupportedMessage, withInputFile } from '../task-streams/standard-input.ts';
+import { addTaskFlags, passesInput, type SubmissionFlags } from '../submit/submission-flags.ts';
+import { warnOnce, submitNew } from '../submit/submit-job.ts';
+import { submitWorkflow } from '../submit/submit-workflow.ts';
+import { outputRetentionHelp } from '../task-streams/task-output-reader.ts';
+import { formatTaskState } from '../terminal/terminal-colours.ts';
+import { reportJobOutcome, resultRemarks, waitForJob } from './wait-for-job.ts';
+import { waitForPlans } from '../plans/wait-for-plans.ts';
+import { addLogsCommand } from './logs-command.ts';
+import { addPlanFlags, scheduleJob } from '../plans/plan-commands.ts';
+
+interface ShowFlags {
+  readonly offset?: string;
+  readonly limit?: string;
+  readonly asFile?: boolean;
+  readonly csv?: boolean;
+}
+
+/** Adds the commands that submit, inspect and control jobs. */
+export function addTaskCommands(program: Command, run: ActionFactory): void {
+  const submitCommand = program
+    .command('submit')
+    .description(
+      'start a job in the background and print its id. A job runs a command once, or as many tasks that are spread over the machines. Files that the tasks create are copied back',
+    )
+    .summary('start a job, such as one task per file, on all machines');
+  addPlanFlags(addEachFlags(addTaskFlags(submitCommand)))
+    .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .option(
+      '-f, --file <file>',
+      'read the job from a YAML or JSON file (“-” for standard input); flags override the file',
+    )
+    .option('-k, --keep-order', 'wait for the job, and print each task’s output in task order, without interleaving')
+    .option(
+      '--joblog <file>',
+      'wait for the job, and write a CSV table of each task’s parameters, exit code, duration and machine; overwrites the file',
+    )
+    .option('--saved <name>', 'run a saved job (see skein saved)')
+    .option('-y, --yes', 'run a job saved by another machine without asking for confirmation')
+    .argument('[field=value...]', 'values for the fields of a job file or saved job, such as size=800')
+    .usage('[options] -- COMMAND…')
+    .addHelpText(
+      'after',
+      `\nPiped input is read to the end and given to every task as its standard input.\n${outputRetentionHelp}`,
+    )
+    .action(run((context, flags: SubmissionFlags & WaitFlags, words: string[]) => submit(context, flags, words)));
+  groupJobFlags(submitCommand);
+  program.command('ps').alias('ls').description('list jobs').action(run(listJobs));
+  program
+    .command('show')
+    .argument('<id>', 'job or task id, such as 81, 81.3 or last')
+    .description('show a job’s tasks and attempts')
+    .option('--offset <n>', 'skip this many tasks')
+    .option('--limit <n>', 'number of tasks to show')
+    .option('--csv', 'print a table of each task’s parameters, exit code, duration and machine')
+    .option('--as-file', 'print the job as a job file for skein submit -f')
+    .action(run((context, flags: ShowFlags, id: string) => show(context, flags, id)));
+  addLogsCommand(program, run);
+  program
+    .command('cancel')
+    .argument('<id>', 'job or task id')
+    .description('cancel a job or task; its running commands are stopped')
+    .summary('cancel a job or task')
+    .option('--reason <text>', 'reason, visible to other members')
+    .action(run((context, flags: { reason?: string }, id: string) => cancel(context, flags, id)));
+  program
+    .command('again')
+    .argument('<job>', 'job id')
+    .description('submit a job again as a new job, with your files as they are now')
+    .summary('resubmit a job with the current files')
+    .option('--new-only', 'skip tasks that succeeded and whose files are unchanged')
+    .option(jobFields.memoryBytes.flag, 'memory to reserve for each task this time')
+    .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .action(run(again));
+  program
+    .command('retry')
+    .argument('<id>', 'job or task id')
+    .description(
+      'run a job’s failed tasks again, with the files as they were submitted; skein again uses the current files',
+    )
+    .summary('retry failed tasks')
+    .action(run((context, _flags, id: string) => retry(context, id)));
+  program
+    .command('explain')
+    .argument('<id>', 'job or task id, or the name of a step from skein plans')
+    .description('explain why a job is waiting or where it ran')
+    .action(run((context, _flags, id: string) => explain(context, id)));
+  program
+    .command('wait')
+    .argument('<id...>', 'job or task id, or the ids that submit printed for workflow steps or with --at')
+    .description('wait for a job or task to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .summary('wait for a job or task to finish')
+    .option('--timeout <duration>', 'give up after this long (exit code 8)')
+    .action(run((context, flags: { timeout?: string }, ids: string[]) => wait(context, flags.timeout, ids.join(' '))));
+}
+
+async function submit(
+  context: CliContext,
+  flags: SubmissionFlags & WaitFlags,
+  words: readonly string[],
+): Promise<number> {
+  const requested = await resolveRequestedJobs(context, flags, words);
+  const { later, isFollowing } = requested;
+  const { submission } = requested.first;
+  if (later?.when.type === 'watch') submission.each ??= { type: 'files', globs: [later.when.text] };
+  if (flags.dryRun === true && later !== null && later.when.type !== 'watch')
+    await (await context.node()).client.plans.times({ ...later.when, timeZone: localTimeZone(context.world.env) });
+  if (flags.dryRun === true) return dryRun(context, [requested.first, ...requested.others]);
+  if ((later !== null || isFollowing) && (flags.keepOrder ?? flags.joblog) !== undefined)
+    throw usage(
+      '--keep-order and --joblog need a single job that runs now',
+      'Afterwards, use: skein logs JOB, skein show JOB --csv',
+    );
+  for (const step of [requested.first, ...requested.others])
+    Object.assign(step.submission, await offerDownload(context, step.submission));
+  if (later !== null) {
+    if (flags.wait === true)
+      throw usage('--wait cannot be used with a scheduled job', 'Check its runs with: skein plans');
+    return scheduleJob(context, requested, later, flags);
+  }
+  if (waitsForJob(flags))
+    for (const step of [requested.first, ...requested.others]) step.submission.mayReadInPlace = true;
+  if (flags.keepOrder === true && submission.split !== undefined) submission.cutFirst = true;
+  if (isFollowing) return submitWorkflow(context, requested, flags);
+  const submitted = await (passesInput(flags)
+    ? withInputFile(context, async (stdin) => {
+        const done = await submitNew(context, { ...submission, ...(stdin === undefined ? {} : { stdin }) });
+        if (stdin !== undefined && done !== null && done.stdin !== true) context.note(stdinUnsupportedMessage);
+        return done;
+      })
+    : submitNew(context, submission));
+  if (submission.port !== undefined) context.note(`To reach it from any machine: skein forward ${submission.name}`);
+  return reportSubmission(context, submitted, flags);
+}
+
+/** Resubmits a job with the current contents of its input files. */
+async function again(
+  context: CliContext,
+  flags: WaitFlags & { newOnly?: boolean; memory?: string },
+  selector: string,
+): Promise<number> {
+  const memoryBytes = flags.memory === undefined ? undefined : parseSizeArgument(flags.memory);
+  const { client } = await context.node();
+  const { submission, warnings } = await rereadTasksOf(client, await originalSubmission(context, selector), (error) =>
+    context.failureOf(error),
+  );
+  warnOnce(context, english(warnings));
+  const wanted = {
+    ...submission,
+    skipOwnResults: true,
+    ...(waitsForJob(flags) && { mayReadInPlace: true }),
+    ...(flags.keepOrder === true && submission.split !== undefined && { cutFirst: true }),
+    ...(flags.newOnly === true ? { newOnly: true } : {}),
+    ...(memoryBytes === undefined ? {} : { memoryBytes }),
+  };
+  return reportSubmission(context, await submitNew(context, wanted), flags);
+}
+
+/** Returns the original submission of one of this machine's jobs. Throws `not-found` if the node does not have it. */
+async function originalSubmission(context: CliContext, selector: string): Promise<Submission> {
+  const { client } = await context.node();
+  const { submission } = await client.tasks.asked({ selector });
+  if (submission !== null) return submission;
+  throw failureError(
+    'not-found',
+    `This machine does not have the original submission of job ${selector}.`,
+    `Run this on the machine that submitted it, or see its command: skein show ${selector}`,
+  );
+}
+
+async function listJobs(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const frame = await client.tasks.list();
+  const { jobs } = frame.view;
+  context.list('TaskList', frame, jobs, {
+    headers: ['ID', 'STATE', 'DONE', 'NAME', 'FROM', 'AGE', 'REASON'],
+    rows: jobs.map((job) => jobRow(context, job)),
+    names: jobs.map((job) => String(job.id)),
+    empty: 'No jobs yet. Submit one: skein run -- echo hello',
+  });
+  if (context.format === 'table') await printPendingSteps(context);
+  return exitCodes.done;
+}
+
+/** Lists the workflow steps that this machine will submit once their dependencies finish. */
+async function printPendingSteps(context: CliContext): Promise<void> {
+  const { client } = await context.node();
+  const { view } = await client.plans.list();
+  for (const { name, command, step } of view.plans)
+    if (step !== undefined && step.waits !== '')
+      context.note(`Upcoming: ${name === '' ? command : name}. ${step.waits}`);
+}
+
+const jobRow = (context: CliContext, job: Job): string[] => [
+  String(job.id),
+  formatTaskState(jobStatusOf(job).kind, context.paint),
+  `${job.counts.succeeded}/${job.taskCount}${job.counts.failed > 0 ? ` (${job.counts.failed} failed)` : ''}`,
+  job.name === '' ? job.command : job.name,
+  job.submitter.name,
+  formatTimeSpan(context.world.wall() - job.submittedAt),
+  jobStatusOf(job).text,
+];
+
+async function show(context: CliContext, flags: ShowFlags, selector: string): Promise<number> {
+  const { client } = await context.node();
+  if (flags.csv === true) {
+    for await (const row of jobTable(context, selector)) context.outRaw(row.slice(0, -1));
+    return exitCodes.done;
+  }
+  if (flags.asFile === true) {
+    const { text } = await client.jobFiles.write({ submission: await originalSubmission(context, selector) });
+    if (!context.outJson('JobFile', { text })) context.outRaw(text.trimEnd());
+    return exitCodes.done;
+  }
+  const offset = parseIntegerOption('--offset', flags.offset, 0, 1_000_000_000) ?? 0;
+  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000) ?? 100;
+  const frame = await client.tasks.show({ selector, offset, limit });
+  if (outViewJson(context, 'Task', frame, frame.view)) return exitCodes.done;
+  if (context.format === 'name') {
+    context.out(String(frame.view.job.id));
+    return exitCodes.done;
+  }
+  warnIfStale(context, frame);
+  printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
+  const { tasks, tasksTotal } = frame.view;
+  if (tasks.length < tasksTotal && !selectsOneTask(selector)) {
+    context.note(
+      `Tasks ${offset} to ${offset + tasks.length - 1} of ${tasksTotal}. Others: skein show ${selector} --offset ${offset + tasks.length}`,
+    );
+  }
+  return exitCodes.done;
+}
+
+function printDetail(context: CliContext, detail: JobDetail, failures: readonly string[]): void {
+  const { job } = detail;
+  const now = context.world.wall();
+  const status = jobStatusOf(job);
+  const unfinished = Object.entries(status.counts)
+    .filter(([name, count]) => count > 0 || name === 'running' || name === 'waiting')
+    .map(([name, count]) => `${count} ${name}`);
+  const fields: [string, string][] = [
+    ['job', `${job.id} ${job.name}`.trim()],
+    ['state', `${formatTaskState(status.kind, context.paint)}${status.text === '' ? '' : ` · ${status.text}`}`],
+    ['command', formatArgv(detail.argv)],
+    ['submitted', `by ${job.submitter.name}, ${formatTimeAgo(job.submittedAt, now)}`],
+    [
+      'tasks',
+      `${job.counts.succeeded} of ${job.taskCount} succeeded, ${unfinished.join(', ')}, ${job.counts.failed} failed`,
+    ],
+    [
+      'again',
+      `${formatCountOf(job.extraAttempts, 'further attempt')}, ${formatCountOf(job.refusedResults, 'late result')} refused`,
+    ],
+    [
+      'placement',
+      `${job.assign ?? job.policy}${job.priority === undefined ? '' : `, ${job.priority} priority`}${job.lock === null ? '' : `, holds the lock ${job.lock}`}, retries ${detail.retries}`,
+    ],
+  ];
+  if (job.hint !== undefined) fields.splice(2, 0, ['', job.hint]);
+  for (const [at, line] of failures.entries()) fields.push([at === 0 ? 'failed' : '', line]);
+  if (job.handover !== undefined) fields.push(['this machine', job.handover.words]);
+  if (detail.bottleneck !== undefined) fields.push(['speed', detail.bottleneck]);
+  if (detail.raceHint !== undefined) fields.push(['', detail.raceHint]);
+  for (const notice of detail.notices ?? []) fields.push(['note', notice]);
+  if (detail.needs !== undefined) fields.push(['needs', detail.needs]);
+  const { memoryBytes, cores } = detail;
+  const takes = [
+    ...(memoryBytes === undefined ? [] : [`${toSizeOption(memoryBytes)} memory`]),
+    ...(cores === undefined ? [] : [formatCountOf(cores, 'core')]),
+  ];
+  if (takes.length > 0) fields.push(['each takes', takes.join(', ')]);
+  for (const { platform, packages } of detail.builds ?? []) {
+    const list = `${platform}: ${packages.map(({ name, version }) => `${name}=${version}`).join(' ')}`;
+    for (const { 0: line, index } of list.matchAll(/\S.{0,99}(?= |$)|\S+/g))
+      fields.push([index === 0 ? 'packages' : '', line]);
+  }
+  if (detail.notOn !== undefined) fields.push(['not on', detail.notOn.map(({ name }) => name).join(', ')]);
+  if (detail.prefer !== undefined) fields.push(['prefers', detail.prefer.join(', ')]);
+  if (job.after !== undefined) fields.push(['after', job.after.join(', ')]);
+  if (job.stopAfter !== undefined) fields.push(['stops after', job.stopAfter]);
+  if (job.private === true)
+    fields.push(['private', `only ${job.submitter.name} and machines that run it read its output`]);
+  if (job.delivery !== null) {
+    const { delivered, pending, folder, error } = job.delivery;
+    fields.push([
+      'outputs',
+      `${delivered} delivered, ${pending} pending, into ${folder}${error === '' ? '' : ` · ${error}`}`,
+    ]);
+    for (const remark of resultRemarks(job)) fields.push(['', remark]);
+  }
+  for (const line of formatFields(fields, context.paint)) context.out(line);
+  context.out('');
+  const hasMemory = detail.tasks.some(({ attempts }) => attempts.some(({ peakBytes }) => peakBytes !== undefined));
+  const memory = (cell: string): readonly string[] => (hasMemory ? [cell] : []);
+  const rows = detail.tasks.flatMap((task) => {
+    const id = `${task.job}.${task.index}`;
+    const { kind, text } = taskStatusOf(task);
+    if (task.attempts.length === 0)
+      return [[id, formatTaskState(kind, context.paint), '—', '—', ...memory('—'), task.label ?? '—', text]];
+    return task.attempts.map((attempt, at) => [
+      at === 0 ? id : '',
+      formatTaskState(
+        at === task.attempts.length - 1 ? kind : attempt.moved === true ? 'moved' : attempt.state,
+        context.paint,
+      ),
+      attempt.node.name,
+      String(attempt.number),
+      ...memory(attempt.peakBytes === undefined ? '—' : formatIecSize(attempt.peakBytes)),
+      at === 0 ? (task.label ?? '—') : '',
+      at === task.attempts.length - 1 &&
+      (attempt.outcome === '' ||
+        (attempt.state === 'succeeded' && kind !== 'succeeded') ||
+        (task.state === 'waiting' && text.startsWith(attempt.outcome)))
+        ? text
+        : attempt.outcome,
+    ]);
+  });
+  context.table(['TASK', 'STATE', 'MACHINE', 'ATTEMPT', ...memory('MEMORY'), 'ABOUT', 'REASON'], rows);
+}
+
+/** Such as “17 tasks of job 81” or “task 81.3”. */
+function formatTasksOf(selector: string, count: number): string {
+  if (selectsOneTask(selector)) return count === 0 ? 'no task' : `task ${selector}`;
+  return `${count === 0 ? 'no task' : formatCountOf(count, 'task')} of ${selector === 'last' ? 'the last job' : `job ${selector}`}`;
+}
+
+async function cancel(context: CliContext, flags: { reason?: string }, selector: string): Promise<number> {
+  const { client } = await context.node();
+  const { cancelled, mayStillRunOn } = await client.tasks.cancel({ selector, reason: flags.reason ?? '' });
+  if (context.outJson('Cancelled', { selector, cancelled, mayStillRunOn })) return exitCodes.done;
+  context.note(`Cancelled ${formatTasksOf(selector, cancelled)}.`);
+  for (const { name } of mayStillRunOn ?? [])
+    context.note(`${name} is offline, and may go on running its tasks until it is back.`);
+  return exitCodes.done;
+}
+
+async function retry(context: CliContext, selector: string): Promise<number> {
+  const { client } = await context.node();
+  const { retried, changedInputs } = await client.tasks.retry({ selector });
+  const words =
+    retried === 0
+      ? `Nothing to run again: ${selectsOneTask(selector) ? `task ${selector} has not` : `${formatTasksOf(selector, 0)} has`} failed.`
+      : `Running ${formatTasksOf(selector, retried)} again. Next: skein wait ${selector}`;
+  if (!context.outJson('Retried', { selector, retried, changedInputs })) context.note(words);
+  if (changedInputs !== undefined) {
+    const { paths, count } = changedInputs;
+    const names = `${paths.join(', ')}${count > paths.length ? ` (+${count - paths.length})` : ''}`;
+    context.note(context.paint('warn', `Changed since the job was submitted: ${names}. A retry uses the old files.`));
+    context.note(`To run it with the files as they are now: skein again ${selector.replace(/\.\d+$/, '')} --new-only`);
+  }
+  return exitCodes.done;
+}
+
+async function explain(context: CliContext, selector: string): Promise<number> {
+  const { client } = await context.node();
+  if (isPlanNumber(selector) || !/^(last|\d+)(\.|$)/.test(selector)) {
+    const { plan } = await client.plans.show({ selector });
+    const [run] = plan.runs;
+    const sentence = plan.step?.waits || run?.reason || `It runs ${english(describePlanTrigger(plan.when))}.`;
+    if (!context.outJson('Explanation', { selector, sentence, machines: [], history: [] })) context.out(sentence);
+    return exitCodes.done;
+  }
+  const explanation = await client.tasks.explain({ selector });
+  if (context.outJson('Explanation', { selector, ...explanation })) return exitCodes.done;
+  context.out(explanation.sentence);
+  const isTimed = explanation.machines.some(({ doneInMs }) => doneInMs !== undefined);
+  const isFar = explanation.machines.some(({ distance }) => distance !== undefined);
+  const rows = explanation.machines.map(({ node, verdict, eligible, doneInMs, distance }) => [
+    context.paint(eligible ? 'good' : 'quiet', `${eligible ? '✓' : '✗'} ${node.name}`),
+    ...(isTimed ? [doneInMs === undefined ? '' : formatApproximateDuration(doneInMs)] : []),
+    ...(isFar ? [distance?.toFixed(3) ?? ''] : []),
+    verdict,
+  ]);
+  context.table(['MACHINE', ...(isTimed ? ['DONE IN'] : []), ...(isFar ? ['DISTANCE'] : []), 'VERDICT'], english(rows));
+  for (const line of explanation.history) context.out(`· ${line}`);
+  return exitCodes.done;
+}
+
+async function wait(context: CliContext, timeout: string | undefined, selector: string): Promise<number> {
+  const timeoutMs = timeout === undefined ? null : parseDuration(timeout, '--timeout');
+  const ids = selector.split(/\s+/);
+  if (ids.every(isPlanNumber)) return waitForPlans(context, ids, timeoutMs);
+  const detail = await waitForJob(context, selector, timeoutMs);
+  if (!context.outJson('Job', detail.job)) await reportJobOutcome(context, detail);
+  return outcomeExitCode(detail, selectsOneTask(selector));
+}

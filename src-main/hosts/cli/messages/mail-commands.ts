@@ -1,0 +1,268 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Command } from 'commander';
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import type { SkeinClient } from '../../../../shared/contract/client.ts';
+import type { MailMessage } from '../../../../shared/contract/mail.ts';
+import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { withConfirmedOutput, type ConfirmedOutput } from '../terminal/confirmed-output.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { sendLines, withEachLineHint } from '../arguments/input-lines.ts';
+import { runForMessage } from '../child-processes/message-handler-process.ts';
+import { reconnectorOf } from '../connection/reconnect.ts';
+import { readStdin } from '../task-streams/standard-input.ts';
+import { untilInterrupted } from '../terminal/until-interrupted.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo, formatCountOf } from '../terminal/format.ts';
+
+const inputBytesMax = 256 * 1_024;
+/** The backoff before retrying a message on which the command failed. */
+const handlerRetry = { firstMs: 1_000, longestMs: 60_000 };
+
+const sendHelp = `
+Exit code 0 means that the message is stored on the other machine. Exit code 8
+means that it cannot be delivered yet: it stays in the outbox for up to a week
+and is sent automatically.
+`;
+
+const readHelp = `
+Prints each message on one line after its sender’s name, then deletes it.
+With a command, each message is passed on standard input and is deleted only if
+the command exits with 0. The command also gets SKEIN_MAILBOX, SKEIN_FROM and
+SKEIN_MESSAGE.
+`;
+
+/** Adds `skein mail`, for durable messages addressed to a mailbox on one machine. */
+export function addMailCommands(program: Command, run: ActionFactory): void {
+  const mail = program.command('mail').description('send messages to a mailbox on one machine');
+  mail
+    .command('send')
+    .argument('<machine>', 'machine name or id')
+    .argument('<box>', 'mailbox name; created by the first message')
+    .argument('[text]', 'message text; “-” reads it from standard input', '-')
+    .description('send a message and confirm its delivery')
+    .option('--each-line', 'send each line as a separate message as soon as it is read')
+    .option('--wait', 'wait until the message is delivered, even if the machine is offline')
+    .addHelpText('after', sendHelp)
+    .action(run(send));
+  mail
+    .command('read')
+    .argument('<box>', 'mailbox name')
+    .description('read and delete the messages in a mailbox on this machine')
+    .usage('BOX [options] [-- COMMAND…]')
+    .option('--follow', 'keep reading new messages until Ctrl+C')
+    .addHelpText('after', readHelp)
+    .action(run(read));
+  mail.command('list').alias('ls').description('list this machine’s mailboxes that contain messages').action(run(list));
+  mail
+    .command('peek')
+    .argument('<box>', 'mailbox name')
+    .description('print the next message without removing it')
+    .action(run(peek));
+  mail
+    .command('clear')
+    .argument('<box>', 'mailbox name')
+    .description('delete all messages in a mailbox')
+    .action(run(clear));
+  mail.command('outbox').description('list messages that have not been delivered yet').action(run(outbox));
+  mail
+    .command('withdraw')
+    .argument('<number>', 'message number, from skein mail outbox')
+    .description('delete an undelivered message from the outbox')
+    .action(run(withdraw));
+}
+
+interface SendFlags {
+  readonly wait?: boolean;
+  readonly eachLine?: boolean;
+}
+
+async function send(context: CliContext, flags: SendFlags, to: string, box: string, input: string): Promise<number> {
+  if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, input);
+  const read = () => readStdin(context, 'the message', inputBytesMax);
+  const body = input === '-' ? await withEachLineHint(context, read) : input;
+  const { wait } = flags;
+  const message = { to, box, body, key: randomUUID() };
+  let code: number = exitCodes.interrupted;
+  await untilInterrupted(context, async (signal) => {
+    const { client } = await context.node();
+    let receipt = await client.mail.send(message, { signal });
+    if (!receipt.arrived)
+      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
+    if (!receipt.arrived && wait === true) {
+      context.note('Ctrl+C stops waiting; the message will still be sent.');
+      receipt = await reconnectorOf(context).retry(signal, (node) =>
+        node.client.mail.send({ ...message, wait }, { signal }),
+      );
+    }
+    if (!context.outJson('MailReceipt', receipt))
+      context.note(receipt.arrived ? 'Delivered.' : `To cancel it: skein mail withdraw ${receipt.id}`);
+    code = receipt.arrived ? exitCodes.done : exitCodes.timedOut;
+  });
+  return code;
+}
+
+async function sendEachLine(
+  context: CliContext,
+  { wait, ...address }: { readonly to: string; readonly box: string; readonly wait: boolean },
+  input: string,
+): Promise<number> {
+  // The idempotency key changes only after a response, so that a line resent after a node restart is delivered once.
+  let key = randomUUID();
+  // Messages arrive in order, so the last receipt covers all earlier ones.
+  const sent = { count: 0, arrived: true };
+  await sendLines(context, input, { lineBytesMax: inputBytesMax, isIdempotent: true }, async (client, [body = '']) => {
+    let receipt = await client.mail.send({ ...address, body, key });
+    if (!receipt.arrived && sent.arrived)
+      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
+    if (!receipt.arrived && wait) receipt = await client.mail.send({ ...address, body, key, wait });
+    context.outJson('MailReceipt', receipt);
+    key = randomUUID();
+    sent.count += 1;
+    sent.arrived = receipt.arrived;
+  });
+  if (context.format !== 'json') context.note(`${formatCountOf(sent.count, 'message')} sent to “${address.box}”.`);
+  return sent.arrived ? exitCodes.done : exitCodes.timedOut;
+}
+
+/** The state of a mailbox reader, which survives node restarts. */
+interface ReaderState {
+  readonly box: string;
+  readonly isFollowing: boolean;
+  readonly output: ConfirmedOutput;
+  failures: number;
+  hasWaited: boolean;
+  /** The id of the last handled message. That message is redelivered if a restart interrupted its confirmation. */
+  handled: number | null;
+}
+
+function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
+  return withConfirmedOutput(context, async (output) => {
+    const isFollowing = follow === true;
+    const state: ReaderState = { box, isFollowing, output, failures: 0, hasWaited: false, handled: null };
+    if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
+    const { signal } = output;
+    return reconnectorOf(context).run<number>(signal, async ({ client }) => {
+      while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
+        // Read the message again after the delay, since it may have been removed meanwhile.
+        await pause(backoffMs(handlerRetry, ++state.failures), undefined, { signal });
+      }
+      return undefined;
+    });
+  });
+}
+
+/**
+ * Returns `exitCodes.error` if the command failed on a message (which stays in the box), `exitCodes.done` if the box is
+ * empty, and undefined if reading was stopped.
+ */
+async function readMessages(
+  context: CliContext,
+  client: SkeinClient,
+  state: ReaderState,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const { box, isFollowing } = state;
+  for await (const next of await client.mail.read({ box }, { signal })) {
+    if (next.type === 'behind') context.note(`Another client is reading “${box}”. Waiting for it to finish.`);
+    if (next.type === 'empty' && !isFollowing) return exitCodes.done;
+    if (next.type === 'empty' && !state.hasWaited)
+      context.note(`Waiting for messages in “${box}”. Press Ctrl+C to stop.`);
+    state.hasWaited ||= next.type === 'empty';
+    if (next.type !== 'message') continue;
+    if (next.id !== state.handled) {
+      const outcome = await handle(context, state, next);
+      if (outcome.type === 'back') return undefined;
+      if (outcome.type === 'failed') {
+        context.note(`Message ${next.id} from ${next.from.name}: ${outcome.reason}. It stays first in “${box}”.`);
+        return exitCodes.error;
+      }
+      state.handled = next.id;
+    }
+    await client.mail.confirm({ id: next.id });
+    state.failures = 0;
+  }
+  return undefined;
+}
+
+async function handle(
+  context: CliContext,
+  { box, output }: ReaderState,
+  message: MailMessage,
+): Promise<MessageOutcome> {
+  const { id, from, at, body } = message;
+  const { signal } = output;
+  if (signal.aborted) return { type: 'back' };
+  if (context.command === null) {
+    const isWritten = await output.print('MailMessage', { box, id, from, at, body }, formatMessage(from.name, body));
+    return { type: isWritten ? 'done' : 'back' };
+  }
+  const variables = { SKEIN_MAILBOX: box, SKEIN_FROM: from.name, SKEIN_MESSAGE: String(id) };
+  return runForMessage(context, { message, variables, output, signal });
+}
+
+const formatMessage = (from: string, body: string): string =>
+  `${from}\t${body.replace(/\n$/, '').replaceAll('\n', '\\n')}`;
+
+async function list(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const frame = await client.mail.list();
+  const { boxes, outbox: outgoing } = frame.view;
+  context.list('Mailboxes', frame, boxes, {
+    headers: ['BOX', 'WAITING', 'SIZE', 'OLDEST', 'FROM'],
+    rows: boxes.map(({ name, messages, bytes, oldestAt, from }) => [
+      ...[name, String(messages), formatIecSize(bytes), formatTimeAgo(oldestAt, context.world.wall())],
+      from.map(({ machine }) => machine.name).join(', '),
+    ]),
+    names: boxes.map(({ name }) => name),
+    empty: 'No messages. To send one from another machine: skein mail send MACHINE BOX TEXT',
+  });
+  if (outgoing.length > 0 && context.format === 'table')
+    context.note(`${formatCountOf(outgoing.length, 'message')} for other machines: skein mail outbox`);
+  return exitCodes.done;
+}
+
+async function outbox(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const frame = await client.mail.list();
+  const messages = frame.view.outbox;
+  context.list('Outbox', frame, messages, {
+    headers: ['NUMBER', 'TO', 'BOX', 'SIZE', 'SENT', 'WHY IT IS HERE'],
+    rows: messages.map(({ id, to, box, bytes, at, reason }) => [
+      ...[String(id), to.name, box, formatIecSize(bytes), formatTimeAgo(at, context.world.wall()), reason],
+    ]),
+    names: messages.map(({ id }) => String(id)),
+    empty: 'All messages have been delivered.',
+  });
+  return exitCodes.done;
+}
+
+async function peek(context: CliContext, _flags: object, box: string): Promise<number> {
+  const { client } = await context.node();
+  const [next] = (await client.mail.show({ box, limit: 1 })).messages;
+  if (next === undefined) {
+    context.note(`No messages in “${box}”.`);
+    return exitCodes.notFound;
+  }
+  if (!context.outJson('MailMessage', { box, ...next })) context.outRaw(formatMessage(next.from.name, next.body));
+  return exitCodes.done;
+}
+
+async function clear(context: CliContext, _flags: object, box: string): Promise<number> {
+  const { client } = await context.node();
+  const { count } = await client.mail.clear({ box });
+  if (!context.outJson('MailClear', { box, count }))
+    context.note(`${formatCountOf(count, 'message')} deleted from “${box}”.`);
+  return exitCodes.done;
+}
+
+async function withdraw(context: CliContext, _flags: object, input: string): Promise<number> {
+  const id = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
+  const { client } = await context.node();
+  await client.mail.withdraw({ id });
+  if (!context.outJson('MailWithdraw', { id })) context.note('Message withdrawn.');
+  return exitCodes.done;
+}

@@ -1,0 +1,210 @@
+import { isUtf8 } from 'node:buffer';
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import type { Queue, QueueMessage } from '../../../../shared/contract/queues.ts';
+import { usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { parseDuration } from '../../../../shared/domain/duration.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { sendLines, withEachLineHint } from '../arguments/input-lines.ts';
+import { withStdinFile } from '../task-streams/standard-input.ts';
+import { readingFile } from '../submit/unfinished-files.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo } from '../terminal/format.ts';
+import { takeFromQueue } from './queue-take-command.ts';
+
+/** The limits on what the node accepts in one call. */
+const lineLimits = { lineBytesMax: 1_024 * 1_024, batchLinesMax: 64, batchBytesMax: 512 * 1_024 };
+const textBytesMax = 16 * 1_024;
+const bodyChars = 60;
+
+interface PutFlags {
+  readonly priority?: string;
+  readonly key?: string;
+  readonly delay?: string;
+  readonly retries?: string;
+  readonly eachLine?: boolean;
+  readonly file?: string;
+}
+
+const takeHelp = `
+The command gets each message on standard input. Exit code 0 means success.
+`;
+
+/** Adds `skein queue`, for work queues whose messages are retained until a consumer has processed them. */
+export function addQueueCommands(program: Command, run: ActionFactory): void {
+  const queue = program.command('queue').description('distribute messages to workers through queues');
+  queue.command('list').alias('ls').description('list queues and their message counts').action(run(list));
+  queue
+    .command('put')
+    .argument('<name>', 'queue name; created by the first message')
+    .argument('[text]', 'message text; “-” reads it from standard input', '-')
+    .description('add a message')
+    .option('--each-line', 'add each line as a separate message as soon as it is read')
+    .option('--file <path>', 'use a file as the message (any content, up to 1 GiB, as for standard input)')
+    .option('--priority <n>', '0 to 9; higher priorities are delivered first')
+    .option('--key <text>', 'deduplication key; later messages with the same key are ignored')
+    .option('--delay <duration>', 'do not deliver the message until this time has passed')
+    .option('--retries <n>', 'number of retries after a failure', '5')
+    .action(run(put));
+  queue
+    .command('take')
+    .argument('<name>', 'queue name')
+    .description(
+      'run a command for each message until Ctrl+C, and delete the message if it succeeds. Without a command, print the next message and delete it. Several machines can take from one queue',
+    )
+    .summary('process messages and delete them from the queue')
+    .usage('NAME [options] [-- COMMAND…]')
+    .option('--jobs <n>', 'number of messages to process at the same time', '1')
+    .option('--until-empty', 'exit when the queue is empty')
+    .option('--timeout <duration>', 'stop a command that takes longer than this, and fail its message')
+    .addHelpText('after', takeHelp)
+    .action(run(takeFromQueue));
+  queue
+    .command('show')
+    .argument('<name>', 'queue name')
+    .description('list a queue’s messages, failed ones first')
+    .option('--limit <n>', 'maximum number of messages per state', '20')
+    .action(run(show));
+  queue
+    .command('peek')
+    .argument('<name>', 'queue name')
+    .description('print the next message without removing it')
+    .action(run(peek));
+  queue
+    .command('retry')
+    .argument('<name>', 'queue name')
+    .argument('[id...]', 'message ids (default: all failed messages)')
+    .description('retry failed messages')
+    .action(run(retry));
+  queue
+    .command('purge')
+    .argument('<name>', 'queue name')
+    .description('delete all of a queue’s messages that are not being processed')
+    .option('--failed', 'delete only failed messages')
+    .action(run(purge));
+}
+
+async function list(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const frame = await client.queues.list();
+  const { queues } = frame.view;
+  context.list('Queues', frame, queues, {
+    headers: ['NAME', 'READY', 'TAKEN', 'RESTING', 'FAILED', 'DONE', 'WAITING PROGRAMS', 'SIZE'],
+    rows: queues.map(({ name, ready, taken, resting, failed, done, waiting, bytes }) => [
+      ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatIecSize(bytes)],
+    ]),
+    names: queues.map(({ name }) => name),
+    empty: 'No queues yet. The first message creates one: skein queue put NAME TEXT',
+  });
+  return exitCodes.done;
+}
+
+async function put(context: CliContext, flags: PutFlags, name: string, input: string): Promise<number> {
+  const priority = parseIntegerOption('--priority', flags.priority, 0, 9) ?? 0;
+  const retries = parseIntegerOption('--retries', flags.retries, 0, 100) ?? 5;
+  const delayMs = flags.delay === undefined ? 0 : parseDuration(flags.delay, '--delay');
+  if (flags.key !== undefined && flags.eachLine === true)
+    throw usage('--key and --each-line cannot be used together', 'Every line would have the same key.');
+  if (flags.file !== undefined && (flags.eachLine === true || input !== '-'))
+    throw usage('--file cannot be used with a text or --each-line', 'The file is the whole message.');
+  const { client } = await context.node();
+  const more = { priority, retries, delayMs, key: flags.key ?? '' };
+  const putOne = async (message: { readonly file: string } | { readonly body: string }): Promise<number> => {
+    const { count } = await client.queues.put({ queue: name, messages: [{ ...message, ...more }] });
+    return reportAdded(context, name, count, 1);
+  };
+  const file = flags.file === undefined ? undefined : resolve(context.world.cwd, flags.file);
+  if (file !== undefined) return readingFile(context, file, () => putOne({ file }));
+  if (flags.eachLine === true) {
+    let count = 0;
+    await sendLines(context, input, lineLimits, async ({ queues }, bodies) => {
+      count += (await queues.put({ queue: name, messages: bodies.map((body) => ({ body, ...more })) })).count;
+    });
+    return reportAdded(context, name, count, count);
+  }
+  if (input !== '-') return putOne({ body: input });
+  return withEachLineHint(context, (ended) =>
+    withStdinFile(context, async ({ path, bytes }) => {
+      ended();
+      // Send short text inline, because older nodes accept that too.
+      const text = bytes <= textBytesMax ? await readFile(path) : null;
+      return putOne(text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { file: path });
+    }),
+  );
+}
+
+function reportAdded(context: CliContext, name: string, count: number, submitted: number): number {
+  if (context.outJson('QueuePut', { queue: name, count })) return exitCodes.done;
+  if (count === 0 && submitted > 0) context.note('Skipped: a message with this key was already added.');
+  else context.note(`${count} ${count === 1 ? 'message' : 'messages'} added to “${name}”.`);
+  return exitCodes.done;
+}
+
+async function show(context: CliContext, { limit }: { readonly limit?: string }, name: string): Promise<number> {
+  const { client } = await context.node();
+  const shown = await client.queues.show({ queue: name, limit: parseIntegerOption('--limit', limit, 1, 1_000) ?? 20 });
+  if (context.outJson('Queue', shown)) return exitCodes.done;
+  const rank = ['failed', 'taken', 'ready', 'resting'];
+  const messages = shown.messages.toSorted((left, right) => rank.indexOf(left.state) - rank.indexOf(right.state));
+  context.out(formatQueueSummary(shown.queue));
+  const rows = messages.map((message) => rowOf(context, message));
+  const { columns = null } = context.world.stdout;
+  context.table(['ID', 'STATE', 'MESSAGE', 'TRIES', 'ADDED', 'WHY'], rows, columns);
+  return exitCodes.done;
+}
+
+const formatQueueSummary = ({ name, ready, taken, resting, failed, done }: Queue): string =>
+  `${name}: ${ready} ready, ${taken} taken, ${resting} resting, ${failed} failed, ${done} done`;
+
+function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
+  const { id, state, taker, tries, triesMax, at, by, reason } = message;
+  const where = taker === null ? state : `with ${taker.name}`;
+  return [
+    String(id),
+    where,
+    previewBody(message),
+    `${tries} of ${triesMax}`,
+    `${formatTimeAgo(at, context.world.wall())} by ${by.name}`,
+    reason,
+  ];
+}
+
+/** The first line of a message, truncated, plus the size if the message is large. */
+function previewBody({ body, bytes }: QueueMessage): string {
+  const line = body.split('\n', 1)[0] ?? '';
+  const short = line.length < body.length || line.length > bodyChars ? `${line.slice(0, bodyChars)}…` : line;
+  return bytes === undefined ? short : `${short} (${formatIecSize(bytes)})`.trimStart();
+}
+
+async function peek(context: CliContext, _flags: object, name: string): Promise<number> {
+  const { client } = await context.node();
+  const { messages } = await client.queues.show({ queue: name, limit: 1_000 });
+  const next = messages
+    .filter(({ state }) => state === 'ready')
+    .toSorted((left, right) => right.priority - left.priority || left.id - right.id)[0];
+  if (next === undefined) {
+    context.note(`No message of “${name}” is ready.`);
+    return exitCodes.notFound;
+  }
+  if (!context.outJson('QueueMessage', next)) context.outRaw(next.bytes === undefined ? next.body : previewBody(next));
+  return exitCodes.done;
+}
+
+async function retry(context: CliContext, _flags: object, name: string, input: readonly string[]): Promise<number> {
+  const ids = input.map((id) => parseIntegerOption('the id', id, 1, Number.MAX_SAFE_INTEGER) ?? 0);
+  const { client } = await context.node();
+  const { count } = await client.queues.retry({ queue: name, ...(ids.length === 0 ? {} : { ids }) });
+  if (!context.outJson('QueueRetry', { queue: name, count }))
+    context.note(`Retrying ${count} of the messages in “${name}”.`);
+  return exitCodes.done;
+}
+
+async function purge(context: CliContext, { failed }: { readonly failed?: boolean }, name: string): Promise<number> {
+  const { client } = await context.node();
+  const { count } = await client.queues.purge({ queue: name, failedOnly: failed === true });
+  if (!context.outJson('QueuePurge', { queue: name, count })) context.note(`${count} deleted from “${name}”.`);
+  return exitCodes.done;
+}

@@ -1,0 +1,98 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { serviceCallHeaders } from '../../../../shared/contract/service-calls.ts';
+import { abortResponse } from '../../abort-response.ts';
+import { CallSlots, readAheadBytes } from '../../call-slots.ts';
+import { listenPrivately, type PrivateSocket } from '../../private-socket.ts';
+import { startGroup } from '../child-processes/process-group.ts';
+
+/**
+ * Initial output is buffered for this long, or up to `holdBytes`, so that a command that fails immediately gets status
+ * 500.
+ */
+const holdMs = 100;
+const holdBytes = 65_536;
+const graceMs = 2_000;
+
+export interface ServedCommand {
+  readonly argv: readonly string[];
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The maximum number of concurrent runs; further calls are queued. */
+  readonly slots: number;
+  /** Called with the reason when the command cannot be started. */
+  readonly onProblem: (problem: string) => void;
+}
+
+/** Serves each HTTP request by running a command: the request body is its stdin and its stdout is the response. */
+export async function serveCommand(command: ServedCommand): Promise<PrivateSocket> {
+  const slots = new CallSlots(command.slots);
+  const options = { requestTimeout: 0, keepAliveTimeout: 30_000, highWaterMark: readAheadBytes };
+  const server = createServer(options, (request, response) => {
+    const gone = new AbortController();
+    response.once('close', () => gone.abort());
+    const slot = {
+      signal: gone.signal,
+      mayWait: request.headers[serviceCallHeaders.noWait] === undefined,
+      timeoutMs: Number(request.headers[serviceCallHeaders.timeoutMs]),
+    };
+    void slots
+      .run(slot, () => handleRequest(command, request, response))
+      .then((hasRun) => {
+        if (!hasRun) response.writeHead(503, { connection: 'close', [serviceCallHeaders.busy]: '1' }).end('busy\n');
+      });
+  });
+  return listenPrivately(server);
+}
+
+async function handleRequest(
+  command: ServedCommand,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const { url = '/', method = '' } = request;
+  const env = { ...command.env, SKEIN_CALL_PATH: url, SKEIN_CALL_METHOD: method };
+  const group = startGroup({ ...command, env, isPiped: true });
+  // Stop the command if the caller has disconnected or timed out.
+  response.once('close', () => group.stop(graceMs));
+  // A command need not read its input.
+  group.input?.on('error', () => undefined);
+  if (group.input !== null) request.pipe(group.input);
+
+  // Once the status has been sent, only a chunked body can still signal a failure.
+  const isChunked = request.httpVersion !== '1.0' && method !== 'HEAD';
+  const held: Buffer[] = [];
+  let heldBytes = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const release = async (): Promise<void> => {
+    if (!response.headersSent) await write(response, Buffer.concat(held));
+  };
+  for await (const part of (group.output ?? []) as AsyncIterable<Buffer>) {
+    if (response.headersSent) await write(response, part);
+    else if (method !== 'HEAD') {
+      held.push(part);
+      heldBytes += part.length;
+      if (heldBytes >= holdBytes) await release();
+      else if (isChunked) timer ??= setTimeout(() => void release(), holdMs);
+    }
+  }
+  const { code, problem } = await group.exit;
+  clearTimeout(timer);
+  if (problem !== '') command.onProblem(problem);
+
+  if (!response.headersSent) {
+    response.writeHead(code === 0 ? 200 : 500, { [serviceCallHeaders.exitCode]: code });
+    response.end(Buffer.concat(held));
+  } else if (code === 0 || isFromNode(request)) {
+    response.addTrailers({ [serviceCallHeaders.exitCode]: String(code) });
+    response.end();
+  } else abortResponse(response);
+}
+
+/**
+ * Whether the caller is a node, which reads the exit code from the trailer; clients behind a forwarded port would
+ * ignore it. Nodes of every release send `Host: localhost`, whereas those clients also include their port.
+ */
+const isFromNode = (request: IncomingMessage): boolean => request.headers.host === 'localhost';
+
+const write = (response: ServerResponse, bytes: Buffer): Promise<void> =>
+  new Promise((resolve) => response.write(bytes, () => resolve()));

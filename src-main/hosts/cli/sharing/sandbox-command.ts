@@ -1,0 +1,45 @@
+import type { Command } from 'commander';
+import { usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { reportRunningForOthers } from './running-for-others.ts';
+
+interface SandboxFlags {
+  readonly network?: boolean;
+}
+
+export function addSandboxCommand(program: Command, run: ActionFactory): void {
+  program
+    .command('sandbox')
+    .argument('[on|off]', 'turn the sandbox on or off; omit to test it and show its status')
+    .description('isolate other members’ tasks from your files')
+    .option('--network', 'allow network access in the sandbox')
+    .option('--no-network', 'block network access in the sandbox (default)')
+    .addHelpText('after', help)
+    .action(run((context, flags: SandboxFlags, setting?: string) => sandbox(context, flags, setting)));
+}
+
+const help = `
+A sandboxed task can read shared system files and write only to its own task
+folder. Your own jobs are not sandboxed. Requires Linux and bubblewrap.
+`;
+
+async function sandbox(context: CliContext, { network }: SandboxFlags, setting?: string): Promise<number> {
+  if (setting !== undefined && setting !== 'on' && setting !== 'off')
+    throw usage(`“${setting}” is neither on nor off`, 'Use: skein sandbox on, or skein sandbox off');
+  const { client } = await context.node();
+  const hasChanges = setting !== undefined || network !== undefined;
+  const changes = { on: setting === undefined ? undefined : setting === 'on', network };
+  const now = hasChanges ? await client.sandbox.set(changes) : await client.sandbox.get();
+  if (context.outJson('Sandbox', now)) return exitCodes.done;
+  if (hasChanges && now.on) await reportRunningForOthers(context);
+  context.out(
+    now.on
+      ? `on: other members’ tasks run in a sandbox, ${now.network ? 'with' : 'without'} the network`
+      : 'off: other members’ tasks can read your files',
+  );
+  if (now.flaw !== null)
+    context.out(now.on ? `The sandbox does not work, so other members’ tasks cannot run here. ${now.flaw}` : now.flaw);
+  else if (!now.on) context.note('The sandbox works on this machine. To enable it: skein sandbox on');
+  return exitCodes.done;
+}

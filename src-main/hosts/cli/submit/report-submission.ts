@@ -1,0 +1,87 @@
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { asList } from '../../../../shared/domain/as-list.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { finalTaskStates } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
+import type { CliContext } from '../cli-context.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { formatCountOf } from '../terminal/format.ts';
+import { isOver, outcomeExitCode } from '../jobs/job-outcome.ts';
+import { jobTable } from '../jobs/job-table.ts';
+import { listTasks, printTaskOutput } from '../jobs/job-tasks.ts';
+import { errorWhileFollowing, reportHandover, warnOnce, type Submitted } from './submit-job.ts';
+import { reportJobOutcome, waitForJob } from '../jobs/wait-for-job.ts';
+import { usage } from '../cli-context.ts';
+
+export interface WaitFlags {
+  readonly wait?: boolean;
+  readonly keepOrder?: boolean;
+  readonly joblog?: string;
+}
+
+export const waitsForJob = ({ wait, keepOrder, joblog }: WaitFlags): boolean =>
+  wait === true || keepOrder === true || joblog !== undefined;
+
+/** Prints what was submitted, and waits for the job if the flags say so. Returns the exit code. */
+export async function reportSubmission(
+  context: CliContext,
+  submitted: Submitted | null,
+  flags: WaitFlags,
+): Promise<number> {
+  if (submitted === null) {
+    context.outJson('Submission', { id: null, taskCount: 0, inputBytes: 0, warnings: [] });
+    return exitCodes.done;
+  }
+  const { job, taskCount, inputBytes, warnings = [], unseen } = submitted;
+  const size = `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`;
+  warnOnce(context, warnings);
+  if (waitsForJob(flags)) {
+    context.note(`Job ${job}: ${size}`);
+    return followJob(context, String(job), flags, unseen).catch((error: unknown) => {
+      throw errorWhileFollowing(context, job, error);
+    });
+  }
+  if (unseen !== undefined) context.note(unseen);
+  if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
+  context.out(String(job));
+  context.note(`${size} Next: skein wait ${job}, skein show ${job}`);
+  // The job is accepted, so a failure here must not make a script submit it again.
+  await reportHandover(context, job).catch((error: unknown) => context.note(english(context.failureOf(error).message)));
+  return exitCodes.done;
+}
+
+export async function followJob(
+  context: CliContext,
+  job: string,
+  { keepOrder = false, joblog }: WaitFlags,
+  unseen?: string,
+): Promise<number> {
+  const isWhole = !keepOrder || (await printInOrder(context, job));
+  const detail = await waitForJob(context, job, null);
+  await reportJobOutcome(context, {
+    ...detail,
+    notices: [...new Set([...asList(detail.notices), ...asList(unseen)])],
+  });
+  if (joblog !== undefined)
+    await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {
+      throw usage(
+        `cannot write ${joblog}: ${english(english(context.failureOf(error).message))}`,
+        `Print the table: skein show ${job} --csv`,
+      );
+    });
+  if (!context.outJson('Job', detail.job) && !keepOrder) context.out(job);
+  return outcomeExitCode(detail, false) || (isWhole ? exitCodes.done : exitCodes.error);
+}
+
+/** Prints each task's output once it has ended, so that nothing of a lost attempt appears. Returns whether all was there. */
+async function printInOrder(context: CliContext, job: string): Promise<boolean> {
+  let isWhole = true;
+  for await (const { task } of listTasks(context, job)) {
+    const [ended = task] = finalTaskStates.has(task.state)
+      ? []
+      : (await waitForJob(context, `${job}.${task.index}`, null, (detail) => isOver(detail, true))).tasks;
+    isWhole = (await printTaskOutput(context, ended, ['stdout', 'stderr'])) && isWhole;
+  }
+  return isWhole;
+}

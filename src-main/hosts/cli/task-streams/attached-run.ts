@@ -1,0 +1,197 @@
+import { constants } from 'node:os';
+import { asList } from '../../../../shared/domain/as-list.ts';
+import type { JobDetail } from '../../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../../shared/contract/submission.ts';
+import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
+import { codeOf } from '../../../../shared/language/message-codes.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { AttemptPrinter } from './attempt-printer.ts';
+import type { CliContext } from '../cli-context.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { isDelivering, isOver } from '../jobs/job-outcome.ts';
+import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
+import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
+import { feedInput, stdinUnsupportedMessage } from './standard-input.ts';
+import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
+import { hintAtUnsentFiles } from '../submit/unsent-files-hint.ts';
+import { resultRemarks } from '../jobs/wait-for-job.ts';
+import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
+
+const interruptMs = 10_000;
+
+/**
+ * Submits one task and streams the output of each attempt to stdout and stderr. The first Ctrl+C cancels the task and
+ * the second detaches from it. If the reader closes the output pipe, the task is cancelled silently. Returns the task's
+ * exit code, but never 0 unless all output was written.
+ */
+export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
+  const node = await context.node();
+  const submitted = await submitWithProgress(context, submission);
+  const { job, stdin, warnings = [] } = submitted;
+  for (const warning of warnings) context.note(context.paint('warn', warning));
+  const ignored = submitted.unsent?.filter((path) => !/(^|\/)\.git$/.test(path)) ?? [];
+  if (ignored.length > 0 && context.world.stderr.isTTY === true)
+    context.note(context.paint('quiet', english(msg('submit.ignoredNotSent', { names: formatNameList(ignored) }))));
+  const id = String(job);
+  const detach = new AbortController();
+  const { project, port, interactive } = submission;
+  // Input, a terminal and a port pass through the node, and cannot be resumed.
+  const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
+  const client = hasStreams ? node.client : resumingClient(context);
+  const cancel = (reason: string): Promise<unknown> =>
+    reconnectorOf(context).retry(detach.signal, (current) => current.client.tasks.cancel({ selector: id, reason }));
+  const attachment = () => import('./task-attachment.ts');
+  // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
+  // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
+  const interrupt = async (reason: string): Promise<unknown> =>
+    (project === undefined
+      ? undefined
+      : await (await attachment()).attachTo(context, id, 'interrupt', AbortSignal.timeout(interruptMs))
+    )?.destroy() ?? cancel(reason);
+  let interrupts = 0;
+  let readerGoneCancel: Promise<unknown> | null = null;
+  const unhook = context.world.onInterrupt(() => {
+    interrupts += 1;
+    if (interrupts > 1) {
+      detach.abort();
+      return;
+    }
+    context.note(
+      `${project === undefined ? 'Cancelling' : 'Stopping'} job ${id}. Press Ctrl+C again to exit without waiting.`,
+    );
+    interrupt('Ctrl+C').catch((error: unknown) => {
+      if (detach.signal.aborted) return;
+      context.note(`Job ${id} could not be cancelled: ${english(context.failureOf(error).message)}`);
+    });
+  });
+  const onInputError = (error: unknown): void => {
+    if (!detach.signal.aborted)
+      context.note(`skein: standard input was interrupted: ${english(context.failureOf(error).message)}`);
+  };
+  const unhookReader = context.world.onReaderGone(() => {
+    // Ignore errors: if the job has finished or the node is gone, there is nothing to cancel.
+    readerGoneCancel ??= interrupt('nobody reads its output').catch(() => null);
+    void readerGoneCancel.then(() => detach.abort());
+  });
+  const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
+  const printer = new AttemptPrinter(context, id, detach.signal, node.lost);
+  if (stdin === true) feedInput(context, job, detach.signal).catch(onInputError);
+  else if (submission.stdin !== undefined) context.note(stdinUnsupportedMessage);
+  if (port !== undefined)
+    attachment()
+      .then(({ forwardTaskPort }) => forwardTaskPort(context, id, port, detach.signal))
+      .catch(() => undefined);
+  const terminal =
+    interactive &&
+    attachment().then(({ relayTerminal }) => relayTerminal(context, id, detach.signal, () => detach.abort()));
+  let hasStarted = false;
+  try {
+    for await (const frame of await client.tasks.watchOne(
+      { selector: id, attached: true },
+      { signal: detach.signal },
+    )) {
+      const detail = frame.view;
+      const { state } = detail.job;
+      const worker = detail.tasks[0]?.attempts.at(-1);
+      // The last report on the inputs may outlast the start, and would stay in front of the command's output.
+      const transfer = typeof worker?.startedAt === 'number' && !isDelivering(detail) ? undefined : detail.job.transfer;
+      // A short task may end before its start is reported.
+      if (!hasStarted && worker !== undefined && (worker.startedAt !== null || worker.exitCode !== null)) {
+        hasStarted = true;
+        if (project !== undefined && worker.node.id === detail.job.submitter.id)
+          line.note(`On this machine (${worker.node.name}), in a copy of the project`);
+        else if (project !== undefined && terminal === undefined && line.isVisible)
+          line.note(context.paint('quiet', `On ${worker.node.name}`));
+      }
+      // The screen belongs to the command.
+      const isSilent = hasStarted && terminal !== undefined;
+      line.show(transfer === undefined || isSilent ? '' : `${state}: ${formatTransferProgress(transfer)}`);
+      printer.follow(detail.tasks[0]?.attempts ?? []);
+      const isShown =
+        (state === 'running' && detail.job.hint === undefined) || (line.isVisible && transfer !== undefined);
+      notice.update(isShown || isSilent ? '' : formatJobWait(detail.job));
+      if (!isOver(detail, false) || isDelivering(detail)) continue;
+      notice.update('');
+      await terminal;
+      const whole = await printer.drain();
+      detach.signal.throwIfAborted();
+      const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
+      if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
+      const unseen = code !== exitCodes.done || context.world.stderr.isTTY === true ? submitted.unseen : undefined;
+      for (const notice of new Set([...asList(detail.notices), ...asList(unseen)])) context.note(notice);
+      return whole || code !== exitCodes.done
+        ? code
+        : reportFailure(context, job, 'has output that is missing here', exitCodes.runBroken);
+    }
+    detach.signal.throwIfAborted();
+    context.note(`The node stopped. Job ${id} may still run: skein wait ${id}`);
+    return exitCodes.runBroken;
+  } catch (error) {
+    if (!detach.signal.aborted) throw errorWhileFollowing(context, job, error);
+    if (readerGoneCancel !== null) return exitCodes.runUnread;
+    await terminal;
+    context.note(
+      terminal === undefined
+        ? `Detached from job ${id}. To follow it again: skein logs ${id} --follow`
+        : `Disconnected from job ${id}.`,
+    );
+    return exitCodes.interrupted;
+  } finally {
+    notice.update('');
+    line.show('');
+    unhook();
+    unhookReader();
+    detach.abort();
+  }
+}
+
+function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, expectedFolder: string): number {
+  const { job, tasks } = detail;
+  const attempt = tasks[0]?.attempts.at(-1);
+  if (job.delivery !== null && job.delivery.delivered > 0 && job.delivery.folder !== expectedFolder)
+    context.note(`Outputs are in ${job.delivery.folder}.`);
+  for (const remark of resultRemarks(job)) context.note(remark);
+  if (job.delivery !== null && job.delivery.error !== '') {
+    context.note(`skein: outputs of job ${job.id} are not all in ${job.delivery.folder}: ${job.delivery.error}`);
+    return exitCodes.runBroken;
+  }
+  if (job.state === 'succeeded') return exitCodes.done;
+  if (cancelledHere && attempt?.signal === 'SIGINT') return exitCodes.interrupted;
+  if (job.state === 'cancelled')
+    return cancelledHere
+      ? exitCodes.interrupted
+      : reportFailure(context, job.id, 'was cancelled', exitCodes.taskCancelled);
+  if (job.state === 'timed-out')
+    return reportFailure(context, job.id, 'took longer than its --timeout', exitCodes.taskFailed);
+  if (job.state === 'lost') return reportFailure(context, job.id, 'was lost', exitCodes.taskLost);
+  // Its results were rejected, so the command's own exit code would claim a success.
+  if (attempt?.state === 'succeeded')
+    return reportFailure(context, job.id, `failed: ${tasks[0]?.reason}`, exitCodes.runBroken);
+  const outcome = attempt?.outcome ?? job.reason;
+  if (attempt !== undefined && attempt.exitCode !== null) {
+    // If no machine has the executable, the job's reason is more informative than the last attempt's outcome.
+    const why = job.reason === '' || codeOf(job.reason) === 'status.exitCode' ? outcome : job.reason;
+    if (attempt.exitCode >= exitCodes.runBroken) reportFailure(context, job.id, `failed: ${why}`, attempt.exitCode);
+    return attempt.exitCode;
+  }
+  const code = exitCodeForSignal(attempt?.signal ?? null);
+  return reportFailure(context, job.id, `failed: ${outcome === '' ? job.reason : outcome}`, code);
+}
+
+/**
+ * The exit code a shell reports for a process killed by a signal (128 + n); 125 if the signal is null or unknown on
+ * this system.
+ */
+function exitCodeForSignal(signal: string | null): number {
+  const signals: Readonly<Record<string, number>> = constants.signals;
+  const number = signal === null ? undefined : signals[signal];
+  return number === undefined ? exitCodes.runBroken : 128 + number;
+}
+
+function reportFailure(context: CliContext, job: number, what: string, code: number): number {
+  context.note(`skein: job ${job} ${what}`);
+  context.note(`  See more: skein show ${job}`);
+  return code;
+}

@@ -1,0 +1,19 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { framed, peer } from '../../../api/fake-services.ts';
+import { cliHarness, type CliHarness } from '../cli-harness.ts';
+
+let cli: CliHarness;
+afterEach(() => cli.stop());
+
+it('skein peer list shows no fraction for a machine that uses more slots than it offers', async () => {
+  const peers = [0, 1, 4].map((slots) => ({ ...peer, slots, running: 2 }));
+  cli = await cliHarness({ peers: { list: async () => framed({ peers }) } });
+  expect((await cli.skein(['peer', 'list'])).out).toMatch(/2 in use.*\n.*2 in use.*\n.*2\/4/);
+});
+
+it('a lock that is held until released is not labelled with the arguments of skein', async () => {
+  const acquire = vi.fn(async (_: { label: string }) => ({ token: 1, names: ['scope'] }));
+  cli = await cliHarness({ locks: { acquire } });
+  await cli.skein(['lock', 'hold', 'scope', '--until-released']);
+  expect(acquire.mock.lastCall?.[0].label).toBe('');
+});

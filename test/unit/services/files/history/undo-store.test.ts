@@ -1,0 +1,77 @@
+import { readdir, utimes, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { contentHash, jobId } from '../../../../../shared/domain/ids.ts';
+import { describeText, digestOfText } from '../../../../../src-main/services/files/history/versions.ts';
+import { undoStoreIn } from '../../fakes.ts';
+import { temporaryStore } from '../../temporary-store.ts';
+
+const dayMs = 24 * 3_600_000;
+
+async function setAge(path: string, days: number): Promise<void> {
+  const then = new Date(Date.now() - days * dayMs);
+  await utimes(path, then, then);
+}
+
+async function home() {
+  const { root, store } = await temporaryStore();
+  const open = (limitBytes?: number) => undoStoreIn(root, store, limitBytes);
+  return {
+    open,
+    /** Gives a job ten bytes of copies. Returns the path of its log, which a crash may have kept from being written. */
+    async keepCopy(job: number, ageDays: number, { hasLog = true } = {}): Promise<string> {
+      const log = open().logOf(jobId(job), contentHash('7'.repeat(64)), root);
+      await log.copies.reserve(10, 10);
+      await writeFile(join(log.copies.path, 'copy'), '0123456789');
+      if (hasLog) await log.add([{ kind: 'succeeded' }]);
+      const path = join(dirname(log.copies.path), basename(log.copies.path, '.copies'));
+      await setAge(hasLog ? path : log.copies.path, ageDays);
+      return path;
+    },
+    async jobsWithCopies(): Promise<number[]> {
+      const names = await readdir(join(root, '.skein-undo'));
+      return names.flatMap((name) => (name.endsWith('.copies') ? Number.parseInt(name) : [])).sort();
+    },
+  };
+}
+
+describe('the copies for undo', () => {
+  it('give way to a lower limit job by job, the oldest first', async () => {
+    const { open, keepCopy, jobsWithCopies } = await home();
+    await keepCopy(1, 1);
+    await keepCopy(2, 3);
+    await keepCopy(3, 2, { hasLog: false });
+    await open(30).tidy();
+    expect(await jobsWithCopies()).toEqual([1, 2, 3]);
+    await open(29).tidy();
+    expect(await jobsWithCopies()).toEqual([1, 3]);
+    const undo = open(10);
+    await undo.tidy();
+    expect([await jobsWithCopies(), undo.bytes]).toEqual([[1], 10]);
+  });
+
+  it('are outlived by their log for a week', async () => {
+    const { open, keepCopy, jobsWithCopies } = await home();
+    const log = await keepCopy(1, 7.1);
+    await open().tidy();
+    await open().tidy();
+    expect([await jobsWithCopies(), (await open().list()).length]).toEqual([[], 1]);
+    await setAge(log, 7.1);
+    await open().tidy();
+    expect(await open().list()).toEqual([]);
+  });
+});
+
+it('describes appended text by its first line, however long that is', async () => {
+  const { root } = await temporaryStore();
+  const path = join(root, 'list');
+  const head = `${'a'.repeat(100_000)}\n`;
+  const text = head + 'b\n'.repeat(100_000);
+  await writeFile(path, `old\n${text}`);
+  expect(await describeText({ path, at: 4, bytes: text.length })).toEqual({
+    bytes: text.length,
+    digest: digestOfText(Buffer.from(text)),
+    head: digestOfText(Buffer.from(head)),
+    isLines: true,
+  });
+});

@@ -1,0 +1,34 @@
+import { rm, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { timestampResolutionMs } from '../../../../../src-main/adapters/disk/blobs/change-marks.ts';
+import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
+import { lineLogs } from '../../../../../src-main/formats/records.ts';
+import { LineLog } from '../../../../../src-main/store/line-log.ts';
+import { temporaryStore } from '../../temporary-store.ts';
+
+it('knows unchanged files after a restart, without reading them', { timeout: 30_000 }, async () => {
+  const { root, select } = await temporaryStore();
+  const log = new LineLog(lineLogs.fileHashes, root, '');
+  const stageAfterStart = async (files: Awaited<ReturnType<typeof select>>[]) => {
+    const store = unwrapResult(
+      await openContentStore(join(root, 'content'), undefined, null, undefined, undefined, undefined, log),
+    );
+    return unwrapResult(await store.stage(files, { hold: store.hold() }));
+  };
+  const files = await Promise.all(Array.from({ length: 100 }, (_, at) => select(`in/${at}`, `text ${at}`)));
+  await sleep((await timestampResolutionMs(root)) + 5);
+  const before = await stageAfterStart(files);
+  await expect.poll(async () => (await log.lines().next()).done).toBe(false);
+
+  // One is gone, so it cannot be read. Another has new content under its old size and time.
+  await rm(join(root, 'in/1'));
+  await writeFile(join(root, 'in/0'), 'TEXT 0');
+  await utimes(join(root, 'in/0'), 0, (files[0]?.modifiedMs ?? 0) / 1_000);
+  const after = await stageAfterStart([await select('in/0'), ...files.slice(1)]);
+  expect(after.slice(1)).toEqual(before.slice(1));
+  expect(after[0]?.hash).not.toBe(before[0]?.hash);
+  await log.close();
+});

@@ -1,0 +1,54 @@
+import { mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { jobId } from '../../../../../shared/domain/ids.ts';
+import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
+import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
+import { attemptFolder } from '../../../../../src-main/services/files/task-folders/attempt-folder.ts';
+import { selectFiles } from '../../../../../src-main/services/files/inputs/file-selection.ts';
+import {
+  isInLeftoverSample,
+  readLeftoverFiles,
+  recordLeftoverFiles,
+} from '../../../../../src-main/services/files/task-folders/leftover-files.ts';
+import { storeEntries } from '../../../../../src-main/services/files/manifests/store-entries.ts';
+import { testFileStats, silentLogger } from '../../fakes.ts';
+
+let root: string;
+
+beforeEach(async () => {
+  root = await mkdtemp(join(tmpdir(), 'skein-left-'));
+});
+afterEach(() => rm(root, { recursive: true, force: true }));
+
+it('lists the files that a task created or changed, ignoring inputs whose modification time alone changed', async () => {
+  const folder = attemptFolder(root, { job: jobId(1), index: 0, attempt: 1 });
+  const write = (name: string, text: string): Promise<void> => writeFile(join(folder.work, name), text);
+  await mkdir(folder.work, { recursive: true });
+  const names = ['read', 'touched', 'rewritten', 'longer'];
+  for (const name of names) await write(name, `as ${name} was`);
+  const store = unwrapResult(await openContentStore(join(root, 'store')));
+  const hold = store.hold();
+  const selecting = { statReader: testFileStats, cwd: folder.work, includesFolderContents: true, filesMax: 10 };
+  const { entries } = unwrapResult(await selectFiles(names, selecting));
+  const inputs = await storeEntries(entries, store, { hold, filesMax: 10, level: supportedLevel });
+  const later = new Date(Date.now() + 3_600_000);
+  await utimes(join(folder.work, 'touched'), later, later);
+  await write('rewritten', 'AS REWRITTEN WAS');
+  await utimes(join(folder.work, 'rewritten'), later, later);
+  await write('longer', 'as longer was, and more');
+  await write('made', '');
+  expect(await recordLeftoverFiles(folder, { inputs, store, logger: silentLogger })).toBe(true);
+  hold.release();
+  expect(await readLeftoverFiles(folder)).toEqual(['longer', 'made', 'rewritten']);
+});
+
+it('checks the first tasks for leftover files however late they finish, and later ones until enough have succeeded', () => {
+  expect([isInLeftoverSample(19, 500), isInLeftoverSample(500, 19), isInLeftoverSample(20, 20)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});

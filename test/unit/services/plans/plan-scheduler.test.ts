@@ -1,0 +1,466 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Plan } from '../../../../shared/contract/plans.ts';
+import { submissionSchema, type Submission } from '../../../../shared/contract/submission.ts';
+import { FailureError, fail, unwrapResult, type Failure } from '../../../../shared/domain/failure.ts';
+import { contentHash, jobId, sessionId, type JobId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { AllUpToDateError } from '../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
+import { PlanStore } from '../../../../src-main/services/plans/plan-store.ts';
+import { similarScheduleWarnings } from '../../../../src-main/services/plans/duplicate-schedules.ts';
+import { PlanScheduler } from '../../../../src-main/services/plans/plan-scheduler.ts';
+import { LocalReplica, ManualClock, plainJob, silentLogger } from '../fakes.ts';
+
+const submission = submissionSchema.parse({ argv: ['true'], cwd: '/tmp', name: 'backup' });
+const nightly = { type: 'every', text: 'day at 02:00', timeZone: 'Europe/Berlin' } as const;
+
+let home: string;
+let clock: ManualClock;
+let replica: LocalReplica;
+let plans: PlanScheduler;
+let refusal: Failure | null;
+let lists = 0;
+let submitted: Submission[];
+/** Jobs whose results are being delivered. */
+const arriving = new Set<number>();
+/**
+ * Jobs whose results stay on a worker until they are fetched, with the failure that fetching gives (null if it
+ * succeeds).
+ */
+const deferred = new Map<number, Failure | null>();
+
+const unpluggedMountOf = vi.fn(async () => undefined);
+const stateOf = vi.fn((): { remarks: string[] } | null => null);
+
+/** Creates and starts the scheduler, as a node does at start-up. */
+async function start(): Promise<void> {
+  plans = new PlanScheduler({
+    taskFiles: {
+      readList: () => expect.unreachable('no step hands on results'),
+      release: () => expect.unreachable('nothing is held'),
+    },
+    peer: () => ({ ledger: { disks: { unpluggedMountOf } }, delivery: { stateOf } }) as never,
+    self: replica.self,
+    replica,
+    clock,
+    logger: silentLogger,
+    store: await PlanStore.open(home, silentLogger),
+    submit: async (asked, { signal, onStored }) => {
+      if (refusal !== null) throw new FailureError(refusal);
+      if (asked.newOnly === true) throw new AllUpToDateError(2, [{ job: 7, tasks: [0, 2] }]);
+      submitted.push(asked);
+      const manifest = contentHash(String(++lists).padStart(64, '0'));
+      await onStored(manifest, [{ job: 0, run: `run ${submitted.length}` }]);
+      const job = { submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
+      const answer = unwrapResult(await replica.propose({ type: 'job-submitted', ...job }, { signal }));
+      return answer.type === 'job-accepted' ? answer : expect.unreachable('a job');
+    },
+    tasksOf: async ({ id }) => [{ job: id }],
+    isDelivering: (job) => arriving.has(job),
+    fetchResults: async (job) => {
+      const failure = deferred.get(job);
+      if (failure) throw new FailureError(failure);
+      if (deferred.delete(job)) arriving.add(job);
+    },
+    changed: () => undefined,
+    report: () => undefined,
+  });
+  plans.start();
+}
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'skein-plans-'));
+  clock = new ManualClock();
+  clock.moveWall(Date.parse('2026-12-20T20:00Z') - clock.wall());
+  replica = new LocalReplica();
+  refusal = null;
+  submitted = [];
+  deferred.clear();
+  unpluggedMountOf.mockReset();
+  stateOf.mockReset();
+  await start();
+});
+
+afterEach(async () => {
+  await plans.stop();
+  await rm(home, { recursive: true, force: true, maxRetries: 5 });
+});
+
+const add = async (more: Partial<Parameters<PlanScheduler['add']>[0]> = {}): Promise<Plan> =>
+  english(await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
+
+/**
+ * Jumps the wall clock to just before the given time, then runs timers through it, so that the machine is awake at that
+ * time.
+ */
+async function until(text: string): Promise<void> {
+  clock.moveWall(Date.parse(text) - 5_000 - clock.wall());
+  await clock.advance(30_000);
+}
+
+/** The due time, state and reason of each run, newest first. */
+const runs = () =>
+  english(plans.list()).flatMap((plan) =>
+    plan.runs.map(({ dueAt, state, reason }) => [new Date(dueAt).toISOString().slice(5, 16), state, reason]),
+  );
+const jobs = () => replica.state().tasks.jobs();
+
+/** Waits until a run is recorded as started, then cancels its job. */
+async function endJob(): Promise<void> {
+  await expect.poll(() => runs().some(([, state]) => state === 'going')).toBe(true);
+  const [job = expect.unreachable('a job')] = jobs();
+  replica.apply({ type: 'tasks-cancelled', job: job.id, indices: null, by: 'me', reason: '' });
+}
+
+/** Finishes the only task of a job with the given exit code. */
+function finish(job: JobId, exitCode: number): void {
+  const session = sessionId('s');
+  const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
+  replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
+  const attempt = (replica.state().tasks.task(job, 0)?.attemptCount ?? 0) + 1;
+  const task = { job, index: 0, attempt };
+  replica.apply({ type: 'tasks-assigned', assignments: [{ ...task, node: replica.self, session, reason: '' }] });
+  const token = replica.state().tasks.task(job, 0)?.attempts.at(-1)?.token ?? expect.unreachable('an attempt');
+  const result = { ...task, token, outcome: { type: 'exited', exitCode } as const, outputs: null };
+  replica.apply({ type: 'attempts-finished', session, results: [result] });
+}
+
+const off = 'This machine was off or asleep when it was due.';
+const full = fail('disk-full', 'The disk is full.').failure;
+
+describe('a schedule', () => {
+  it('keeps the notices of a job that is no longer known', async () => {
+    await plans.now(String((await add()).id));
+    stateOf.mockReturnValue({ remarks: ['a.mkv lost a track'] });
+    await clock.advance(30_000);
+    await plans.stop();
+    stateOf.mockReset();
+    await start();
+    expect(english(plans.list())[0]?.runs[0]?.notices).toEqual(['a.mkv lost a track']);
+  });
+
+  it('waits and says why while the ledger cannot be read', async () => {
+    await add({ submission: { ...submission, inputs: ['a'] } });
+    unpluggedMountOf.mockRejectedValue(new Error('EIO'));
+    await until('2026-12-21T01:00Z');
+    await expect.poll(() => runs()[0]?.[2]).toMatch(/Could not check whether the disk.*EIO/);
+    expect(jobs()).toHaveLength(0);
+    unpluggedMountOf.mockReset();
+    await expect.poll(() => clock.advance(5_000).then(jobs)).toHaveLength(1);
+  });
+
+  it('submits its job each time', async () => {
+    await add();
+    await until('2026-12-21T00:00Z');
+    expect(jobs()).toHaveLength(0);
+    await until('2026-12-21T01:00Z');
+    await endJob();
+    await until('2026-12-22T01:00Z');
+    await expect.poll(runs).toEqual([
+      ['12-22T01:00', 'going', ''],
+      ['12-21T01:00', 'cancelled', ''],
+    ]);
+    expect(english(plans.list())[0]?.nextAt).toBe(Date.parse('2026-12-23T01:00Z'));
+  });
+
+  it('skips a run while the previous one is running, unless overlap is allowed', async () => {
+    await add();
+    await add({ overlap: true });
+    await until('2026-12-21T01:00Z');
+    await expect.poll(() => runs().map(([, state]) => state)).toEqual(['going', 'going']);
+    await until('2026-12-22T01:00Z');
+    await expect.poll(runs).toEqual([
+      ['12-22T01:00', 'left-out', 'Job 1 of the previous run is still running.'],
+      ['12-21T01:00', 'going', ''],
+      ['12-22T01:00', 'going', ''],
+      ['12-21T01:00', 'going', ''],
+    ]);
+  });
+
+  it('is not added twice, even after a restart, and a similar one causes a warning', async () => {
+    const later = { type: 'at', text: 'in 2 hours', timeZone: 'UTC' } as const;
+    const unnamed = { ...submission, name: undefined };
+    const first = [await add(), await add({ submission: unnamed, when: later })];
+    await plans.stop();
+    await start();
+    await clock.advance(5_000);
+    expect([await add(), await add({ submission: unnamed, when: later })]).toEqual(first);
+    const moved = await add({ when: { ...nightly, text: 'day at 03:00' } });
+    expect(english(similarScheduleWarnings(moved, plans.list()))).toEqual([
+      'Plan 900000001 already has this name and was kept. To remove it: skein plan remove 900000001',
+      'Plan 900000002 already runs this command and was kept. To remove it: skein plan remove 900000002',
+    ]);
+  });
+
+  it('is found by its short number too, and its number is not used again after a restart', async () => {
+    const { id } = await add();
+    expect(await plans.remove('1')).toMatchObject({ id });
+    await plans.stop();
+    await start();
+    expect(await add()).toMatchObject({ id: id + 1 });
+  });
+
+  it('waits for the previous run however many runs it has to skip', async () => {
+    await add();
+    for (let day = 1; day <= 25; day++) {
+      const night = new Date(Date.parse('2026-12-20T01:00Z') + day * 86_400_000).toISOString();
+      await until(night);
+      await expect.poll(() => runs()[0]?.[0]).toBe(night.slice(5, 16));
+      await expect.poll(() => runs()[0]?.[1]).toBe(day === 1 ? 'going' : 'left-out');
+    }
+    expect(jobs()).toHaveLength(1);
+    expect(runs()).toHaveLength(21);
+  });
+
+  it('runs missed times once when the machine is back, or skips them if configured', async () => {
+    await add();
+    await add({ missed: 'skip' });
+    clock.moveWall(74 * 3_600_000);
+    await clock.advance(30_000);
+    await expect.poll(runs).toEqual([
+      ['12-21T01:00', 'going', off],
+      ['12-21T01:00', 'left-out', off],
+    ]);
+    expect(english(plans.list()).map(({ nextAt }) => nextAt)).toEqual([
+      Date.parse('2026-12-24T01:00Z'),
+      Date.parse('2026-12-24T01:00Z'),
+    ]);
+  });
+
+  it('for a single time ends after its run', async () => {
+    await expect(add({ when: { ...nightly, type: 'at', text: 'today 9:00' } })).rejects.toMatchObject({
+      failure: { code: 'bad-input' },
+    });
+    await add({ when: { ...nightly, type: 'at', text: 'tomorrow 7:00' } });
+    await until('2026-12-21T06:00Z');
+    await endJob();
+    expect(english(plans.list())).toMatchObject([{ state: 'over', nextAt: null, runs: [{ state: 'cancelled' }] }]);
+    await expect(plans.resume('1')).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });
+    await until('2026-12-29T06:00Z');
+    expect(english(plans.list())).toEqual([]);
+  });
+
+  it('retries a refused submission and finally reports that it gave up', async () => {
+    const laterRun = async (): Promise<string | undefined> => {
+      await clock.advance(600_000);
+      return english(runs()[0])?.join(' ');
+    };
+    await add();
+    refusal = full;
+    await until('2026-12-21T01:00Z');
+    await expect.poll(runs).toEqual([['12-21T01:00', 'submitting', 'The disk is full. It will be retried.']]);
+    refusal = null;
+    await expect.poll(laterRun, { interval: 1 }).toMatch('going');
+    await endJob();
+    refusal = full;
+    await until('2026-12-22T01:00Z');
+    await expect.poll(laterRun, { interval: 1 }).toBe('12-22T01:00 refused The disk is full.');
+  });
+
+  it('can be paused, and run now', async () => {
+    await add();
+    await plans.pause('backup');
+    await until('2026-12-21T01:00Z');
+    expect(jobs()).toHaveLength(0);
+    expect(await plans.now('1')).toEqual({ job: 1 });
+    await expect(plans.now('1')).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });
+    expect(await plans.resume('1')).toMatchObject({ nextAt: Date.parse('2026-12-22T01:00Z') });
+    await plans.remove('1');
+    await expect(plans.now('1')).rejects.toMatchObject({ failure: { code: 'not-found' } });
+  });
+
+  it('waits for a quorum and reports that to the caller', async () => {
+    await add();
+    replica.held = true;
+    vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), coordinator: null });
+    const asked = expect(plans.now('1')).rejects.toMatchObject({ failure: { code: 'unknown-outcome' } });
+    const waits = 'It waits until a majority of the machines can accept it.';
+    await expect.poll(() => runs()[0]?.slice(1)).toEqual(['submitting', waits]);
+    await clock.advance(30_000);
+    await asked;
+    replica.release();
+    await expect.poll(() => runs()[0]?.[1]).toBe('going');
+    expect(jobs()).toHaveLength(1);
+  });
+
+  it('recovers from a clock that was far ahead', async () => {
+    await add();
+    await until('2036-01-01T01:00Z');
+    await endJob();
+    await until('2026-12-22T00:00Z');
+    await until('2026-12-22T01:00Z');
+    await expect.poll(() => runs()[0]).toEqual(['12-22T01:00', 'going', '']);
+  });
+});
+
+describe('workflow steps', () => {
+  const step = (name: string, after: readonly string[] = [], more: Partial<typeof submission> = {}) => ({
+    name,
+    after,
+    submission: { ...submission, name: undefined, outputs: ['*'], ...more },
+  });
+  const film = { name: 'film', overlap: false, steps: [step('shrink'), step('sheet', [], { gather: ['shrink'] })] };
+  const stepStates = () => english(plans.list()).map(({ runs: [run], step: own }) => run?.state ?? own?.waits);
+  const end = async (job: number, exitCode: number): Promise<void> => {
+    finish(jobId(job), exitCode);
+    await clock.advance(200);
+  };
+
+  it('start when their dependencies have succeeded and delivered their results', async () => {
+    await plans.addWorkflow(film);
+    await expect.poll(stepStates).toEqual(['going', 'It waits until film/shrink (job 1) has succeeded.']);
+    arriving.add(1);
+    await end(1, 0);
+    expect(english(stepStates())).toEqual([
+      'succeeded',
+      'It waits until the results of film/shrink (job 1) have arrived.',
+    ]);
+    arriving.clear();
+    await clock.advance(200);
+    await expect.poll(stepStates).toEqual(['succeeded', 'going']);
+    expect(submitted[1]).toMatchObject({ name: 'film/sheet', gather: ['1'] });
+  });
+
+  it('fetch results that stayed on a worker, and wait for them', async () => {
+    await plans.addWorkflow({ ...film, steps: [step('shrink'), step('pack', ['shrink'])] });
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    deferred.set(1, null);
+    await end(1, 0);
+    await expect.poll(() => arriving.has(1)).toBe(true);
+    await clock.advance(1_000);
+    expect(submitted).toHaveLength(1);
+    arriving.clear();
+    await clock.advance(200);
+    await expect.poll(stepStates).toEqual(['succeeded', 'going']);
+  });
+
+  it('are refused when such results are lost, unless they only report a failure', async () => {
+    await plans.addWorkflow({ ...film, steps: [step('a'), step('pack', ['a:ended']), step('tell', ['a:failed'])] });
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    deferred.set(1, fail('not-found', 'ben no longer has the results.').failure);
+    await end(1, 1);
+    await expect.poll(stepStates).toEqual(['failed', 'refused', 'going']);
+    expect(english(plans.find('film/pack').plan.runs[0]?.reason)).toBe('ben no longer has the results.');
+  });
+
+  it('are skipped after a failed dependency, and start when its retry succeeds', async () => {
+    await plans.addWorkflow({ ...film, steps: [...film.steps, step('tell', ['shrink:failed'])] });
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    await end(1, 1);
+    await expect.poll(stepStates).toEqual(['failed', 'left-out', 'going']);
+    expect(english(plans.find('film/sheet').plan)).toMatchObject({
+      runs: [{ reason: 'It follows film/shrink (job 1), which has failed.' }],
+      step: { waits: 'It follows film/shrink (job 1), which has failed. It starts when “skein retry 1” succeeds.' },
+    });
+    replica.apply({ type: 'tasks-retried', job: jobId(1), indices: null, by: 'me' });
+    await end(1, 0);
+    await expect.poll(stepStates).toEqual(['succeeded', 'going', 'going']);
+  });
+
+  it('do not start twice when submitted twice, even after a restart', async () => {
+    const { plans: made } = await plans.addWorkflow(film);
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    await plans.stop();
+    await start();
+    expect(await plans.addWorkflow(film)).toMatchObject({ going: true, plans: made.map(({ id }) => ({ id })) });
+    expect(english(plans.list())).toHaveLength(2);
+    expect(await plans.addWorkflow({ ...film, overlap: true })).toMatchObject({ going: false });
+    expect(english(plans.list())).toHaveLength(4);
+  });
+
+  it('that gather a job are not added twice, unless “last” is another job by now', async () => {
+    const job = { submitter: replica.self, spec: { ...plainJob, outputs: ['*'] }, taskCount: 1 };
+    const gather = { name: '', overlap: false, steps: [step('', [], { gather: ['last'] })] };
+    const going: boolean[] = [];
+    for (const digit of ['a', 'b']) {
+      replica.apply({ type: 'job-submitted', ...job, manifest: contentHash(digit.repeat(64)) });
+      going.push((await plans.addWorkflow(gather)).going, (await plans.addWorkflow(gather)).going);
+    }
+    expect(going).toEqual([false, true, false, true]);
+  });
+
+  it('resolve “last” to a submission that had nothing new to do, until there is another job', async () => {
+    const gather = { name: '', overlap: true, steps: [step('', [], { gather: ['last'] })] };
+    plans.recordUpToDate(new AllUpToDateError(1, [{ job: 7 }]));
+    await plans.addWorkflow(gather);
+    await expect.poll(stepStates).toEqual(['going']);
+    expect(submitted[0]?.workflow?.upstream).toEqual([{ reused: [{ job: 7 }], isGathered: true }]);
+    expect((await plans.addWorkflow(gather)).plans[0]?.step?.after).toEqual([{ job: 1, end: 'succeeded' }]);
+  });
+
+  it('get the earlier results of a step that had nothing new to do, even after a restart', async () => {
+    const sheet = step('sheet', ['slow'], { gather: ['shrink'] });
+    await plans.addWorkflow({ ...film, steps: [step('shrink', [], { newOnly: true }), step('slow'), sheet] });
+    await expect.poll(() => stepStates().slice(0, 2)).toEqual(['succeeded', 'going']);
+    await plans.stop();
+    await start();
+    await end(1, 0);
+    await expect
+      .poll(() => submitted[1]?.workflow?.upstream)
+      .toEqual([
+        { reused: [{ job: 7, tasks: [0, 2] }], isGathered: true },
+        { job: 1, isGathered: false },
+      ]);
+  });
+
+  it('follow at once on a step that had nothing new to do', async () => {
+    await plans.addWorkflow({ ...film, steps: [step('parts', [], { newOnly: true }), step('join', ['parts'])] });
+    await expect.poll(stepStates).toEqual(['succeeded', 'going']);
+  });
+
+  it('gather the results of a step whose job has left the log meanwhile', async () => {
+    await plans.addWorkflow({
+      ...film,
+      steps: [step('parts'), step('slow', ['parts']), step('join', ['slow'], { gather: ['parts'] })],
+    });
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    await end(1, 0);
+    await expect.poll(() => stepStates()[1]).toBe('going');
+    const other = { submitter: replica.self, spec: plainJob, taskCount: 1, manifest: contentHash('f'.repeat(64)) };
+    while (replica.state().tasks.job(jobId(1)) !== null) replica.apply({ type: 'job-submitted', ...other });
+    await end(2, 0);
+    await expect
+      .poll(() => submitted[2]?.workflow?.upstream[0])
+      .toEqual({ reused: [{ job: 1, run: 'run 1' }], isGathered: true });
+  });
+
+  it.each([
+    ['that is not there', [step('sheet', ['shrnk']), step('shrink')], 'sheet follows “shrnk”'],
+    ['that waits for them', [step('a', ['b']), step('b', ['a'])], 'a and b would wait for each other'],
+    ['that brings nothing', [step('a', [], { outputs: [] }), step('b', [], { gather: ['a'] })], 'a has no outputs'],
+  ])('cannot depend on a step %s', async (_what, steps, message) => {
+    await expect(plans.addWorkflow({ ...film, steps })).rejects.toThrow(message);
+  });
+});
+
+describe('a restart', () => {
+  it('neither loses a schedule nor fires a run twice', async () => {
+    await add();
+    await until('2026-12-21T01:00Z');
+    await expect.poll(runs).toEqual([['12-21T01:00', 'going', '']]);
+    await plans.stop();
+    await start();
+    await clock.advance(60_000);
+    await expect.poll(runs).toEqual([['12-21T01:00', 'going', '']]);
+    expect(jobs()).toHaveLength(1);
+  });
+
+  it.each([
+    ['has come to the log meanwhile', true],
+    ['was lost on the way', false],
+  ])('in the middle of a submission: its job %s', async (_what, hasCome) => {
+    await add();
+    replica.held = true;
+    await until('2026-12-21T01:00Z');
+    await expect.poll(runs).toEqual([['12-21T01:00', 'submitting', '']]);
+    await plans.stop();
+    if (hasCome) replica.release();
+    else replica.forget();
+    await start();
+    await clock.advance(60_000);
+    await expect.poll(runs).toMatchObject([['12-21T01:00', 'going', expect.any(String)]]);
+    expect(jobs()).toHaveLength(1);
+  });
+});

@@ -1,0 +1,43 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { noLimits } from '../../../../shared/domain/accept-limits.ts';
+import { wallTime } from '../../../../shared/domain/ids.ts';
+import type { Capacity } from '../../../../src-main/core/state-machine/command.ts';
+import { acceptLimitsRequiredLevel } from '../../../../src-main/core/state-machine/accept-limits-schema.ts';
+import { advertisedCapacity } from '../../../../src-main/services/swarm/advertised-capacity.ts';
+import { PolicyFile } from '../../../../src-main/services/swarm/owner-policy.ts';
+import { level3, level32 } from '../../../released-levels.ts';
+
+const command = { name: 'thumbs', argv: ['convert', '{file}'], numbers: [], words: [], input: false };
+const limits = { ...noLimits, only: ['saved:thumbs'], saved: [command] };
+
+async function inHome<Value>(work: (home: string) => Promise<Value>): Promise<Value> {
+  const home = await mkdtemp(join(tmpdir(), 'skein-offer-'));
+  return work(home).finally(() => rm(home, { recursive: true, force: true }));
+}
+
+it('advertises allowed commands once every machine supports them', () =>
+  inHome(async (home) => {
+    const policy = await PolicyFile.open(home, 1);
+    await policy.set({ accepts: { from: 'everyone' }, limits });
+    const offered = (level: number): Capacity =>
+      advertisedCapacity(
+        { policy, sharing: { rest: null, slotsHeld: 0 }, disk: { state: 'ready' } },
+        { role: 'worker', level, at: wallTime(0) },
+      );
+    expect(offered(level3).limits).toBeUndefined();
+    const now = offered(level32);
+    expect(now.limits?.saved).toEqual([command]);
+    expect(acceptLimitsRequiredLevel({ capacity: now })?.level).toBe(level32);
+  }));
+
+it('persists allowed commands, and accepts work from nobody when they are corrupt', () =>
+  inHome(async (home) => {
+    await (await PolicyFile.open(home, 1)).set({ accepts: { from: 'everyone' }, limits });
+    expect((await PolicyFile.open(home, 1)).current.limits).toEqual(limits);
+    const path = join(home, 'policy.json');
+    await writeFile(path, (await readFile(path, 'utf8')).replace('"input":false', '"input":7'));
+    expect((await PolicyFile.open(home, 1)).current.accepts).toEqual({ from: 'nobody' });
+  }));

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
-/** Skein 0.7. */
-const commit = '51998f1c';
+/** Skein 0.8. */
+const commit = '6427e7de';
 
 function run(cwd: string, program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'], timeout: 15 * 60_000 });

@@ -4,7 +4,7 @@ import { rewriteSources } from '../simulator/mutants/rewrite-sources.ts';
 rewriteSources([
   {
     file: 'src-main/core/levels/feature-levels.ts',
-    original: 'supportedLevel = Math.max(...Object.values(levelOf));',
+    original: 'supportedLevel = 40;',
     mutated: 'supportedLevel = 34;',
   },
 ]);

@@ -128,7 +128,7 @@ export function canAt(level: number): Capabilities {
 }
 
 /** The highest level that this version supports. */
-export const supportedLevel = Math.max(...Object.values(levelOf));
+export const supportedLevel = 40;
 
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;

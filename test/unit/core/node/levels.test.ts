@@ -12,7 +12,7 @@ import { added, flag, requiredLevelIn } from '../../../../src-main/core/state-ma
 import type { NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
-import { firstJobLogLevel, level32, level39 } from '../../../released-levels.ts';
+import { firstJobLogLevel, level32, level40 } from '../../../released-levels.ts';
 import { capacity, Log, spec } from '../state-machine/harness.ts';
 import { admins, Cluster } from './cluster.ts';
 
@@ -122,7 +122,7 @@ describe('the signature of a job', () => {
 describe('the feature level of a swarm', () => {
   it('is the level of the founder in a new swarm', () => {
     const { state } = foundingSnapshot({ node: nodeId('a'), incarnation: 'i1' }, 100);
-    expect(JSON.parse(state.toString())).toMatchObject({ levels: { level: level39, machines: [] } });
+    expect(JSON.parse(state.toString())).toMatchObject({ levels: { level: level40, machines: [] } });
   });
 
   it('rises once every member, voter or not, has reported support for a higher one', () => {

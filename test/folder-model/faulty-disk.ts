@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { posix } from 'node:path';
+import { deserializeError } from '../../src-main/adapters/disk/blobs/file-worker-messages.ts';
 import { FileWorkerPool } from '../../src-main/adapters/disk/blobs/file-worker-pool.ts';
 import { sharedLibc } from '../../src-main/os/libc.ts';
 
@@ -157,8 +158,9 @@ function interceptLibc(): void {
 async function runWorkerHere(): Promise<void> {
   const { handleRequest } = await import('../../src-main/adapters/disk/blobs/file-worker.ts');
   const answer = (request: Parameters<typeof handleRequest>[1]): unknown => {
-    const reply = handleRequest(0, request);
-    if (!reply.ok) throw Object.assign(new Error(reply.error.message), reply.error);
+    // As between threads, only what can be cloned arrives.
+    const reply = structuredClone(handleRequest(0, request));
+    if (!reply.ok) throw deserializeError(reply.error);
     return reply.value;
   };
   const run = async (request: Parameters<typeof handleRequest>[1]): Promise<unknown> => {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
-import type { Text } from '../../../shared/language/message.ts';
+import { sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
@@ -51,9 +51,13 @@ export function unreadableFailure(error: unknown, files: readonly { readonly abs
   );
 }
 
-/** Like `diskFailure`, for a file in a folder that the user has chosen, which may be read-only. */
+/** Like `diskFailure`, for a file in a folder that the user has chosen. That may be read-only, and the file protected or in use. */
 export function placingFailure(error: unknown, path: string): Failure {
   const failure = diskFailure(error, 'placing', path);
-  if (!['EACCES', 'EROFS'].includes(errorCode(error))) return failure;
-  return { ...failure, message: msg('disk.writeDenied', { folder: dirname(path), code: errorCode(error) }) };
+  const code = errorCode(error);
+  if (code === 'EACCES' || code === 'EROFS')
+    return { ...failure, message: msg('disk.writeDenied', { folder: dirname(path), code }) };
+  if (code === 'EPERM' || code === 'EBUSY')
+    return { ...failure, message: sentences(msg('disk.changeDenied', { path, code }), privacyHint(code)) };
+  return failure;
 }

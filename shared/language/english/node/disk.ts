@@ -12,6 +12,8 @@ export const disk = {
   'disk.failedWhile': 'the disk failed while {action} {path}: {reason}',
   'disk.checkDiskAndPermissions': 'check the disk and the permissions of this folder',
   'disk.writeDenied': 'Skein may not write to {folder} ({code}). Change the folder’s permissions.',
+  'disk.changeDenied':
+    'Skein may not change {path} ({code}). It may be open in another program, locked, or another user’s file.',
   'disk.readDenied': 'You do not have permission to read {path}.',
   'disk.changePermissions': 'Change its permissions, or leave it out.',
   'disk.openingStore': 'opening the file store in',

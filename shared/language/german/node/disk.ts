@@ -14,6 +14,8 @@ export const disk: Record<keyof typeof english, string> = {
   'disk.failedWhile': 'die Platte hat versagt beim <t>{action}</t> {path}: {reason}',
   'disk.checkDiskAndPermissions': 'prüfe die Platte und die Rechte dieses Ordners',
   'disk.writeDenied': 'Skein darf nicht in {folder} schreiben ({code}). Ändere die Rechte des Ordners.',
+  'disk.changeDenied':
+    'Skein darf {path} nicht ändern ({code}). Die Datei ist vielleicht in einem anderen Programm geöffnet, gesperrt oder gehört jemand anderem.',
   'disk.readDenied': 'Dieser Benutzer darf {path} nicht lesen.',
   'disk.changePermissions': 'Ändere die Rechte, oder lass es weg.',
   'disk.openingStore': 'Öffnen des Dateispeichers in',

@@ -1,4 +1,5 @@
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import type { Rendered } from '../../../../shared/language/message.ts';
 import type {
   FileFingerprints,
   FolderHandoverResult,
@@ -150,6 +151,8 @@ export interface PackResult {
   readonly bytes: readonly number[];
 }
 
+export type OperationEffect = Exclude<OperationResult, { type: 'failed' }>;
+
 export interface FileWorkerResults {
   /** Stat data as encoded by `statAsRows`. */
   readonly look: Float64Array;
@@ -169,13 +172,19 @@ export interface FileWorkerResults {
   readonly inspect: readonly (PathStat | null | undefined)[];
   readonly 'find-databases': readonly boolean[];
   readonly 'hash-files': readonly (ContentHash | null)[];
-  readonly perform: readonly OperationResult[];
+  readonly perform: readonly (OperationEffect | { readonly type: 'failed'; readonly error: FileWorkerError })[];
   /** A SHA-256 digest. */
   readonly digest: Uint8Array;
 }
 
+/**
+ * A value that is posted between threads loses its class, so no result may contain a `Message`. `Rendered` makes the compiler refuse one.
+ * The worker reports system errors, and the main thread words them.
+ */
+export type FileWorkerValue = Rendered<FileWorkerResults[FileWorkerRequest['type']]>;
+
 export type FileWorkerReply =
-  | { readonly id: number; readonly ok: true; readonly value: FileWorkerResults[FileWorkerRequest['type']] }
+  | { readonly id: number; readonly ok: true; readonly value: FileWorkerValue }
   | { readonly id: number; readonly ok: false; readonly error: FileWorkerError };
 
 /** A system error in a form that can be posted between threads. */
@@ -184,3 +193,11 @@ export interface FileWorkerError {
   readonly message: string;
   readonly path: string;
 }
+
+export function serializeError(error: unknown): FileWorkerError {
+  const { code = '', message, path = '' } = error as NodeJS.ErrnoException;
+  return { code, message, path: String(path) };
+}
+
+export const deserializeError = ({ code, message, path }: FileWorkerError): Error =>
+  Object.assign(new Error(message), { code, path });

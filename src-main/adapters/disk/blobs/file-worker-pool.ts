@@ -2,7 +2,12 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { programFolder } from '../../../os/program-files.ts';
-import type { FileWorkerResults, FileWorkerRequest, FileWorkerReply } from './file-worker-messages.ts';
+import {
+  deserializeError,
+  type FileWorkerResults,
+  type FileWorkerRequest,
+  type FileWorkerReply,
+} from './file-worker-messages.ts';
 
 interface PendingRequest {
   readonly thread: Thread;
@@ -90,8 +95,7 @@ export class FileWorkerPool {
     this.#pending.delete(reply.id);
     asked.thread.asked -= 1;
     if (reply.ok) asked.resolve(reply.value);
-    else
-      asked.reject(Object.assign(new Error(reply.error.message), { code: reply.error.code, path: reply.error.path }));
+    else asked.reject(deserializeError(reply.error));
     if (asked.thread.asked === 0) asked.thread.worker.unref();
     if (this.#pending.size === 0) this.#idleTimer = setTimeout(() => this.#stopAll(), idleMs).unref();
   }

@@ -21,6 +21,7 @@ import { dirname } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import { moveTreeSync } from '../../../os/own-folders.ts';
 import type { FileFingerprints, FolderHandoverResult, FolderHandover } from '../../../ports/content-store.ts';
+import type { FileOperation } from '../../../ports/user-files.ts';
 import { toFileTime } from './file-time.ts';
 import { list, statAsRows } from './threaded-stat.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -36,15 +37,16 @@ import { hashFile, inspectPath } from '../user-files/inspect-paths.ts';
 import { isOpenDatabase } from '../user-files/open-databases.ts';
 import { copyRange, writeAll } from './copy-range.ts';
 import { commitBlob, renameDurably, extractFiles, syncAll } from './durable-writes.ts';
-import type {
-  PackResult,
-  ReadBlobRequest,
-  FileWorkerResults,
-  FileWorkerError,
-  FileWorkerRequest,
-  FileWorkerReply,
-  UnpackEntry,
-  UnpackRequest,
+import {
+  serializeError,
+  type PackResult,
+  type ReadBlobRequest,
+  type FileWorkerResults,
+  type FileWorkerRequest,
+  type FileWorkerReply,
+  type FileWorkerValue,
+  type UnpackEntry,
+  type UnpackRequest,
 } from './file-worker-messages.ts';
 
 type FileEntry = UnpackEntry & { readonly type: 'file' };
@@ -61,7 +63,7 @@ export function handleRequest(id: number, request: FileWorkerRequest): FileWorke
   }
 }
 
-function answer(request: FileWorkerRequest): FileWorkerResults[FileWorkerRequest['type']] {
+function answer(request: FileWorkerRequest): FileWorkerValue {
   switch (request.type) {
     case 'look':
       return statAsRows(request.paths);
@@ -94,7 +96,16 @@ function answer(request: FileWorkerRequest): FileWorkerResults[FileWorkerRequest
     case 'hash-files':
       return request.files.map(({ path, bytes }) => unlessUnreadable(() => hashFile(path, bytes)) ?? null);
     case 'perform':
-      return request.operations.map(performOperation);
+      return request.operations.map(tryOperation);
+  }
+}
+
+/** One failed operation must not fail the others of its request. */
+function tryOperation(operation: FileOperation): FileWorkerResults['perform'][number] {
+  try {
+    return performOperation(operation);
+  } catch (error) {
+    return { type: 'failed', error: serializeError(error) };
   }
 }
 
@@ -192,11 +203,6 @@ function writeFile(
   } finally {
     closeSync(file);
   }
-}
-
-function serializeError(error: unknown): FileWorkerError {
-  const { code = '', message, path = '' } = error as NodeJS.ErrnoException;
-  return { code, message, path: String(path) };
 }
 
 /**

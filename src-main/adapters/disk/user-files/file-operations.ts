@@ -23,27 +23,21 @@ import {
   respellSync,
   retryWhileInUse,
 } from '../../../os/single-files.ts';
-import type { FileOperation, Metadata, OperationResult } from '../../../ports/user-files.ts';
+import type { FileOperation, Metadata } from '../../../ports/user-files.ts';
 import { copyRange } from '../blobs/copy-range.ts';
-import { errorCode, isDiskFull, placingFailure } from '../disk-failure.ts';
+import type { OperationEffect } from '../blobs/file-worker-messages.ts';
+import { errorCode, isDiskFull } from '../disk-failure.ts';
 import { exchange, renameIfFree } from './atomic-renames.ts';
 import { inspectPath, isCheckedFile, statIfExpected } from './inspect-paths.ts';
 import { inheritedMetadata, setMetadata } from './metadata.ts';
 
 type Operation<Type extends FileOperation['type']> = Extract<FileOperation, { type: Type }>;
 
-const done: OperationResult = { type: 'done' };
-const changed: OperationResult = { type: 'changed' };
+const done: OperationEffect = { type: 'done' };
+const changed: OperationEffect = { type: 'changed' };
 
-export function performOperation(operation: FileOperation): OperationResult {
-  try {
-    return dispatch(operation);
-  } catch (error) {
-    return { type: 'failed', failure: placingFailure(error, operation.path) };
-  }
-}
-
-function dispatch(operation: FileOperation): OperationResult {
+/** Throws system errors. */
+export function performOperation(operation: FileOperation): OperationEffect {
   const path = toFsPath(operation.path);
   switch (operation.type) {
     case 'hard-link':
@@ -96,7 +90,7 @@ const mergeMetadata = (inherited: Metadata, explicit: Metadata): Metadata => ({
 });
 
 /** Runs `attempt`, and returns `changed` if it fails with one of these codes, which mean that the path is not as expected. */
-function changedOnError(codes: readonly string[], attempt: () => OperationResult): OperationResult {
+function changedOnError(codes: readonly string[], attempt: () => OperationEffect): OperationEffect {
   try {
     return attempt();
   } catch (error) {
@@ -105,14 +99,14 @@ function changedOnError(codes: readonly string[], attempt: () => OperationResult
   }
 }
 
-function updateMetadata(path: string, metadata: Metadata): OperationResult {
+function updateMetadata(path: string, metadata: Metadata): OperationEffect {
   const current = inspectPath(path);
   if (current === null) return changed;
   setMetadata(path, current, metadata);
   return done;
 }
 
-function hardLink({ path, source, expected }: Operation<'hard-link'>): OperationResult {
+function hardLink({ path, source, expected }: Operation<'hard-link'>): OperationEffect {
   removeFileSync(toFsPath(path));
   const checked = expected === undefined ? inspectPath(source) : statIfExpected(source, expected);
   if (checked?.hardLinks !== 1) return changed;
@@ -124,10 +118,10 @@ function hardLink({ path, source, expected }: Operation<'hard-link'>): Operation
   return changed;
 }
 
-const create = ({ path, temporary, isParked = false }: Operation<'create'>): OperationResult =>
+const create = ({ path, temporary, isParked = false }: Operation<'create'>): OperationEffect =>
   renameIfFree(temporary, path, { mayLink: !isParked }) ? done : changed;
 
-function replace({ path, temporary, expected }: Operation<'replace'>): OperationResult {
+function replace({ path, temporary, expected }: Operation<'replace'>): OperationEffect {
   const replacement = inspectPath(temporary);
   const checked = statIfExpected(path, expected);
   if (checked === null || checked.type === 'folder') return changed;
@@ -141,7 +135,7 @@ function replace({ path, temporary, expected }: Operation<'replace'>): Operation
   return changed;
 }
 
-function deleteFile({ path, temporary, expected }: Operation<'delete'>): OperationResult {
+function deleteFile({ path, temporary, expected }: Operation<'delete'>): OperationEffect {
   const checked = statIfExpected(path, expected);
   if (checked === null) return changed;
   try {
@@ -157,7 +151,7 @@ function deleteFile({ path, temporary, expected }: Operation<'delete'>): Operati
   return changed;
 }
 
-function discardOld(temporary: string): OperationResult {
+function discardOld(temporary: string): OperationEffect {
   try {
     removeFileSync(toFsPath(temporary));
   } catch {
@@ -167,7 +161,7 @@ function discardOld(temporary: string): OperationResult {
 }
 
 /** Sets the metadata before renaming, because after a crash a file under its new name is assumed to be finished. */
-function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationResult {
+function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationEffect {
   const before = statIfExpected(path, expected);
   if (before === null) return changed;
   setMetadata(path, before, metadata);
@@ -184,14 +178,14 @@ function rename({ path, to, expected, metadata }: Operation<'rename'>): Operatio
   }
 }
 
-function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationResult {
+function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationEffect {
   if (statIfExpected(path, expected) === null) return changed;
   if (bytes !== undefined) truncateSync(toFsPath(path), bytes);
   return updateMetadata(path, metadata);
 }
 
 /** Appends in place, so that other writers and `tail -f` keep working with the same file. */
-function append({ path, source, at, bytes, createMode, metadata }: Operation<'append'>): OperationResult {
+function append({ path, source, at, bytes, createMode, metadata }: Operation<'append'>): OperationEffect {
   const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = constants;
   const createFlags = createMode === undefined ? 0 : O_CREAT | O_EXCL;
   const file = openSync(toFsPath(path), O_WRONLY | O_APPEND | O_NOFOLLOW | createFlags, createMode);

@@ -9,6 +9,7 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import type { CopyFile, FileOperation, OperationResult, UserFiles } from '../../../ports/user-files.ts';
 import type { BulkFlush } from '../blobs/bulk-flush.ts';
+import { deserializeError } from '../blobs/file-worker-messages.ts';
 import type { FileWorkerPool } from '../blobs/file-worker-pool.ts';
 import { hashOfFile } from '../blobs/verified-copy.ts';
 import { placingFailure } from '../disk-failure.ts';
@@ -53,7 +54,13 @@ export class ThreadedUserFiles implements UserFiles {
   }
 
   perform(operations: readonly FileOperation[]): Promise<readonly OperationResult[]> {
-    return inRequests(operations, (batch) => this.#pool.run({ type: 'perform', operations: batch }));
+    return inRequests(operations, async (batch) => {
+      const results = await this.#pool.run({ type: 'perform', operations: batch });
+      return results.map((result, index): OperationResult => {
+        if (result.type !== 'failed') return result;
+        return { type: 'failed', failure: placingFailure(deserializeError(result.error), batch[index]?.path ?? '') };
+      });
+    });
   }
 
   async copy(from: string, to: string): Promise<OperationResult> {

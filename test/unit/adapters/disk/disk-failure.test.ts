@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { english } from '../../../../shared/language/message.ts';
-import { unreadableFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
+import { placingFailure, unreadableFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
 
 describe('a file without read permission', () => {
   const denied = (path: string, code = 'EACCES') => Object.assign(new Error(code), { code, path });
@@ -17,4 +17,9 @@ describe('a file without read permission', () => {
     expect(unreadableFailure(denied('/store/tmp'), files)).toBeNull();
     expect(unreadableFailure(denied('/home/anna/secret', 'EIO'), files)).toBeNull();
   });
+});
+
+it.each(['EPERM', 'EBUSY'])('does not blame the disk for a file that is protected or in use (%s)', (code) => {
+  const { message } = english(placingFailure(Object.assign(new Error(code), { code }), '/team/notes.txt'));
+  expect(message).toMatch(/^Skein may not change \/team\/notes.txt/);
 });

@@ -76,7 +76,7 @@ const createLockParts = (
 });
 
 const consensusPartsOf = (
-  { identity }: MachineContext,
+  { identity, logger }: MachineContext,
   {
     self,
     membership,
@@ -99,6 +99,7 @@ const consensusPartsOf = (
   diskTiming,
   journalBytes,
   signer: identity,
+  logger,
   clock: systemClock,
   network: {
     addresses: () => network.addresses(),

@@ -3,6 +3,7 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { BulkConnections } from '../ports/bulk-connections.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
 import type { ContentStore } from '../ports/content-store.ts';
 import type { RunTool } from '../ports/local-tool.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
@@ -87,6 +88,7 @@ export interface RunningPeer
 export interface ConsensusParts {
   readonly self: NodeId;
   readonly signer: Signer;
+  readonly logger: Logger;
   readonly clock: Clock;
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;

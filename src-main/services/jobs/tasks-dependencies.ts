@@ -8,11 +8,11 @@ import type { UncollectedFilesDependencies } from './output/uncollected-files.ts
 import type { AllUpToDateError } from './submit/reuse/skip-up-to-date.ts';
 import type { SubmitDependencies } from './submit/steps/submit-request.ts';
 import type { ExplainDependencies } from './views/explain-job.ts';
-import type { JobViewDependencies } from './views/jobs-view.ts';
+import type { JobListDependencies } from './views/job-list.ts';
 
 /** The parts of a running peer that the `tasks` API uses. */
 export interface TasksDependencies
-  extends SubmitDependencies, JobViewDependencies, ExplainDependencies, UncollectedFilesDependencies {
+  extends SubmitDependencies, JobListDependencies, ExplainDependencies, UncollectedFilesDependencies {
   readonly stdinStreams: StdinStreams;
   readonly taskFiles: TaskFiles;
   readonly plans: { recordUpToDate(outcome: AllUpToDateError): void };

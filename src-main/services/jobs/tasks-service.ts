@@ -37,7 +37,7 @@ import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts
 import { swarmTimelineOf, timelineOf } from './views/attempt-timeline.ts';
 import { explain } from './views/explain-job.ts';
 import { JobChangeTracker, JobListCache, type JobChanges } from './views/job-list-cache.ts';
-import { jobsView } from './views/jobs-view.ts';
+import { jobsView } from './views/job-list.ts';
 import type { AbsenceDependencies } from './views/unreachable-reason.ts';
 
 /** The interval between the frames of a watcher that has asked for `brief` ones. */

@@ -16,7 +16,8 @@ import type { CoordinationHistory } from '../consensus/coordination-history.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LocalFaultBreaker } from '../jobs/run/supervise/fault-breaker.ts';
 import { faultNotice } from '../jobs/views/job-diagnostics.ts';
-import { jobView, whyWaiting, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
+import { isolated, jobRow, type JobListDependencies } from '../jobs/views/job-list.ts';
+import { whyWaiting } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecentDivergence } from '../consensus/divergence-format.ts';
 import { machineFacts, swarmFacts } from '../jobs/views/machine-facts.ts';
 import { countUnfinished } from '../jobs/views/job-status.ts';
@@ -69,7 +70,7 @@ type MachineView = Omit<Unrendered<Overview>, 'requests' | 'nearby' | 'questions
 
 type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine'>;
 
-export interface OverviewDependencies extends JobViewDependencies {
+export interface OverviewDependencies extends JobListDependencies {
   readonly network: PeerNetwork;
   readonly faultBreaker: LocalFaultBreaker;
   readonly executor: TaskExecutor;
@@ -184,7 +185,7 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
 function latestJobs(peer: OverviewDependencies, jobs: readonly Job[]): NonNullable<Unrendered<Overview>['latest']> {
   const open = jobs.filter(({ endedAt }) => endedAt === null);
   const over = jobs.slice(0, latestMax).filter(({ endedAt }) => endedAt !== null);
-  return [...open, ...over].slice(0, latestMax).map((job) => jobView(peer, job));
+  return [...open, ...over].slice(0, latestMax).map((job) => jobRow(peer, job));
 }
 
 function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>): Unrendered<Overview>['quorum'] {
@@ -319,7 +320,7 @@ function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Unrendere
   const numbers = {
     byStatus: countUnfinished(
       jobs,
-      jobs.flatMap((job) => [...phasesOfJob(peer, job).values()]),
+      jobs.flatMap((job) => isolated(peer, job, () => [...phasesOfJob(peer, job).values()]) ?? []),
     ),
     waiting: 0,
     running: 0,
@@ -332,7 +333,7 @@ function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Unrendere
   };
   for (const job of jobs) {
     const { counts } = job;
-    const unconfirmed = unconfirmedAttempts(peer, job).length;
+    const unconfirmed = isolated(peer, job, () => unconfirmedAttempts(peer, job).length) ?? 0;
     numbers.unconfirmed += unconfirmed;
     numbers.waiting += counts.waiting;
     numbers.running += liveCount(counts) - unconfirmed;
@@ -362,7 +363,7 @@ function explainIdleSlots(peer: OverviewDependencies, jobs: readonly Job[]): Tex
   const idle = availableWorkers(peer).filter(({ slotsFree }) => slotsFree > 0);
   if (idle.length === 0) return '';
   for (const job of jobs) {
-    const why = job.counts.waiting > 0 ? whyWaiting(peer, job) : '';
+    const why = isolated(peer, job, () => whyWaiting(peer, job)) ?? '';
     if (why === '') continue;
     if (idle.length > 1) return msg('swarm.machinesIdle', { count: idle.length, job: job.id, why });
     return msg('swarm.machineIdle', {

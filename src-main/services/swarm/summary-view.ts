@@ -6,13 +6,13 @@ import type { Clock } from '../../ports/clock.ts';
 import { skipUnchanged, type ChangeNotifier } from '../common/live-view.ts';
 import { listedJobs } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
-import { jobView, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
+import { isolated, jobRow, type JobListDependencies } from '../jobs/views/job-list.ts';
 import { reportedPercents } from '../jobs/views/status-facts.ts';
 
 const frameMs = 1_000;
 
 interface SummaryOptions extends Pick<SkeinServices, 'swarm' | 'peers' | 'sending' | 'locks' | 'plans'> {
-  readonly holder: PeerHolder<JobViewDependencies & { readonly drills: { view(): Pick<DrillsView, 'own'> } }>;
+  readonly holder: PeerHolder<JobListDependencies & { readonly drills: { view(): Pick<DrillsView, 'own'> } }>;
   readonly changes: ChangeNotifier;
   readonly clock: Clock;
   readonly wasAwaited: (job: number) => boolean;
@@ -34,9 +34,9 @@ async function buildSummary(options: SummaryOptions, call: Call): Promise<Unrend
   if (peer === null) return summarize({ overview });
   const jobs = jobsToSummarize(listedJobs(peer.replica.state()), ({ submitter }) => submitter === peer.self).map(
     (job) => ({
-      ...jobView(peer, job),
+      ...jobRow(peer, job),
       isAwaited: options.wasAwaited(job.id),
-      reportedPercents: reportedPercents(peer, job),
+      reportedPercents: isolated(peer, job, () => reportedPercents(peer, job)) ?? 0,
     }),
   );
   const [peers, sending, locks, plans] = await Promise.all([

@@ -76,6 +76,7 @@ export const status = {
   'status.checkHomeFolder': 'Check the free space and the permissions of its home folder. Skein tries again by itself.',
   'status.resultsWaitHere': 'Results wait here for the machines that asked for them: {bytes}.',
   'status.lastDeliveryFailed': 'The last delivery failed: {lastError}',
+  'status.unavailable': 'Skein could not determine the status of this job',
   'status.lastError': 'Last error, on {name}: {reason}',
   'status.turnOn': 'Turn on {name}.',
   'status.waitsUntil': 'it waits {awaited}',

@@ -84,6 +84,7 @@ export const status: Record<keyof typeof english, string> = {
     'Prüfe den freien Platz und die Zugriffsrechte seines Ordners. Skein versucht es von selbst wieder.',
   'status.resultsWaitHere': 'Hier warten Ergebnisse auf ihre Auftraggeber: {bytes}.',
   'status.lastDeliveryFailed': 'Die letzte Zustellung schlug fehl: {lastError}',
+  'status.unavailable': 'Skein konnte den Zustand dieses Auftrags nicht ermitteln',
   'status.lastError': 'Letzter Fehler, auf {name}: {reason}',
   'status.turnOn': 'Schalte {name} ein.',
   'status.waitsUntil': 'wartet <t>{awaited}</t>',

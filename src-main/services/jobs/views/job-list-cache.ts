@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { Unrendered } from '../../../../shared/language/message.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import { jobView, type JobViewDependencies } from './jobs-view.ts';
+import { isolated, jobRow, type JobListDependencies } from './job-list.ts';
 import { listedJobs } from '../../common/name-resolution.ts';
 
 /** How many cached views of ended jobs are rebuilt per refresh. */
@@ -24,13 +24,13 @@ export interface JobChanges {
  * are refreshed round-robin. An unchanged view keeps its object identity.
  */
 export class JobListCache {
-  #peer: JobViewDependencies | null = null;
+  #peer: JobListDependencies | null = null;
   readonly #views = new Map<number, Unrendered<JobView>>();
   /** The position in the list at which the next batch of ended jobs is rebuilt. */
   #cursor = 0;
 
   /** The current views, newest first. */
-  refresh(peer: JobViewDependencies): readonly Unrendered<JobView>[] {
+  refresh(peer: JobListDependencies): readonly Unrendered<JobView>[] {
     if (peer !== this.#peer) this.#views.clear();
     this.#peer = peer;
     const jobs = listedJobs(peer.replica.state());
@@ -39,9 +39,10 @@ export class JobListCache {
     const views = jobs.map((job, at) => {
       const cached = this.#views.get(job.id);
       const isInBatch = at >= from && at < this.#cursor;
-      const isDue = isInBatch || !isDeepStrictEqual(cached?.source, peer.jobInfo.sourceOf(job));
+      const source = isolated(peer, job, () => peer.jobInfo.sourceOf(job));
+      const isDue = isInBatch || !isDeepStrictEqual(cached?.source, source);
       if (cached !== undefined && isSettled(cached, job) && !isDue) return cached;
-      const view = jobView(peer, job);
+      const view = jobRow(peer, job);
       if (cached !== undefined && isDeepStrictEqual(view, cached)) return cached;
       this.#views.set(job.id, view);
       return view;

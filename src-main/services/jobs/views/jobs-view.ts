@@ -41,7 +41,7 @@ import { shownStateOf } from '../../../core/tasks/shown-state.ts';
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
-import { listedJobs, nodeRef } from '../../common/name-resolution.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
@@ -78,24 +78,40 @@ export interface JobViewDependencies extends WaitReasonDependencies, StatusSourc
   readonly isOnWifi: () => boolean;
 }
 
-export const jobsView = (peer: JobViewDependencies): { jobs: Unrendered<JobView>[] } => ({
-  jobs: listedJobs(peer.replica.state()).map((job) => jobView(peer, job)),
-});
-
+/** Lists use `jobRow` instead, which cannot fail. */
 export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer, job)): Unrendered<JobView> {
-  const { counts } = job;
   const unreachable = unreachableReason(peer, job);
   const unconfirmed = unconfirmedAttempts(peer, job);
   const status = readJobStatus(peer, job, wait.reason);
   const advice = status.kind === 'suspended' ? adviceForSuspended(peer, job, status.activeOn) : wait.obstacle?.advice;
   const isHeldAutomatically = job.arranged?.automatic === true && releaseRefusal(peer, job) !== null;
   return {
-    id: job.id,
-    name: job.spec.name,
+    ...loggedFields(peer, job),
     source: peer.jobInfo.sourceOf(job),
-    command: quoteShellCommand(job.spec.argv),
     state: shownStateOf(peer.replica.state().tasks, job),
     status,
+    unconfirmed: unconfirmed.length > 0 ? unconfirmed.length : undefined,
+    heldAutomatically: isHeldAutomatically ? true : undefined,
+    reason: status.text,
+    hint: (unreachable?.hint ?? hintFor(peer, job, advice)) || undefined,
+    advice,
+    handover: handoverStatus(peer, job),
+    transfer: peer.transferProgress.progressOf(job.id, null) ?? undefined,
+    endsAt: peer.etaEstimator.endOf(job) ?? undefined,
+    delivery: deliveryOf(peer, job),
+  };
+}
+
+/** The fields of a job's view that are copied from the job log. */
+export function loggedFields(
+  { membership }: JobViewDependencies,
+  job: Job,
+): Omit<Unrendered<JobView>, 'state' | 'reason' | 'delivery'> {
+  const { counts } = job;
+  return {
+    id: job.id,
+    name: job.spec.name,
+    command: quoteShellCommand(job.spec.argv),
     taskCount: job.taskCount,
     counts: {
       waiting: counts.waiting + counts.unknown + counts.lost + counts.rejected,
@@ -104,16 +120,14 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
       failed: counts.failed + counts['timed-out'],
       cancelled: counts.cancelled,
     },
-    unconfirmed: unconfirmed.length > 0 ? unconfirmed.length : undefined,
     extraAttempts: job.extraAttempts,
     refusedResults: job.refusedResults,
-    submitter: nodeRef(peer.membership, job.submitter),
+    submitter: nodeRef(membership, job.submitter),
     submittedAt: job.submittedAt,
     endedAt: job.endedAt,
     policy: job.spec.policy,
     priority: priorityOf(job),
     held: job.arranged?.held === true ? true : undefined,
-    heldAutomatically: isHeldAutomatically ? true : undefined,
     atOnce: job.spec.atOnce,
     keepRunning: job.spec.keepRunning,
     once: job.spec.once,
@@ -123,14 +137,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
     stopAfter: job.spec.stopAfter,
     after: job.spec.after === undefined ? undefined : [...job.spec.after],
     lock: job.spec.lock,
-    where: [...job.where].map((node) => nodeRef(peer.membership, node)),
-    reason: status.text,
-    hint: (unreachable?.hint ?? hintFor(peer, job, advice)) || undefined,
-    advice,
-    handover: handoverStatus(peer, job),
-    transfer: peer.transferProgress.progressOf(job.id, null) ?? undefined,
-    endsAt: peer.etaEstimator.endOf(job) ?? undefined,
-    delivery: deliveryOf(peer, job),
+    where: [...job.where].map((node) => nodeRef(membership, node)),
   };
 }
 

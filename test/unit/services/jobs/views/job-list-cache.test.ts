@@ -9,7 +9,7 @@ import {
   JobChangeTracker,
   type JobChanges,
 } from '../../../../../src-main/services/jobs/views/job-list-cache.ts';
-import { jobsView, type JobViewDependencies } from '../../../../../src-main/services/jobs/views/jobs-view.ts';
+import { jobsView, type JobListDependencies } from '../../../../../src-main/services/jobs/views/job-list.ts';
 import { jobsOver } from '../fake-jobs.ts';
 import { LocalReplica } from '../../fakes.ts';
 
@@ -37,7 +37,7 @@ describe('the job list cached by a window', () => {
     jobInfo: { sourceOf: () => undefined },
     delivery: { ...unknown, reasonOf: () => null },
     absentInputs: { reasonOf: () => null },
-  } as unknown as JobViewDependencies;
+  } as unknown as JobListDependencies;
   const submit = async (name: string): Promise<void> => {
     const limits = { lock: null, retries: 0, timeoutMs: null, on: null, policy: 'least-loaded', slots: 1 } as const;
     const spec = { name, argv: ['true'], env: {}, outputs: [], ...limits };

@@ -85,7 +85,7 @@ const modules = {
       '^src-main/(runtime|ports|store|formats|swarm|core)/',
       '^src-main/windows/(cmd-quoting|code-page)\\.ts$',
       '^src-main/(api/service-interfaces\\.ts$|os/)',
-      npm('chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'mediabunny', 'yaml', 'zod'),
+      npm('@exodus/bytes', 'chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'mediabunny', 'yaml', 'zod'),
     ],
   ],
   api: ['^src-main/api/', [...domain, ...contract, ...language, '^src-main/services/', npm('@orpc', 'zod')]],
@@ -93,8 +93,8 @@ const modules = {
     '^src-main/compose/',
     ['^shared/', '^src-main/(core|wire|ports|runtime|adapters|os|store|formats|swarm|services|api)/'],
   ],
-  os: ['^src-main/os/', [...domain, ...contract]],
-  windows: ['^src-main/windows/', domain],
+  os: ['^src-main/os/', [...domain, ...contract, npm('@exodus/bytes', 'iconv-lite')]],
+  windows: ['^src-main/windows/', [...domain, npm('iconv-lite')]],
   'hosts-shared': ['^src-main/hosts/[a-z-]+\\.ts$', [...domain, ...windows, '^src-main/os/']],
   'hosts-node': [
     '^src-main/hosts/node/',
@@ -115,7 +115,7 @@ const modules = {
       ...windows,
       '^src-main/(hosts/[a-z-]+\\.ts$|os/)',
       '^src-main/adapters/process/tracked-tree\\.ts$',
-      npm('commander', 'csv-stringify', '@orpc', 'uqr', 'ws', '@types/ws'),
+      npm('commander', 'csv-stringify', '@orpc', 'string-width', 'uqr', 'ws', '@types/ws'),
     ],
   ],
   'hosts-client': [
@@ -144,7 +144,7 @@ const modules = {
     '^src-renderer/components/',
     ['^src-renderer/(format|styles)/', ...language, npm('svelte', 'bits-ui', '@lucide/svelte', 'uqr', 'virtua')],
   ],
-  'renderer-format': ['^src-renderer/format/', [...domain, ...language, npm('svelte')]],
+  'renderer-format': ['^src-renderer/format/', [...domain, ...language, npm('svelte', '@exodus/bytes')]],
   'renderer-language': ['^src-renderer/language/', language],
   'renderer-state': [
     '^src-renderer/state/',

@@ -118,6 +118,8 @@ async function copyNodePty(into: string): Promise<void> {
 
 function viteConfigFor(bundle: Bundle, into: string): InlineConfig {
   const [folder = '', file = ''] = bundle.file.split('/');
+  // The CLI and the client library also run on the user's own Node.js.
+  const isForUsersNode = bundle.name === 'cli' || bundle.name === 'client';
   return {
     configFile: false,
     root,
@@ -129,8 +131,7 @@ function viteConfigFor(bundle: Bundle, into: string): InlineConfig {
     define: { 'process.env.NODE_ENV': '"production"' },
     build: {
       ssr: true,
-      // The CLI and the client library also run on the user's own Node.js.
-      target: bundle.name === 'cli' || bundle.name === 'client' ? 'node20' : 'node24',
+      target: isForUsersNode ? 'node20' : 'node24',
       outDir: join(into, folder),
       emptyOutDir: false,
       reportCompressedSize: false,
@@ -140,11 +141,12 @@ function viteConfigFor(bundle: Bundle, into: string): InlineConfig {
         output: {
           format: bundle.format,
           entryFileNames: file,
-          chunkFileNames: '[name].cjs',
+          chunkFileNames: bundle.format === 'cjs' ? '[name].cjs' : '[name].js',
           // V8 keeps a script's source in memory while it runs, at two bytes per character unless it is all ASCII.
           comments: { legal: true, annotation: false, jsdoc: false },
           minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
-          codeSplitting: bundle.name === 'cli',
+          // What is imported on demand then costs nothing at start-up.
+          codeSplitting: isForUsersNode,
         },
       },
     },

@@ -24,6 +24,7 @@ const sources = [
   'shared',
   'src-main/hosts',
   'src-main/os',
+  'src-main/windows',
   'scripts/build/build-desktop.ts',
   'package-lock.json',
   'node_modules/.skein-set-up',

@@ -5,8 +5,9 @@ const units: readonly (readonly [RegExp, number])[] = [
   [/^(ms|msecs?|milliseconds?)$/, 1],
   [/^(s|secs?|seconds?)$/, 1_000],
   [/^(m|mins?|minutes?)$/, 60_000],
-  [/^(h|hrs?|hours?)$/, 3_600_000],
-  [/^(d|days?)$/, 86_400_000],
+  [/^(hr?s?|hours?)$/, 3_600_000],
+  [/^(ds?|days?)$/, 86_400_000],
+  [/^(w|weeks?)$/, 7 * 86_400_000],
 ];
 
 const hint = msg('input.durationExamples');
@@ -30,13 +31,19 @@ function parseMilliseconds(text: string, flag: string): number {
     const [first = '', second = ''] = trimmed.split(':');
     throw usageError(msg('input.ambiguousDuration', { flag, text }), msg('input.giveDurationUnits', { first, second }));
   }
-  const parts = [...trimmed.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*/g)];
+  const ms = parseDurationWithUnits(trimmed);
+  if (ms === null) throw usageError(msg('jobFile.invalidValue', { key: flag, text }), hint);
+  return ms;
+}
+
+/** Parses “1h30m” or “2 weeks”, in lower case. Returns milliseconds, or null unless every number has a unit. */
+export function parseDurationWithUnits(text: string): number | null {
+  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*/g)];
   const amounts = parts.map(
     ([, amount, word = '']) => Number(amount) * (units.find(([name]) => name.test(word))?.[1] ?? NaN),
   );
   const totalMs = amounts.reduce((sum, ms) => sum + ms, 0);
-  if (parts.length === 0 || parts.map(([part]) => part).join('') !== trimmed || Number.isNaN(totalMs))
-    throw usageError(msg('jobFile.invalidValue', { key: flag, text }), hint);
+  if (parts.length === 0 || parts.map(([part]) => part).join('') !== text || Number.isNaN(totalMs)) return null;
   return Math.round(totalMs);
 }
 

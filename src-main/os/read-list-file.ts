@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import type { ListSource } from '../../shared/contract/each-options.ts';
 import { usageError, failureError } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
@@ -24,7 +25,7 @@ function refuseUnfinished(message: Text): void {
 }
 
 /** Decodes a list, using its byte order mark if it has one. Throws `bad-input`. */
-export function decodeListFile(bytes: Buffer, list: ListSource): string {
+export async function decodeListFile(bytes: Buffer, list: ListSource): Promise<string> {
   if (bytes.length > listBytesMax) {
     const size = Math.ceil(bytes.length / 1_048_576);
     throw usageError(
@@ -32,54 +33,43 @@ export function decodeListFile(bytes: Buffer, list: ListSource): string {
       'Split it, and submit a job for each part.',
     );
   }
-  const encoding =
-    encodingFromBom(bytes) ?? list.encoding ?? (list.isNullSeparated === true ? 'utf-8' : guessEncoding(bytes));
-  const text = decodeText(bytes, encoding, list);
-  if (text.includes('\0') && list.isNullSeparated !== true) {
+  const encoding = getBOMEncoding(bytes) ?? list.encoding ?? 'utf-8';
+  const text = await decodeText(bytes, encoding);
+  // Checked first, because UTF-16 with an accent is invalid as UTF-8 too, and a code page would not help.
+  const hasZero = text === null ? encoding === 'utf-8' && bytes.includes(0) : text.includes('\0');
+  if (hasZero && list.isNullSeparated !== true) {
     throw usageError(
-      `${describeList(list)} is not text: it contains zero bytes`,
-      'Give one entry a line, or add -0 for the output of find -print0. If it is text, say how it is written, such as --encoding utf-16le.',
+      `${describeList(list)} contains zero bytes: it is UTF-16 without a byte order mark, or not text`,
+      'Save it as UTF-8, or say how it is written: --encoding utf-16le. For the output of find -print0, add -0.',
     );
   }
-  return text;
+  if (text !== null) return text;
+  if (encoding !== 'utf-8')
+    throw usageError(`${describeList(list)} is not written in ${encoding}`, 'Say how it is written with --encoding.');
+  const { line, shown } = firstInvalidLine(bytes);
+  throw usageError(
+    `${describeList(list)} is not UTF-8: line ${line} reads “${shown}”`,
+    'Save it as UTF-8, or say how it is written: --encoding windows-1252 for Windows and Excel in Western Europe.',
+  );
 }
 
-function decodeText(bytes: Buffer, encoding: string, list: ListSource): string {
-  let decoder: InstanceType<typeof TextDecoder>;
-  try {
-    decoder = new TextDecoder(encoding, { fatal: true });
-  } catch {
+/** Returns null if the bytes are not valid in `encoding`. */
+async function decodeText(bytes: Buffer, encoding: string): Promise<string | null> {
+  // Nearly every list is UTF-8, and loading the tables of the other encodings takes 10 ms.
+  if (encoding === 'utf-8') return isUtf8(bytes) ? new TextDecoder().decode(bytes) : null;
+  // `TextDecoder` lacks the code pages of Windows' console, and on Node 20 it reads windows-1252 as ISO 8859-1.
+  const { decode, encodingExists } = await import('iconv-lite');
+  if (!encodingExists(encoding)) {
     throw usageError(
       `--encoding cannot be “${encoding}”`,
-      'Give a name such as utf-8, utf-16le, windows-1252 or shift_jis.',
+      'Give a name such as utf-8, utf-16le, windows-1252, cp850 or shift_jis.',
     );
   }
   try {
-    return decoder.decode(bytes);
+    return decode(bytes, encoding, { fatal: true });
   } catch {
-    if (encoding !== 'utf-8')
-      throw usageError(`${describeList(list)} is not written in ${encoding}`, 'Say how it is written with --encoding.');
-    const { line, shown } = firstInvalidLine(bytes);
-    throw usageError(
-      `${describeList(list)} is not UTF-8: line ${line} reads “${shown}”`,
-      'Save it as UTF-8, or say how it is written: --encoding windows-1252 for Windows and Excel in Western Europe.',
-    );
+    return null;
   }
-}
-
-function encodingFromBom(bytes: Buffer): string | null {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
-  return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 'utf-8' : null;
-}
-
-/** In UTF-16, every second byte of Western text is zero; text in other encodings has no zero bytes. */
-function guessEncoding(bytes: Buffer): string {
-  const zeros = [0, 0];
-  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
-  const [even = 0, odd = 0] = zeros;
-  if (bytes.length % 2 !== 0 || even + odd <= bytes.length / 3) return 'utf-8';
-  return even === 0 ? 'utf-16le' : odd === 0 ? 'utf-16be' : 'utf-8';
 }
 
 function firstInvalidLine(bytes: Buffer): { readonly line: number; readonly shown: string } {

@@ -1,12 +1,14 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+
 /**
- * Decodes a table file as UTF-8 or UTF-16. Returns null for a legacy code page, which cannot be identified from the
- * file.
+ * Decodes a file in UTF-8, or in UTF-16 with a byte order mark. Returns null for any other encoding, which cannot be
+ * identified from the file.
  */
 export async function decodeTableFile(file: Blob): Promise<string | null> {
   const bytes = new Uint8Array(await file.arrayBuffer());
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    const text = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
+    return text.includes('\0') ? null : text;
   } catch {
     return null;
   }

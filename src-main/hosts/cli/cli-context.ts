@@ -76,9 +76,9 @@ export interface CliContext {
   note(line: string): void;
   /** Prints a JSON document if the output format is JSON. Returns whether it printed. */
   outJson(kind: string, fields: object): boolean;
-  list(kind: string, frame: Dated, items: readonly object[], listing: Listing): void;
+  list(kind: string, frame: Dated, items: readonly object[], listing: Listing): Promise<void>;
   /** Prints a table, with headers if enabled, or nothing if there are no rows. Lines are truncated to `columns`. */
-  table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): void;
+  table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): Promise<void>;
   /** The connection to the node, opened on first use and reopened after it was lost. */
   node(): Promise<NodeConnection>;
   hasConnected(): boolean;
@@ -126,7 +126,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       void world.stdout.write(`${formatJsonDocument(kind, fields)}\n`);
       return true;
     },
-    list(kind, frame, items, listing) {
+    async list(kind, frame, items, listing) {
       if (outViewJson(context, kind, frame, { items })) return;
       if (options.format === 'name') {
         for (const name of listing.names) context.outRaw(name);
@@ -137,11 +137,15 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
         context.note(listing.empty);
         return;
       }
-      context.table(listing.headers, listing.rows, world.stdout.isTTY === true ? (world.stdout.columns ?? 80) : null);
+      await context.table(
+        listing.headers,
+        listing.rows,
+        world.stdout.isTTY === true ? (world.stdout.columns ?? 80) : null,
+      );
     },
-    table(headers, rows, columns = null) {
+    async table(headers, rows, columns = null) {
       const style = { paint: options.paint, headers: options.headers && rows.length > 0, columns };
-      for (const line of formatTable(headers, rows, style)) this.out(line);
+      for (const line of await formatTable(headers, rows, style)) this.out(line);
     },
     async node() {
       if (connection?.lost.aborted === false) return connection;

@@ -5,7 +5,6 @@ import { assert } from '../../../shared/assert.ts';
 import { submitJob } from '../../../shared/contract/submit-job.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
-import { decodeOutput } from '../../windows/code-page.ts';
 import { isDelivering, isOver, selectedState } from '../cli/jobs/job-outcome.ts';
 import { anySignal, Cancellation } from '../operations/cancellation.ts';
 import { createResumingLink } from '../operations/resuming-link.ts';
@@ -162,9 +161,16 @@ async function readOutputText(api: Contract, output: Output, signal: AbortSignal
       continue;
     }
     parts.push(Buffer.from(part.base64 ?? part.text, part.base64 === undefined ? 'utf8' : 'base64'));
-    if (part.ended && part.nextOffset >= part.totalBytes) return decodeOutput(Buffer.concat(parts), part.codePage);
+    if (part.ended && part.nextOffset >= part.totalBytes) return toText(Buffer.concat(parts), part.codePage);
     offset = part.nextOffset;
   }
+}
+
+async function toText(bytes: Buffer, codePage: number | undefined): Promise<string> {
+  if (codePage === undefined) return bytes.toString('utf8');
+  // Only output from Windows has a code page, and loading their tables takes 10 ms.
+  const { decodeOutput } = await import('../../windows/code-page.ts');
+  return decodeOutput(bytes, codePage);
 }
 
 const outputNotRetained = ({ selector, stream }: Output): Failure => ({

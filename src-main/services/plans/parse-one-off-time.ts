@@ -1,25 +1,18 @@
+import { parseDurationWithUnits } from '../../../shared/domain/duration.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { localClockToTime, zoneOffsets } from '../../../shared/domain/time-zone.ts';
 import { parseTimeOfDay, parseCronWeekday, type TimeOfDay } from '../../../shared/domain/parse-day-time.ts';
 import { cron, type TimeExpression } from './cron-times.ts';
 
 const dayMs = 24 * 3_600_000;
-const spansMs = new Map([
-  ['minute', 60_000],
-  ['min', 60_000],
-  ['hour', 3_600_000],
-  ['h', 3_600_000],
-  ['day', dayMs],
-  ['d', dayMs],
-  ['week', 7 * dayMs],
-]);
+/** About two centuries, which keeps the result a valid date. */
+const waitMsMax = 70_000 * dayMs;
 
 /** Parses "2026-12-24 18:00", "tomorrow 7:00", "friday 18:30" or "in 2 hours"; null for anything else. */
 export function parseOneOffTime({ words, timeZone, since }: TimeExpression): WallTime | null {
-  const wait = /^in (\d{1,4}) ?([a-z]+?)s?$/.exec(words);
-  if (wait !== null) {
-    const spanMs = spansMs.get(wait[2] ?? '');
-    return spanMs === undefined ? null : wallTime(since + Number(wait[1]) * spanMs);
+  if (words.startsWith('in ')) {
+    const waitMs = parseDurationWithUnits(words.slice('in '.length));
+    return waitMs === null || waitMs > waitMsMax ? null : wallTime(since + waitMs);
   }
   // An ISO 8601 timestamp with its own UTC offset.
   if (/^\d{4}-\d\d-\d\dt[\d:.]+(z|[+-]\d\d:?\d\d)$/.test(words)) return validTime(Date.parse(words.toUpperCase()));

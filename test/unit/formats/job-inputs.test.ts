@@ -215,6 +215,8 @@ describe('a folder as input', () => {
     await write({
       '.skeinignore': '\uFEFF*.log\r\n*.tmp\r\n.skeinignore\r\n',
       'sub/.skeinignore': Buffer.from('\uFEFF!c.log\r\n/d\r\n', 'utf16le'),
+      'other/.skeinignore': Buffer.from('\uFEFFe\r\n', 'utf16le').swap16(),
+      'other/e': '',
     });
     expect(await sent({ inputs: ['.'] })).toEqual(['d', 'sub/c.log']);
     expect(await tasks(['**/*'])).toEqual(['d', 'sub/c.log']);

@@ -1,21 +1,29 @@
 import { expect, test } from 'vitest';
 import { tailSchema } from '../../../src-main/formats/tails.ts';
 import { toLogChunk, tailPiece } from '../../../src-main/services/jobs/output/output-chunks.ts';
-import { decodeOutput, OutputTranscoder } from '../../../src-main/windows/code-page.ts';
+import { decodeOutput } from '../../../src-main/windows/code-page.ts';
+import { OutputTranscoder } from '../../../src-main/windows/output-transcoder.ts';
 import fc from '../../seeded-check.ts';
 
 const samples = [
   [437, '477281e165', 'Grüße'],
   [850, '9dc6d0', 'Øãð'],
   [852, '9da264ab', 'Łódź'],
+  [858, 'd5', '€'],
+  [860, '84948c', 'ãõÔ'],
+  [865, '9b9186', 'øæå'],
   [866, '8fe0a8a2a5e2', 'Привет'],
   [932, '93fa967b8cea835c', '日本語ソ'],
   [936, 'd6d0cec4', '中文'],
+  [949, 'c7d1b1db8c63', '한글똠'],
+  [950, 'a4a4a4e5', '中文'],
 ] as const;
 
-function transcoded(parts: readonly Uint8Array[], codePage: number | undefined): Buffer {
+async function transcoded(parts: readonly Uint8Array[], codePage: number | undefined): Promise<Buffer> {
   const transcoder = new OutputTranscoder();
-  return Buffer.concat([...parts.map((part) => transcoder.next(part, codePage)), transcoder.end()]);
+  const converted: Uint8Array[] = [];
+  for (const part of parts) converted.push(await transcoder.next(part, codePage));
+  return Buffer.concat([...converted, await transcoder.end()]);
 }
 
 test.each(samples)('lines in code page %i and lines in UTF-8 are both read', (codePage, hex, text) => {
@@ -23,27 +31,36 @@ test.each(samples)('lines in code page %i and lines in UTF-8 are both read', (co
   expect(decodeOutput(bytes, codePage)).toBe(`${text}\r\nGröße €\n`);
 });
 
-test('a double-byte character that is cut between two reads stays whole', () => {
-  const bytes = Buffer.from('93fa967b8cea0a', 'hex');
-  for (let cut = 0; cut <= bytes.length; cut++)
-    expect(transcoded([bytes.subarray(0, cut), bytes.subarray(cut)], 932).toString()).toBe('日本語\n');
+test('output in an unknown code page is read as UTF-8', () => {
+  expect(decodeOutput(Buffer.from('41ff42', 'hex'), 4_242)).toBe('A\ufffdB');
 });
 
-test('UTF-8 stays as it is wherever it is cut', () => {
-  fc.assert(
-    fc.property(fc.string({ unit: 'grapheme' }), fc.nat(40), fc.constantFrom(850, 932), (text, cut, codePage) => {
-      const bytes = Buffer.from(text);
-      expect(transcoded([bytes.subarray(0, cut), bytes.subarray(cut)], codePage)).toEqual(bytes);
-    }),
+test('a double-byte character that is cut between two reads stays whole', async () => {
+  const bytes = Buffer.from('93fa967b8cea0a', 'hex');
+  for (let cut = 0; cut <= bytes.length; cut++)
+    expect(String(await transcoded([bytes.subarray(0, cut), bytes.subarray(cut)], 932))).toBe('日本語\n');
+});
+
+test('UTF-8 stays as it is wherever it is cut', async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      fc.string({ unit: 'grapheme' }),
+      fc.nat(40),
+      fc.constantFrom(850, 932),
+      async (text, cut, codePage) => {
+        const bytes = Buffer.from(text);
+        expect(await transcoded([bytes.subarray(0, cut), bytes.subarray(cut)], codePage)).toEqual(bytes);
+      },
+    ),
   );
 });
 
-test('binary output, and output of other systems, stays byte-exact', () => {
-  fc.assert(
-    fc.property(fc.array(fc.uint8Array()), (parts) => {
+test('binary output, and output of other systems, stays byte-exact', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.uint8Array()), async (parts) => {
       const binary = [Buffer.from([0xff, 0]), ...parts];
-      expect(transcoded(binary, 850)).toEqual(Buffer.concat(binary));
-      expect(transcoded(parts, undefined)).toEqual(Buffer.concat(parts));
+      expect(await transcoded(binary, 850)).toEqual(Buffer.concat(binary));
+      expect(await transcoded(parts, undefined)).toEqual(Buffer.concat(parts));
     }),
   );
 });

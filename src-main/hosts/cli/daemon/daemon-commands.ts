@@ -128,7 +128,7 @@ async function changes(context: CliContext): Promise<number> {
   const items = recorded.map((change) => ({ ...change, text: english(describeAdminChange(change, peers)) }));
   if (context.outJson('ChangeList', { items })) return exitCodes.done;
   if (items.length === 0) context.note('No admin has changed anything from another machine.');
-  context.table(
+  await context.table(
     ['WHEN', 'WHAT'],
     items.map(({ at, text }) => [formatTimeAgo(at, context.world.wall()), text]),
   );

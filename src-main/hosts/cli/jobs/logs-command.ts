@@ -3,7 +3,7 @@ import type { JobDetail, Task } from '../../../../shared/contract/job-views.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { finalTaskStates, type TaskState } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { OutputTranscoder } from '../../../windows/output-transcoder.ts';
 import { usage, writeAndFlush, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
@@ -124,11 +124,11 @@ async function printLog(context: CliContext, flags: LogFlags, { task, attempt, m
     if (!context.outJson('LogChunk', { task: selector, stream, ...chunk }))
       await writeAndFlush(
         context.world.stdout,
-        prefixer.next(converts ? transcoder.next(bytes, chunk?.codePage) : bytes),
+        prefixer.next(converts ? await transcoder.next(bytes, chunk?.codePage) : bytes),
       );
   }
   if (asJson) return;
-  await writeAndFlush(context.world.stdout, prefixer.next(transcoder.end()));
+  await writeAndFlush(context.world.stdout, prefixer.next(await transcoder.end()));
   await writeAndFlush(context.world.stdout, prefixer.end());
   if (isEmpty && stream === 'stdout' && task.state === 'failed' && attempt !== undefined && flags.raw !== true)
     context.note(`${selector} failed without standard output. To see its errors, add --stderr.`);

@@ -202,7 +202,7 @@ async function listJobs(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.tasks.list();
   const { jobs } = frame.view;
-  context.list('TaskList', frame, jobs, {
+  await context.list('TaskList', frame, jobs, {
     headers: ['ID', 'STATE', 'DONE', 'NAME', 'FROM', 'AGE', 'REASON'],
     rows: jobs.map((job) => jobRow(context, job)),
     names: jobs.map((job) => String(job.id)),
@@ -251,7 +251,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
     return exitCodes.done;
   }
   warnIfStale(context, frame);
-  printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
+  await printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
   const { tasks, tasksTotal } = frame.view;
   if (tasks.length < tasksTotal && !selectsOneTask(selector)) {
     context.note(
@@ -261,7 +261,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
   return exitCodes.done;
 }
 
-function printDetail(context: CliContext, detail: JobDetail, failures: readonly string[]): void {
+async function printDetail(context: CliContext, detail: JobDetail, failures: readonly string[]): Promise<void> {
   const { job } = detail;
   const now = context.world.wall();
   const status = jobStatusOf(job);
@@ -318,7 +318,7 @@ function printDetail(context: CliContext, detail: JobDetail, failures: readonly 
     ]);
     for (const remark of resultRemarks(job)) fields.push(['', remark]);
   }
-  for (const line of formatFields(fields, context.paint)) context.out(line);
+  for (const line of await formatFields(fields, context.paint)) context.out(line);
   context.out('');
   const hasMemory = detail.tasks.some(({ attempts }) => attempts.some(({ peakBytes }) => peakBytes !== undefined));
   const memory = (cell: string): readonly string[] => (hasMemory ? [cell] : []);
@@ -345,7 +345,7 @@ function printDetail(context: CliContext, detail: JobDetail, failures: readonly 
         : attempt.outcome,
     ]);
   });
-  context.table(['TASK', 'STATE', 'MACHINE', 'ATTEMPT', ...memory('MEMORY'), 'ABOUT', 'REASON'], rows);
+  await context.table(['TASK', 'STATE', 'MACHINE', 'ATTEMPT', ...memory('MEMORY'), 'ABOUT', 'REASON'], rows);
 }
 
 /** Such as “17 tasks of job 81” or “task 81.3”. */
@@ -401,7 +401,10 @@ async function explain(context: CliContext, selector: string): Promise<number> {
     ...(isFar ? [distance?.toFixed(3) ?? ''] : []),
     verdict,
   ]);
-  context.table(['MACHINE', ...(isTimed ? ['DONE IN'] : []), ...(isFar ? ['DISTANCE'] : []), 'VERDICT'], english(rows));
+  await context.table(
+    ['MACHINE', ...(isTimed ? ['DONE IN'] : []), ...(isFar ? ['DISTANCE'] : []), 'VERDICT'],
+    english(rows),
+  );
   for (const line of explanation.history) context.out(`· ${line}`);
   return exitCodes.done;
 }

@@ -25,7 +25,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.locks.list();
   const { locks } = frame.view;
-  context.list('LockList', frame, locks, {
+  await context.list('LockList', frame, locks, {
     headers: ['NAME', 'STATE', 'HOLDER', 'TOKEN', 'LEASE LEFT', 'WAITERS', 'STATUS'],
     rows: locks.map((lock) => [
       lock.name,
@@ -111,6 +111,6 @@ async function history(context: CliContext, _flags: object, name: string): Promi
     tenure.endedAt === null ? 'holds it' : `${tenure.cause}${tenure.remark === '' ? '' : ` ${tenure.remark}`}`,
   ]);
   const headers = ['TOKEN', 'MACHINE', 'AS', 'GRANTED', 'HELD FOR', 'ENDED'];
-  context.table(headers, rows);
+  await context.table(headers, rows);
   return exitCodes.done;
 }

@@ -211,7 +211,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.mail.list();
   const { boxes, outbox: outgoing } = frame.view;
-  context.list('Mailboxes', frame, boxes, {
+  await context.list('Mailboxes', frame, boxes, {
     headers: ['BOX', 'WAITING', 'SIZE', 'OLDEST', 'FROM'],
     rows: boxes.map(({ name, messages, bytes, oldestAt, from }) => [
       ...[name, String(messages), formatIecSize(bytes), formatTimeAgo(oldestAt, context.world.wall())],
@@ -229,7 +229,7 @@ async function outbox(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.mail.list();
   const messages = frame.view.outbox;
-  context.list('Outbox', frame, messages, {
+  await context.list('Outbox', frame, messages, {
     headers: ['NUMBER', 'TO', 'BOX', 'SIZE', 'SENT', 'WHY IT IS HERE'],
     rows: messages.map(({ id, to, box, bytes, at, reason }) => [
       ...[String(id), to.name, box, formatIecSize(bytes), formatTimeAgo(at, context.world.wall()), reason],

@@ -14,11 +14,12 @@ import { readingFile } from '../submit/unfinished-files.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../terminal/format.ts';
 import { takeFromQueue } from './queue-take-command.ts';
+import { rulerFor } from '../terminal/text-width.ts';
 
 /** The limits on what the node accepts in one call. */
 const lineLimits = { lineBytesMax: 1_024 * 1_024, batchLinesMax: 64, batchBytesMax: 512 * 1_024 };
 const textBytesMax = 16 * 1_024;
-const bodyChars = 60;
+const bodyColumns = 60;
 
 interface PutFlags {
   readonly priority?: string;
@@ -91,7 +92,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.queues.list();
   const { queues } = frame.view;
-  context.list('Queues', frame, queues, {
+  await context.list('Queues', frame, queues, {
     headers: ['NAME', 'READY', 'TAKEN', 'RESTING', 'FAILED', 'DONE', 'WAITING PROGRAMS', 'SIZE'],
     rows: queues.map(({ name, ready, taken, resting, failed, done, waiting, bytes }) => [
       ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatIecSize(bytes)],
@@ -150,22 +151,22 @@ async function show(context: CliContext, { limit }: { readonly limit?: string },
   const rank = ['failed', 'taken', 'ready', 'resting'];
   const messages = shown.messages.toSorted((left, right) => rank.indexOf(left.state) - rank.indexOf(right.state));
   context.out(formatQueueSummary(shown.queue));
-  const rows = messages.map((message) => rowOf(context, message));
+  const rows = await Promise.all(messages.map((message) => rowOf(context, message)));
   const { columns = null } = context.world.stdout;
-  context.table(['ID', 'STATE', 'MESSAGE', 'TRIES', 'ADDED', 'WHY'], rows, columns);
+  await context.table(['ID', 'STATE', 'MESSAGE', 'TRIES', 'ADDED', 'WHY'], rows, columns);
   return exitCodes.done;
 }
 
 const formatQueueSummary = ({ name, ready, taken, resting, failed, done }: Queue): string =>
   `${name}: ${ready} ready, ${taken} taken, ${resting} resting, ${failed} failed, ${done} done`;
 
-function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
+async function rowOf(context: CliContext, message: QueueMessage): Promise<readonly string[]> {
   const { id, state, taker, tries, triesMax, at, by, reason } = message;
   const where = taker === null ? state : `with ${taker.name}`;
   return [
     String(id),
     where,
-    previewBody(message),
+    await previewBody(message),
     `${tries} of ${triesMax}`,
     `${formatTimeAgo(at, context.world.wall())} by ${by.name}`,
     reason,
@@ -173,9 +174,9 @@ function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
 }
 
 /** The first line of a message, truncated, plus the size if the message is large. */
-function previewBody({ body, bytes }: QueueMessage): string {
-  const line = body.split('\n', 1)[0] ?? '';
-  const short = line.length < body.length || line.length > bodyChars ? `${line.slice(0, bodyChars)}…` : line;
+async function previewBody({ body, bytes }: QueueMessage): Promise<string> {
+  const line = body.replace(/\n.*/s, '…');
+  const short = (await rulerFor([line])).truncate(line, bodyColumns);
   return bytes === undefined ? short : `${short} (${formatIecSize(bytes)})`.trimStart();
 }
 
@@ -189,7 +190,8 @@ async function peek(context: CliContext, _flags: object, name: string): Promise<
     context.note(`No message of “${name}” is ready.`);
     return exitCodes.notFound;
   }
-  if (!context.outJson('QueueMessage', next)) context.outRaw(next.bytes === undefined ? next.body : previewBody(next));
+  if (!context.outJson('QueueMessage', next))
+    context.outRaw(next.bytes === undefined ? next.body : await previewBody(next));
   return exitCodes.done;
 }
 

@@ -50,7 +50,7 @@ async function list(context: CliContext): Promise<number> {
   const frame = await client.topics.list();
   const { topics } = frame.view;
   const now = context.world.wall();
-  context.list('Topics', frame, topics, {
+  await context.list('Topics', frame, topics, {
     headers: ['NAME', 'ORDER', 'KEPT', 'A MINUTE', 'LAST'],
     rows: topics.map(({ name, order, kept, perMinute, lastAt, lastBy }) => [
       ...[name, order, String(kept), String(perMinute), `${formatTimeAgo(lastAt, now)} by ${lastBy.name}`],

@@ -100,7 +100,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.plans.list();
   const { plans } = frame.view;
-  context.list('Plans', frame, plans, {
+  await context.list('Plans', frame, plans, {
     headers: ['ID', 'NAME', 'WHEN', 'NEXT', 'LAST RUN'],
     rows: plans.map((plan) => [
       String(plan.id),
@@ -136,9 +136,9 @@ async function show(context: CliContext, selector: string): Promise<number> {
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],
       ['overlap', plan.overlap ? 'runs may overlap' : 'skipped while the previous run is active'],
     );
-  for (const line of formatFields(english(rows), context.paint)) context.out(line);
+  for (const line of await formatFields(english(rows), context.paint)) context.out(line);
   if (plan.runs.length > 0) context.out('');
-  context.table(
+  await context.table(
     ['DUE', 'STATE', 'JOB', 'REMARK'],
     plan.runs.map((run) => [
       formatLocalTime(run.dueAt),
@@ -151,7 +151,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
   const { failed = [] } = plan.watch ?? {};
   if (failed.length === 0) return exitCodes.done;
   context.out('');
-  context.table(
+  await context.table(
     ['FAILED FILE', 'TASK', 'REASON'],
     failed.map(({ file, job, task, reason }) => [file, `${job}.${task}`, reason]),
   );

@@ -50,7 +50,7 @@ async function save(context: CliContext, flags: SaveFlags, file: string): Promis
   const source = { name: 'save', source: file, encoding: undefined };
   const text =
     file === '-'
-      ? decodeListFile(await readStdinBytes(context, 'save', listBytesMax), source)
+      ? await decodeListFile(await readStdinBytes(context, 'save', listBytesMax), source)
       : await readListFile(resolve(context.world.cwd, file), source);
   const name = flags.as ?? (file === '-' ? 'job' : basename(file, extname(file)));
   const { client } = await context.node();
@@ -68,7 +68,7 @@ async function list(context: CliContext): Promise<number> {
   if (context.outJson('SavedJobs', { items: jobs })) return exitCodes.done;
   if (context.format === 'name') for (const { name } of jobs) context.outRaw(name);
   else {
-    context.table(
+    await context.table(
       ['NAME', 'DOES', 'FIELDS', 'FROM'],
       jobs.map(({ name, about, fields, by }) => [name, about, fields.map(formatField).join(' '), by?.name ?? 'Skein']),
       context.world.stdout.isTTY === true ? (context.world.stdout.columns ?? 80) : null,

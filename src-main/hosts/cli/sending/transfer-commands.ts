@@ -170,7 +170,7 @@ async function list(context: CliContext): Promise<number> {
   const frame = await client.sending.list();
   const incoming = frame.view.parcels.filter((transfer) => transfer.incoming);
   const now = context.world.wall();
-  context.list('Inbox', frame, incoming, {
+  await context.list('Inbox', frame, incoming, {
     headers: ['NUMBER', 'FROM', 'WHAT', 'SIZE', 'WHEN', 'STATE'],
     rows: incoming.map((transfer) => [
       String(transfer.id),

@@ -90,7 +90,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.services.list();
   const { services } = frame.view;
-  context.list('Services', frame, services, {
+  await context.list('Services', frame, services, {
     headers: ['NAME', 'MACHINE', 'SPEAKS', 'RELEASE', 'OPEN', 'DONE', 'FAILED'],
     rows: services.flatMap(rowsOf),
     names: services.map(({ name }) => name),

@@ -49,7 +49,7 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
   if (freed !== null) context.note(`${formatIecSize(freed.freedBytes)} freed.`);
   context.out(`${formatIecSize(kept.bytes)} of at most ${formatIecSize(kept.limitBytes)} in ${kept.folder}`);
   for (const sentence of kept.stays) context.out(sentence);
-  context.table(
+  await context.table(
     ['WORKSPACE', 'SIZE', 'USED'],
     (kept.workspaces ?? []).map(({ name, packages, bytes, inUse, usedAt }) => [
       packages === undefined ? name : `programs: ${formatPackageNames(packages)}`,

@@ -154,7 +154,7 @@ async function invitations(context: CliContext): Promise<number> {
     `${used} of ${machines}`,
     formatTimeSpan(expiresAt - now),
   ]);
-  context.table(['ID', 'ROLE', 'USED', 'ENDS IN'], rows);
+  await context.table(['ID', 'ROLE', 'USED', 'ENDS IN'], rows);
   return exitCodes.done;
 }
 
@@ -181,7 +181,7 @@ async function requests(context: CliContext): Promise<number> {
     swarm === undefined ? `joins as ${role}` : `lets this one into “${swarm}”`,
     words.join(' '),
   ]);
-  context.table(['ID', 'NAME', 'SYSTEM', 'WHAT', 'WORDS'], rows);
+  await context.table(['ID', 'NAME', 'SYSTEM', 'WHAT', 'WORDS'], rows);
   for (const { name, caution, leaves } of waiting)
     for (const warning of [caution, leaves?.notice]) if (warning !== undefined) context.note(`${name}: ${warning}`);
   return exitCodes.done;

@@ -24,7 +24,7 @@ export function parseLoadSpan(input: string | true): LoadSpan {
 }
 
 /** Prints a machine's load history, most recent last. */
-export function showLoad(context: CliContext, { name, state, told: history }: MachineLoad): void {
+export async function showLoad(context: CliContext, { name, state, told: history }: MachineLoad): Promise<void> {
   if (history !== null) {
     const { cores, memoryBytes, tasks, lastAt, stepMs } = history;
     const rows = cores.map((share, at) => {
@@ -33,7 +33,7 @@ export function showLoad(context: CliContext, { name, state, told: history }: Ma
       const bar = '▇'.repeat(Math.round(share * barChars));
       return [from, `${Math.round(share * 100)} %`, bar, formatIecSize(memoryBytes[at] ?? 0), String(tasks[at] ?? 0)];
     });
-    context.table(['FROM', 'PROCESSORS', '', 'MEMORY', 'TASKS'], rows);
+    await context.table(['FROM', 'PROCESSORS', '', 'MEMORY', 'TASKS'], rows);
     if (cores.includes(null)) context.note('— means that the machine was asleep, off or not running Skein.');
   }
   const before = history === null ? '' : ` This data is from ${formatTimeAgo(history.lastAt, context.world.wall())}.`;

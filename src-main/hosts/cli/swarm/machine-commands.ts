@@ -61,7 +61,7 @@ async function show(context: CliContext, machine: string, asked: readonly string
     ...programs.map((each) => [each.program, formatProgramStatus(each)]),
   ];
   const painted = rows.map(([name = '', value = '']) => [context.paint('quiet', name), value]);
-  for (const line of formatFields(painted, context.paint)) context.out(line);
+  for (const line of await formatFields(painted, context.paint)) context.out(line);
   return exitCodes.done;
 }
 
@@ -69,7 +69,7 @@ async function load(context: CliContext, machine: string, span: LoadSpan): Promi
   const { client } = await context.node();
   const id = await resolveMachineId(client, machine);
   const { machines } = await client.peers.loads({ machines: [id], ...span });
-  for (const each of machines) if (!context.outJson('Load', each)) showLoad(context, each);
+  for (const each of machines) if (!context.outJson('Load', each)) await showLoad(context, each);
   return exitCodes.done;
 }
 

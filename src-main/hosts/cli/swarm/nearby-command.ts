@@ -26,7 +26,11 @@ async function nearby(context: CliContext): Promise<number> {
     context.note('No machines found nearby. Start Skein on the other machine: skein daemon start');
   const rows = items.map((machine) => [machine.name, machine.os, machine.swarm ?? '—']);
   const headers = items.length > 0;
-  for (const line of formatTable(['NAME', 'SYSTEM', 'SWARM'], rows, { paint: context.paint, headers, columns: null }))
+  for (const line of await formatTable(['NAME', 'SYSTEM', 'SWARM'], rows, {
+    paint: context.paint,
+    headers,
+    columns: null,
+  }))
     context.out(line);
   const verbs = new Set(items.map((machine) => `skein ${pairingVerb(swarm !== null, machine)} NAME`));
   if (headers) context.note(`Next: ${swarm === null ? 'skein join NAME' : [...verbs].join(', or ')}`);

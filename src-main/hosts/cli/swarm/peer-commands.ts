@@ -86,7 +86,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.peers.list();
   const { peers } = frame.view;
-  context.list('PeerList', frame, peers, {
+  await context.list('PeerList', frame, peers, {
     headers: ['NAME', 'STATE', 'ROLE', 'PART', 'PIN', 'SLOTS', 'LOAD', 'RTT', 'VERSION', 'ACCEPTS', 'ID'],
     rows: peers.map((peer) => peerRow(context, peer)),
     names: peers.map((peer) => peer.name),

@@ -26,7 +26,7 @@ export function addStatusCommand(program: Command, run: ActionFactory): void {
 
 async function once(context: CliContext): Promise<number> {
   const { client } = await context.node();
-  print(context, await client.swarm.overview());
+  await print(context, await client.swarm.overview());
   return exitCodes.done;
 }
 
@@ -35,25 +35,25 @@ async function watch(context: CliContext): Promise<number> {
   let before = '';
   await followUntilInterrupted(context, async (client, signal) => {
     for await (const frame of await client.swarm.watch(undefined, { signal })) {
-      const lines = statusLines(context, frame.view);
+      const lines = await statusLines(context, frame.view);
       const text = lines.join('\n');
       if (text === before && context.format !== 'json') continue;
       before = text;
       if (redraw) context.world.stdout.write('\u001B[H\u001B[2J');
-      print(context, frame);
+      await print(context, frame);
     }
   });
   return exitCodes.interrupted;
 }
 
-function print(context: CliContext, frame: Frame<Overview>): void {
+async function print(context: CliContext, frame: Frame<Overview>): Promise<void> {
   if (outViewJson(context, 'Status', frame, frame.view)) return;
   warnIfStale(context, frame);
-  for (const line of statusLines(context, frame.view)) context.out(line);
+  for (const line of await statusLines(context, frame.view)) context.out(line);
 }
 
 /** Formats the status with one item per line. Unknown values are shown as “—”, never as 0. */
-export function statusLines(context: CliContext, view: Overview): string[] {
+export async function statusLines(context: CliContext, view: Overview): Promise<string[]> {
   const { self, swarm, coordinator, quorum, members, log, tasks, locks, kept } = view;
   const now = context.world.wall();
   const tone = view.state === 'healthy' || view.state === 'alone' ? 'good' : 'warn';
@@ -97,7 +97,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     ['home', kept === null ? self.home : `${self.home}, files kept: ${formatDiskUsage(kept)}`],
   ];
   const painted = rows.map(([name, value]) => [context.paint('quiet', name), value]);
-  const lines = formatFields(painted, context.paint);
+  const lines = await formatFields(painted, context.paint);
   for (const { id, name, os, words, caution, leaves, swarm: offered } of view.requests.slice(0, requestsMax))
     lines.push(
       context.paint(

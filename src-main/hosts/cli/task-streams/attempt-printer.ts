@@ -3,7 +3,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from '../cli-context.ts';
 import { RepeatedOutput } from './repeated-output.ts';
 import { describeMissingOutput, followLog } from './task-output-reader.ts';
-import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { OutputTranscoder } from '../../../windows/output-transcoder.ts';
 
 /** Prints the complete output of a task's attempts, one attempt at a time, with stdout and stderr in parallel. */
 export class AttemptPrinter {
@@ -116,13 +116,13 @@ export class AttemptPrinter {
       })) {
         const fresh = joined === null ? bytes : joined.next(bytes);
         if (fresh === null) return await this.#printAgain(attempt, signal);
-        await writeAndFlush(output, transcoder?.next(fresh, chunk?.codePage) ?? fresh);
+        await writeAndFlush(output, (await transcoder?.next(fresh, chunk?.codePage)) ?? fresh);
         const missing = describeMissingOutput(chunk, stream);
         if (missing === '') continue;
         isComplete = false;
         this.#context.note(missing);
       }
-      if (transcoder !== null) await writeAndFlush(output, transcoder.end());
+      if (transcoder !== null) await writeAndFlush(output, await transcoder.end());
     } catch (error) {
       if (!signal.aborted) this.#context.note(`skein: ${english(this.#context.failureOf(error).message)}`);
       return false;

@@ -41,11 +41,11 @@ async function status(context: CliContext): Promise<number> {
   const frame = await client.consensus.status();
   if (outViewJson(context, 'Consensus', frame, frame.view)) return exitCodes.done;
   warnIfStale(context, frame);
-  for (const line of statusLines(context, frame.view)) context.out(line);
+  for (const line of await statusLines(context, frame.view)) context.out(line);
   return exitCodes.done;
 }
 
-function statusLines(context: CliContext, view: ConsensusView): string[] {
+async function statusLines(context: CliContext, view: ConsensusView): Promise<string[]> {
   const now = context.world.wall();
   const { coordinator, ballot, config, quorum, log, sync } = view;
   const paint = (name: string): string => context.paint('quiet', name);
@@ -77,7 +77,7 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
         : `${formatMillis(sync.p50Ms)} to keep a write, 99 % within ${formatMillis(sync.p99Ms)}, worst ${formatMillis(sync.worstMs)}`,
     ],
   ].map(([name = '', value = '']) => [paint(name), value]);
-  const lines = formatFields(rows, context.paint);
+  const lines = await formatFields(rows, context.paint);
   if (log.singleCopies !== null)
     lines.push(
       context.paint('warn', `1 copy: ${log.singleCopies.count} entries from slot ${log.singleCopies.firstSlot} on`),
@@ -93,7 +93,7 @@ async function members(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.consensus.status();
   const { replicas } = frame.view;
-  context.list('ReplicaList', frame, replicas, {
+  await context.list('ReplicaList', frame, replicas, {
     headers: ['NAME', 'PART', 'REACHED', 'LOG TO', 'BEHIND', 'DISK P50', 'DISK P99', 'RTT', 'RANK', 'PIN', 'SEAT'],
     rows: replicas.map((replica) => replicaRow(context, replica)),
     names: replicas.map((replica) => replica.node.name),
@@ -124,7 +124,7 @@ async function log(context: CliContext, last: string | undefined): Promise<numbe
   const { client } = await context.node();
   const frame = await client.consensus.log({ limit });
   const entries = [...frame.view.entries].reverse();
-  context.list('LogEntryList', frame, entries, {
+  await context.list('LogEntryList', frame, entries, {
     headers: ['SLOT', 'WHEN', 'BY', 'COMMAND', 'ABOUT', 'ANSWER'],
     rows: entries.map((entry) => entryRow(context, entry)),
     names: entries.map((entry) => String(entry.slot)),

@@ -75,7 +75,7 @@ async function recoverSwarm(context: CliContext, flags: RecoverFlags): Promise<n
     return exitCodes.interrupted;
   }
   if (context.outJson('RecoveryPlan', plan)) return exitCodeForPlan(plan);
-  showPlan(context, plan);
+  await showPlan(context, plan);
   const asked = plan.obstacle === null ? plan.orders.find(({ mayConfirm }) => mayConfirm) : undefined;
   if (asked === undefined || !canPrompt(context)) return exitCodeForPlan(plan);
   const question = 'Confirm the recovery so that the swarm continues now?';
@@ -132,7 +132,7 @@ function reportRecovered(context: CliContext, opened: OpenedEpoch): number {
   return exitCodes.done;
 }
 
-function showPlan(context: CliContext, plan: RecoveryPlan): void {
+async function showPlan(context: CliContext, plan: RecoveryPlan): Promise<void> {
   const rows = plan.survivors.map((machine) => [
     machine.node.name,
     String(machine.epoch),
@@ -141,7 +141,7 @@ function showPlan(context: CliContext, plan: RecoveryPlan): void {
     String(machine.votedThrough),
   ]);
   const headers = ['CAN BE REACHED', 'EPOCH', 'CONFIG', 'ENTRIES', 'VOTED THROUGH'];
-  context.table(headers, rows);
+  await context.table(headers, rows);
   for (const order of plan.orders) {
     context.note(`${order.by.name} asks ${formatPurpose(order.abandon)}.`);
     for (const line of order.mayConfirm ? [] : describePendingRecovery(order)) context.note(line);
@@ -236,7 +236,7 @@ async function review(context: CliContext, flags: ReviewFlags): Promise<number> 
   if (context.outJson('RecoveryReview', { items })) return exitCodes.done;
   if (items.length === 0) context.note('Nothing to review.');
   const rows = items.map(({ epoch, by, what }) => [String(epoch), by.name, what]);
-  context.table(['EPOCH', 'FROM', 'WHAT'], rows);
+  await context.table(['EPOCH', 'FROM', 'WHAT'], rows);
   if (flags.done === true) context.note('The reviewed requests were deleted.');
   else if (items.length > 0)
     context.note(

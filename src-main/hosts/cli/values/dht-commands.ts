@@ -110,7 +110,7 @@ async function list(context: CliContext): Promise<number> {
   if (context.outJson('TableRecords', own)) return exitCodes.done;
   if (own.records.length === 0) context.note('This machine has no records. Add one: skein dht put NAME VALUE');
   else
-    printTable(
+    await printTable(
       context,
       ['NAME', 'VALUE', 'PUT'],
       own.records.map((record) => rowOf(context, record)),
@@ -139,7 +139,7 @@ async function closest(context: CliContext, flags: RecordFlags, name: string): P
   if (context.outJson('TablePlace', { ...found, ...trace })) return exitCodes.done;
   printTrace(context, trace);
   context.out(`Key ${found.keyHash}`);
-  printTable(
+  await printTable(
     context,
     ['MACHINE', 'BITS IN COMMON'],
     found.machines.map((machine) => [machine.name, String(machine.commonBits)]),
@@ -158,7 +158,7 @@ async function find(context: CliContext, flags: TraceFlags, input: string): Prom
     context.note('No reachable machine has announced this content.');
     return exitCodes.notFound;
   }
-  printTable(
+  await printTable(
     context,
     ['MACHINE', 'ROUND TRIP'],
     machines.map(({ name, roundTripMs }) => [name, formatTimeSpan(roundTripMs)]),
@@ -172,7 +172,7 @@ async function showRoutingTable(context: CliContext): Promise<number> {
   if (context.outJson('RoutingTable', known)) return exitCodes.done;
   if (known.machines.length === 0) context.note('This machine does not know any others yet.');
   else
-    printTable(
+    await printTable(
       context,
       ['MACHINE', 'BITS IN COMMON'],
       known.machines.map(({ name, commonBits }) => [name, String(commonBits)]),
@@ -180,7 +180,11 @@ async function showRoutingTable(context: CliContext): Promise<number> {
   return exitCodes.done;
 }
 
-function printTable(context: CliContext, headers: readonly string[], rows: readonly (readonly string[])[]): void {
+async function printTable(
+  context: CliContext,
+  headers: readonly string[],
+  rows: readonly (readonly string[])[],
+): Promise<void> {
   const { columns = null } = context.world.stdout;
-  context.table(headers, rows, columns);
+  await context.table(headers, rows, columns);
 }

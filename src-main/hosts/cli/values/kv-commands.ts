@@ -11,6 +11,7 @@ import { readStdin } from '../task-streams/standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../terminal/format.ts';
 import { watchKeys } from './kv-watch-command.ts';
+import { rulerFor } from '../terminal/text-width.ts';
 
 const revisionMax = Number.MAX_SAFE_INTEGER;
 const keysPerPage = 500;
@@ -161,7 +162,8 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
   }
   warnIfLocalRead(context, provenance);
   const now = context.world.wall();
-  context.list('KvList', { provenance }, entries, {
+  const ruler = await rulerFor(entries.map(({ value }) => oneLine(value)));
+  await context.list('KvList', { provenance }, entries, {
     headers: ['KEY', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(flags.keysOnly === true ? [] : ['VALUE'])],
     rows: entries.map((entry) => [
       entry.key,
@@ -169,7 +171,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
       String(entry.version),
       formatTimeAgo(entry.at, now),
       entry.endsWith === null ? entry.by.name : `${entry.endsWith.name} (with its session)`,
-      ...(flags.keysOnly === true ? [] : [oneLine(entry.value)]),
+      ...(flags.keysOnly === true ? [] : [ruler.truncate(oneLine(entry.value), valueColumns)]),
     ]),
     names: entries.map(({ key }) => key),
     empty: 'No such keys. Store a value: skein kv put KEY VALUE',
@@ -233,4 +235,5 @@ function warnIfLocalRead(context: CliContext, { consistency, ageMs, slot }: Prov
   context.note(context.paint('warn', `This machine’s own copy, ${age} #${slot}.`));
 }
 
-const oneLine = (value: string): string => value.replaceAll(/\s+/g, ' ').slice(0, 200);
+const valueColumns = 200;
+const oneLine = (value: string): string => value.replaceAll(/\s+/g, ' ');

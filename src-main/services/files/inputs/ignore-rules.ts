@@ -11,6 +11,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { nullIfOutOfReach, readFailure } from '../../common/file-failure.ts';
 import { nodeStateIn } from './node-state.ts';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import ignore, { type Ignore } from 'ignore';
 import { composed } from '../../../os/composed-names.ts';
 
@@ -247,8 +248,7 @@ export function readIgnoreFile(path: string): readonly string[] {
   try {
     const bytes = readFileSync(toFsPath(path));
     // `>` in Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
-    const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
-    return new TextDecoder(encoding).decode(bytes).split(/\r?\n/);
+    return new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8').decode(bytes).split(/\r?\n/);
   } catch (error) {
     throw new FailureError(readFailure(readableName(path), error), { cause: error });
   }

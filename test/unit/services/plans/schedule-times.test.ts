@@ -58,6 +58,8 @@ describe('schedule expressions', () => {
     ['in 40d', '2027-01-25 13:00'],
     ['2027-03-28 02:30', '2027-03-28 03:00'],
     ['in 2 hours', '2026-12-16 15:00'],
+    ['in 1h30m', '2026-12-16 14:30'],
+    ['in 2 weeks', '2026-12-30 13:00'],
   ])('at %s, once', (text, only) => {
     expect(next('at', text)).toEqual([only]);
   });
@@ -75,6 +77,9 @@ describe('schedule expressions', () => {
     ['at', '2026-12-24'],
     ['at', 'today 7:00'],
     ['at', '0 2 * * *'],
+    ['at', 'in 5'],
+    ['at', 'in 2 months'],
+    ['at', 'in 99999999999 weeks'],
   ] as const)('refuses %s “%s” with examples', (type, text) => {
     expect(english(parseFutureSchedule({ type, text, timeZone: berlin }, at('2026-12-16T12:00Z')))).toMatchObject({
       ok: false,

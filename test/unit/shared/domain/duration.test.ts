@@ -13,6 +13,7 @@ describe('a duration', () => {
     ['1 Hour, 30 Minutes', 5_400_000],
     ['1:30:00', 5_400_000],
     ['2 days', 172_800_000],
+    ['1 week', 604_800_000],
   ])('is parsed from %s', (text, ms) => {
     expect(parseDuration(text, '--timeout')).toBe(ms);
   });

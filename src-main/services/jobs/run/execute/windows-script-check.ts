@@ -5,6 +5,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -70,10 +71,12 @@ function scriptOf(argv: readonly string[]): Script | null {
 const isInTaskFolder = ({ path }: Script): boolean =>
   path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
 
-/** Why the script cannot work, judging by `head`, the start of its file; null if it looks fine. */
-function problemOf({ path, isForShell }: Script, head: string): Text | null {
-  if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head)) return msg('run.utf16Script', { path });
-  if (head.startsWith('\xef\xbb\xbf')) return msg('run.scriptWithBom', { path });
+/** Why the script cannot work, judging by the start of its file; null if it looks fine. */
+function problemOf({ path, isForShell }: Script, start: Buffer): Text | null {
+  const markedAs = getBOMEncoding(start);
+  if (markedAs !== null)
+    return markedAs === 'utf-8' ? msg('run.scriptWithBom', { path }) : msg('run.utf16Script', { path });
+  const head = start.toString('latin1');
   const isBinary = head.includes('\0');
   const firstLineEndsInCrlf = /^[^\n]*\r\n/.test(head);
   if (isBinary || !firstLineEndsInCrlf) return null;
@@ -86,14 +89,14 @@ function problemOf({ path, isForShell }: Script, head: string): Text | null {
   return isBroken ? msg('run.windowsLineEndings', { program: path }) : null;
 }
 
-/** The start of a file, one character per byte; empty if the file cannot be read. */
-async function readHead(path: string): Promise<string> {
+/** The start of a file; empty if the file cannot be read. */
+async function readHead(path: string): Promise<Buffer> {
   await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => null);
-  if (file === null) return '';
+  if (file === null) return Buffer.alloc(0);
   try {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(headBytes), 0, headBytes, 0);
-    return buffer.toString('latin1', 0, bytesRead);
+    return buffer.subarray(0, bytesRead);
   } catch {
-    return '';
+    return Buffer.alloc(0);
   }
 }

@@ -204,7 +204,6 @@ describe('submitting jobs', () => {
     ['with a byte order mark', Buffer.from('\ufeffZoë\r\n\r\n lead\r\nlast')],
     ['in UTF-16', Buffer.from('\ufeffZoë\r\n\r\n lead\r\nlast', 'utf16le')],
     ['in UTF-16 with the other byte order', Buffer.from('\ufeffZoë\r\n\r\n lead\r\nlast', 'utf16le').swap16()],
-    ['in UTF-16 without a mark', Buffer.from('Zoë\n\n lead\nlast\n\n', 'utf16le')],
     ['with the line ends of old Macs', Buffer.from('Zoë\r\r lead\rlast\r')],
   ])('reads a list %s', async (_how, bytes) => {
     const lines = ['Zoë', '', ' lead', 'last'];
@@ -213,6 +212,39 @@ describe('submitting jobs', () => {
     expect(submitted).toMatchObject({ each: { type: 'lines', lines } });
     await cli.skein(['submit', '--each-line', '-', '--', 'echo', '{line}'], bytes);
     expect(submitted).toMatchObject({ each: { type: 'lines', lines } });
+  });
+
+  it.each([
+    ['utf-16le', Buffer.from('Anna\nZoe\n', 'utf16le'), ['Anna', 'Zoe']],
+    ['utf-16le', Buffer.from('Zoë\n日本\n', 'utf16le'), ['Zoë', '日本']],
+    ['utf-16be', Buffer.from('Zoë\n日本\n', 'utf16le').swap16(), ['Zoë', '日本']],
+  ])('rejects %s without a byte order mark, unless --encoding is given', async (encoding, bytes, lines) => {
+    const refused = await cli.skein(['submit', '--each-line', '-', '--', 'echo'], bytes);
+    expect(refused.err).toContain('UTF-16 without a byte order mark');
+    expect(refused.err).toContain('--encoding utf-16le');
+    expect(submitted).toBeNull();
+    await cli.skein(['submit', '--each-line', '-', '--encoding', encoding, '--', 'echo'], bytes);
+    expect(submitted).toMatchObject({ each: { lines } });
+  });
+
+  it.each([
+    ['windows-1252', '809a93', '€š“'],
+    ['cp850', '477281e165', 'Grüße'],
+    ['shift_jis', '93fa967b', '日本'],
+    ['cp850', 'efbbbfc3ab', 'ë'],
+  ])('reads a list with --encoding %s, which a byte order mark overrides: %s', async (encoding, hex, line) => {
+    await cli.skein(['submit', '--each-line', '-', '--encoding', encoding, '--', 'echo'], Buffer.from(hex, 'hex'));
+    expect(submitted).toMatchObject({ each: { lines: [line] } });
+  });
+
+  it.each([
+    ['klingon', '41', '--encoding cannot be “klingon”'],
+    ['shift_jis', '4193', 'is not written in shift_jis'],
+    ['utf-16le', '410042', 'is not written in utf-16le'],
+  ])('rejects --encoding %s for the bytes %s', async (encoding, hex, words) => {
+    const argv = ['submit', '--each-line', '-', '--encoding', encoding, '--', 'echo'];
+    expect((await cli.skein(argv, Buffer.from(hex, 'hex'))).err).toContain(words);
+    expect(submitted).toBeNull();
   });
 
   it('rejects a list in a legacy code page and names the line, unless --encoding is given', async () => {
@@ -226,7 +258,7 @@ describe('submitting jobs', () => {
   });
 
   it.each([
-    [Buffer.from('one\0two\0'), 'is not text: it contains zero bytes'],
+    [Buffer.from('one\0two\0'), 'contains zero bytes'],
     [Buffer.from('x\n'.repeat(1_000_001)), 'has 1000001 lines: a job can have at most 1000000 tasks'],
     [Buffer.from('\r\n\n'), 'has no lines'],
   ])('rejects an invalid list', async (bytes, words) => {

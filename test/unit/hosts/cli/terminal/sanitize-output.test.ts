@@ -143,13 +143,13 @@ describe('text from other machines', () => {
   });
 });
 
-it("preserves Skein's own colours and the column alignment", () => {
+it("preserves Skein's own colours and the column alignment", async () => {
   const rows = [
     ['a\nb', 'x\u001B]0;title\u0007y'],
     [coloured('good', 'fine'), 'grün 🦆'],
     [coloured('bad', 'no\u001B[0m'), '\u001B[32mgood'],
   ];
-  const lines = formatTable(['', ''], rows, { paint: plain, headers: false, columns: null });
+  const lines = await formatTable(['', ''], rows, { paint: plain, headers: false, columns: null });
   expect(lines.map(sanitizeForTerminal)).toEqual([
     'a␊b     x␛]0;title␇y',
     '\u001B[32mfine\u001B[0m    grün 🦆',

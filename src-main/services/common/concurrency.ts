@@ -25,7 +25,10 @@ export class ConcurrencyLimiter {
   }
 }
 
-/** A separate concurrency limit per key, so that one busy key does not delay the others. */
+/**
+ * A separate concurrency limit per key, so that one busy key does not delay the others. Work never starts synchronously,
+ * so a caller may be in the middle of changing the state that the work reads.
+ */
 export class KeyedLimiter {
   readonly #limit: number;
   readonly #limiters = new Map<string, { readonly gate: ConcurrencyLimiter; uses: number }>();
@@ -39,7 +42,7 @@ export class KeyedLimiter {
     this.#limiters.set(key, mine);
     mine.uses++;
     try {
-      return await mine.gate.run(work);
+      return await mine.gate.run(() => Promise.resolve().then(work));
     } finally {
       mine.uses--;
       if (mine.uses === 0) this.#limiters.delete(key);
@@ -48,18 +51,9 @@ export class KeyedLimiter {
 }
 
 /** Serialises operations that have the same key. */
-export class KeyedMutex {
-  readonly #last = new Map<string, Promise<unknown>>();
-
-  async run<Value>(key: string, work: () => Promise<Value>): Promise<Value> {
-    const before = this.#last.get(key) ?? Promise.resolve();
-    const mine = before.then(work, work);
-    this.#last.set(key, mine);
-    try {
-      return await mine;
-    } finally {
-      if (this.#last.get(key) === mine) this.#last.delete(key);
-    }
+export class KeyedMutex extends KeyedLimiter {
+  constructor() {
+    super(1);
   }
 
   /** Holds the mutexes of all `keys` at once. They are acquired in sorted order to avoid deadlock. */

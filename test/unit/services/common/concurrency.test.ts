@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ConcurrencyLimiter } from '../../../../src-main/services/common/concurrency.ts';
+import { ConcurrencyLimiter, KeyedMutex } from '../../../../src-main/services/common/concurrency.ts';
 import { noResources, type TaskResources } from '../../../../src-main/core/tasks/task-resources.ts';
 import { ResourceLimiter } from '../../../../src-main/services/jobs/run/resources/resource-limiter.ts';
 import { settled } from '../fakes.ts';
@@ -34,6 +34,27 @@ describe('a concurrency limiter', () => {
     }
     await Promise.all(all);
     expect(log.at(-1)).toBe('d');
+  });
+});
+
+describe('a keyed mutex', () => {
+  it('runs the work of one key in order and never synchronously, without delaying other keys', async () => {
+    const mutex = new KeyedMutex();
+    const first = Promise.withResolvers<void>();
+    const started: string[] = [];
+    const start = (name: string) => async (): Promise<void> => {
+      started.push(name);
+      if (name === 'first') await first.promise;
+    };
+    const failing = mutex.run('a', start('first'));
+    const others = [mutex.runAll(['c', 'a'], start('second')), mutex.run('b', start('other'))];
+    expect(started).toEqual([]);
+    await settled();
+    expect(started).toEqual(['first', 'other']);
+    first.reject(new Error('failed'));
+    await expect(failing).rejects.toThrow('failed');
+    await Promise.all(others);
+    expect(started).toEqual(['first', 'other', 'second']);
   });
 });
 

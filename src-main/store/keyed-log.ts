@@ -1,9 +1,9 @@
 import type * as z from 'zod/mini';
 import { parseJson } from '../../shared/domain/json.ts';
+import { needsCompaction } from './compaction.ts';
 import type { LineLog } from './line-log.ts';
 
-/** The file is compacted when it has grown to twice its compacted size plus this. */
-const slackBytes = 64 * 1_024;
+const compactionSlackBytes = 64 * 1_024;
 const batchSize = 512;
 const tab = 9;
 /** Marks where the file ended after its last compaction. */
@@ -54,7 +54,7 @@ export class KeyedLog {
   }
 
   get needsCompaction(): boolean {
-    return this.#bytes > 2 * this.#compactedBytes + slackBytes;
+    return needsCompaction(this.#bytes, this.#compactedBytes, compactionSlackBytes);
   }
 
   has(key: string): boolean {

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseJson } from '../../../shared/domain/json.ts';
 import { heldDhtRecordLine, lineLogs } from '../../formats/records.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { Compactor } from '../../store/compaction.ts';
 import { LineLog } from '../../store/line-log.ts';
 import { decodeDhtRecord } from './dht-record-format.ts';
 import type { DhtRecordStore, StoredDhtRecord } from './dht-record-store.ts';
@@ -12,8 +13,7 @@ export const renewalLagMsMax = 6 * 3_600_000;
 const renewalRoundMs = 60_000;
 /** kad-dht's sender gives up after 400 ms or more, so a slow disk must not hold up the answer for longer. */
 const syncWaitMs = 250;
-/** The file is compacted when it has twice as many lines as records, plus this. */
-const slackLines = 256;
+const compactionSlackLines = 256;
 
 const keyOf = ({ owner, name }: StoredDhtRecord): string => `${owner}/${name}`;
 const lineOf = ({ renewedAt, bytes }: StoredDhtRecord): string =>
@@ -29,7 +29,11 @@ export class DhtRecordFile {
   readonly #logger: Logger;
   /** The time of renewal that the file has for each record. */
   readonly #savedTimes = new Map<string, number>();
-  #lines = 0;
+  readonly #compactor = new Compactor({
+    slack: compactionSlackLines,
+    liveSize: () => this.#savedTimes.size,
+    rewrite: () => this.#rewrite(),
+  });
   #unwritten: StoredDhtRecord[] = [];
   #isBehind = false;
   #writing: Promise<void> = Promise.resolve();
@@ -52,7 +56,7 @@ export class DhtRecordFile {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
     await this.#enqueue(async () => {
-      if (this.#isBehind) await this.#rewrite();
+      if (this.#isBehind) await this.#compactor.compact();
       await this.#log.close();
     });
   }
@@ -66,11 +70,11 @@ export class DhtRecordFile {
       const bytes = Buffer.from(signed);
       const decoded = decodeDhtRecord(bytes);
       if (decoded !== null) this.#store.adopt({ ...decoded.record, bytes, renewedAt });
-      this.#lines += 1;
+      this.#compactor.count(1);
     }
     this.#noteSaved(this.#all());
     // Values that were replaced or removed, or have expired, do not stay on disk.
-    if (this.#lines > this.#savedTimes.size) await this.#rewrite();
+    if (this.#compactor.size > this.#savedTimes.size) await this.#compactor.compact();
   }
 
   async #onStored(record: StoredDhtRecord, isRenewal: boolean): Promise<void> {
@@ -82,24 +86,23 @@ export class DhtRecordFile {
     if (record.renewedAt - (this.#savedTimes.get(keyOf(record)) ?? -Infinity) <= renewalLagMsMax) return;
     this.#timer ??= setTimeout(() => {
       this.#timer = null;
-      void this.#enqueue(() => this.#rewrite());
+      void this.#enqueue(() => this.#compactor.compact());
     }, renewalRoundMs).unref();
   }
 
   async #append(): Promise<void> {
     const records = this.#unwritten.splice(0);
     if (records.length === 0) return;
-    await this.#log.append(records.map(lineOf).join('\n'), true);
-    this.#lines += records.length;
-    this.#noteSaved(records);
-    if (this.#lines > 2 * this.#savedTimes.size + slackLines) await this.#rewrite();
+    await this.#compactor.write(records.length, async () => {
+      await this.#log.append(records.map(lineOf).join('\n'), true);
+      this.#noteSaved(records);
+    });
   }
 
   async #rewrite(): Promise<void> {
     const records = this.#all();
     this.#isBehind = false;
     await this.#log.replace(records.map((record) => `${lineOf(record)}\n`).join(''));
-    this.#lines = records.length;
     this.#savedTimes.clear();
     this.#noteSaved(records);
   }

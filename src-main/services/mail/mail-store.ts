@@ -3,9 +3,9 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { needsCompaction } from '../../store/compaction.ts';
 import { MailState, type MailRecord } from './mail-state.ts';
 
-/** The journal is compacted once it has grown to twice its compacted size plus this much. */
 const compactionSlackBytes = 8 * 1_024 * 1_024;
 /** Interval between tries to reopen a journal that could not be read or written. */
 const reopenMs = 5_000;
@@ -126,7 +126,7 @@ export class MailStore {
   }
 
   #compactIfNeeded(journal: Journal): void {
-    if (this.#isCompacting || journal.bytes < 2 * this.#compactedBytes + compactionSlackBytes) return;
+    if (this.#isCompacting || !needsCompaction(journal.bytes, this.#compactedBytes, compactionSlackBytes)) return;
     this.#isCompacting = true;
     const records = this.#state.records();
     function* head(): Generator<Uint8Array> {

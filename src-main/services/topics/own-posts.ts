@@ -4,6 +4,7 @@ import type { PostSource, TopicPost } from '../../core/topics/topic-order-buffer
 import type { Instant } from '../../core/machine/time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { Compactor } from '../../store/compaction.ts';
 import type { LineLog } from '../../store/line-log.ts';
 import { decodePosts, encodePost, type AddressedPost } from './post-codec.ts';
 import { charsMax, itemsMax, rememberedTopicsMax, topicsMax } from './topic-history.ts';
@@ -17,8 +18,7 @@ const retry = { firstMs: 1_000, longestMs: 60_000 };
 const runsMax = 32;
 /** The limits per topic alone would allow gigabytes. This leaves room for the largest message in each of the remembered topics. */
 const totalBytesMax = 256 * 1_024 * 1_024;
-/** The file is rewritten when it has grown to twice the size of the retained posts plus this. */
-const slackBytes = 4 * 1_024 * 1_024;
+const compactionSlackBytes = 4 * 1_024 * 1_024;
 const linesPerWrite = 512;
 
 /** Consecutive posts that share a signature. Each message is one line of the file. */
@@ -57,8 +57,13 @@ export class OwnPosts {
   /** The latest topics, in the same order. The others keep only the last message of each run. */
   readonly #recent = new Set<string>();
   #retainedBytes = 0;
-  /** Null unless the file is known to be intact. The next write then replaces it, which also syncs its folder. */
-  #fileBytes: number | null = null;
+  readonly #compactor = new Compactor({
+    slack: compactionSlackBytes,
+    liveSize: () => this.#retainedBytes,
+    rewrite: () => this.#options.log.replace(textOf(this.#messages())),
+  });
+  /** Unless the file is known to be intact, the next write replaces it, which also syncs its folder. */
+  #isIntact = false;
   #unwritten: string[] = [];
   /** When the oldest post that waits for a write was added. */
   #unwrittenSince: Instant | null = null;
@@ -83,12 +88,13 @@ export class OwnPosts {
     let hasVerified = false;
     const postsOf = new WeakMap<AddressedPost, readonly AddressedPost[]>();
     try {
-      for await (const { at, line } of log.lines()) {
+      for await (const { line } of log.lines()) {
         // One signature shows that the file belongs to this swarm. Checking all would delay the start.
         const posts = decodePosts(swarm, line, hasVerified ? self : undefined);
         if (posts[0]?.post.sender !== self) continue;
         hasVerified = true;
-        this.#fileBytes = at + line.length;
+        this.#isIntact = true;
+        this.#compactor.count(line.length);
         postsOf.set(posts[0], posts);
         this.#retain(posts, line.length);
       }
@@ -117,7 +123,7 @@ export class OwnPosts {
   /** Adds the posts of one message, and writes it soon. */
   add(posts: readonly AddressedPost[], encoded: Buffer): void {
     this.#retain(posts, encoded.length);
-    if (this.#fileBytes !== null) this.#unwritten.push(encoded.toString());
+    if (this.#isIntact) this.#unwritten.push(encoded.toString());
     const now = this.#options.clock.now();
     this.#unwrittenSince ??= now;
     const waitMs = this.#lastWriteAt + collectMs - now;
@@ -158,27 +164,22 @@ export class OwnPosts {
   async #write(): Promise<void> {
     const { log, logger, clock } = this.#options;
     this.#lastWriteAt = clock.now();
-    const lines = this.#unwritten.splice(0);
-    const bytesBefore = this.#fileBytes;
+    const text = this.#unwritten.splice(0).join('\n');
+    const wasIntact = this.#isIntact;
+    this.#isIntact = true;
     this.#writingSince = this.#unwrittenSince;
     this.#unwrittenSince = null;
     this.#nextWrite = null;
     this.#clearTimer();
     try {
-      if (bytesBefore === null || bytesBefore > 2 * this.#retainedBytes + slackBytes) {
-        this.#fileBytes = this.#retainedBytes;
-        await log.replace(textOf(this.#messages()));
-      } else {
-        const text = lines.join('\n');
-        this.#fileBytes = bytesBefore + Buffer.byteLength(text);
-        await log.append(text, true);
-      }
+      if (wasIntact) await this.#compactor.write(Buffer.byteLength(text), () => log.append(text, true));
+      else await this.#compactor.compact();
       this.#failures = 0;
       this.#isSlow = clock.now() - this.#lastWriteAt >= windowMs / 2;
     } catch (cause) {
       this.#failures += 1;
       if (this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
-      this.#fileBytes = null;
+      this.#isIntact = false;
       this.#unwritten = [];
       this.#unwrittenSince = this.#writingSince;
       this.#clearTimer();

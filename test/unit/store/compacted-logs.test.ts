@@ -67,7 +67,11 @@ it('the ledger', async () => {
 it('the hashes of inputs', async () => {
   const log = new MemoryLog();
   const cache = new FileHashCache(() => Promise.resolve(new Set()));
-  cache.log = { lines: () => log.lines(), append: (line) => log.append(line, true), replace: (all) => log.replace(all) };
+  cache.log = {
+    lines: () => log.lines(),
+    append: (line) => log.append(line, true),
+    replace: (all) => log.replace(all),
+  };
   const written = await history(8, async (inode) => {
     const stamp = { device: 1, inode, bytes: 1, modifiedMs: 0, changedMs: 0 };
     const stored = { hash: contentHash('a'.repeat(64)), at: 0, bytes: 1 };

@@ -3,6 +3,7 @@ import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { formatHashedFiles, type HashedFile, type HashLog, parseHashedFiles } from './hashed-files.ts';
 import type { BlobPin, ContentStore, FileToStore, StoredFile } from '../../../ports/content-store.ts';
+import { Compactor } from '../../../store/compaction.ts';
 import { timestampResolutionMs } from './change-marks.ts';
 
 /** The size of the cache; the files read longest ago are evicted first. */
@@ -20,7 +21,11 @@ export class FileHashCache {
   #files = new Map<string, HashedFile>();
   readonly #missing: ContentStore['missing'];
   #loaded: Promise<void> | undefined;
-  #loggedFiles = 0;
+  readonly #compactor = new Compactor({
+    slack: filesPerLine,
+    liveSize: () => this.#files.size,
+    rewrite: () => this.#rewrite(),
+  });
   #writing: Promise<unknown> = Promise.resolve();
 
   constructor(missing: ContentStore['missing']) {
@@ -77,14 +82,14 @@ export class FileHashCache {
   async #write(added: readonly HashedFile[]): Promise<void> {
     if (this.log === undefined) return;
     await this.#load();
-    this.#loggedFiles += added.length;
-    if (this.#loggedFiles <= 2 * this.#files.size + filesPerLine) {
-      for (const batch of inBatches(added, filesPerLine)) await this.log.append(formatHashedFiles(batch), false);
-      return;
-    }
-    this.#loggedFiles = this.#files.size;
+    await this.#compactor.write(added.length, async () => {
+      for (const batch of inBatches(added, filesPerLine)) await this.log?.append(formatHashedFiles(batch), false);
+    });
+  }
+
+  async #rewrite(): Promise<void> {
     const lines = [...inBatches([...this.#files.values()], filesPerLine)].map(formatHashedFiles);
-    await this.log.replace(`${lines.join('\n')}\n`);
+    await this.log?.replace(`${lines.join('\n')}\n`);
   }
 
   #load(): Promise<void> {
@@ -96,7 +101,7 @@ export class FileHashCache {
     for await (const { line } of this.log?.lines() ?? [])
       for (const file of parseHashedFiles(line.toString())) {
         files.set(file.absolute, file);
-        this.#loggedFiles++;
+        this.#compactor.count(1);
       }
     for (const [path, file] of this.#files) files.set(path, file);
     evictOldest(files, filesMax);

@@ -1,9 +1,9 @@
 import { parseJson } from '../../../../shared/domain/json.ts';
 import { type FollowedFile, type FollowedLine, followedLineSchema } from '../../../formats/followed-files.ts';
+import { Compactor } from '../../../store/compaction.ts';
 import type { LineLog } from '../../../store/line-log.ts';
 
-/** The log is compacted once it has this many lines more than twice the number of files. */
-const spareLines = 1_000;
+const compactionSlackLines = 1_000;
 
 /**
  * The state of `FollowedFiles` for one project: a map in memory, backed by an append-only log in which a later line
@@ -16,7 +16,11 @@ export class FollowedLog {
   /** A workspace that has seen only lower serials than this must be emptied. Undefined in a log that is still new. */
   emptiedAt: number | undefined;
   readonly #log: LineLog;
-  #lineCount = 0;
+  readonly #compactor = new Compactor({
+    slack: compactionSlackLines,
+    liveSize: () => this.files.size,
+    rewrite: () => this.#rewrite(),
+  });
 
   private constructor(log: LineLog) {
     this.#log = log;
@@ -26,7 +30,9 @@ export class FollowedLog {
     const followed = new FollowedLog(log);
     for await (const { line } of log.lines()) {
       const { data } = followedLineSchema.safeParse(parseJson(line.toString()));
-      if (data !== undefined) followed.#apply(data);
+      if (data === undefined) continue;
+      followed.#apply(data);
+      followed.#compactor.count(1);
     }
     return followed;
   }
@@ -35,19 +41,16 @@ export class FollowedLog {
   async add(lines: readonly FollowedLine[], { sync = false } = {}): Promise<void> {
     if (lines.length === 0) return;
     for (const line of lines) this.#apply(line);
-    if (this.#lineCount <= 2 * this.files.size + spareLines) {
-      await this.#log.append(formatLines(lines), sync);
-      return;
-    }
+    await this.#compactor.write(lines.length, () => this.#log.append(formatLines(lines), sync));
+  }
 
-    this.#lineCount = this.files.size;
+  async #rewrite(): Promise<void> {
     const { emptiedAt } = this;
     const header: FollowedLine[] = emptiedAt === undefined ? [] : [{ emptiedAt }];
     await this.#log.replace(`${formatLines([...header, ...this.files.values()])}\n`);
   }
 
   #apply(line: FollowedLine): void {
-    this.#lineCount++;
     if ('emptiedAt' in line) {
       this.emptiedAt = line.emptiedAt;
       this.serial = Math.max(this.serial, line.emptiedAt);

@@ -10,8 +10,8 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { LogCopy, type LogEntry, type LogSnapshot, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { Journal, OpenedJournal } from '../../../ports/journal.ts';
 import { encodeLogEntry, decodeLogEntry } from '../../../runtime/entry-codec.ts';
+import { needsCompaction } from '../../../store/compaction.ts';
 
-/** The journal is compacted when it has grown to twice its compacted size plus this. */
 const compactionSlackBytes = 8 * 1_024 * 1_024;
 /**
  * Each job and each incremental snapshot in the journal costs a pass over all listed jobs at the next start. So the journal is
@@ -106,7 +106,7 @@ export class JobLogStorage {
 
       if (head !== null) this.#compactedBytes = journal.bytes;
       const isSlowToReplay = this.#replayedJobs >= replayedJobsMax && journal.bytes >= growthMin * this.#compactedBytes;
-      const isTooLarge = journal.bytes >= 2 * this.#compactedBytes + compactionSlackBytes;
+      const isTooLarge = needsCompaction(journal.bytes, this.#compactedBytes, compactionSlackBytes);
       if (isSlowToReplay || isTooLarge) {
         this.#needsSnapshot = true;
         this.#compactedBytes = journal.bytes;

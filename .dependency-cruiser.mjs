@@ -7,6 +7,7 @@ const domain = ['^shared/domain/', '^shared/assert\\.ts$', ...nodeMessages];
 const contract = ['^shared/contract/'];
 const language = ['^shared/language/'];
 const windows = ['^src-main/windows/'];
+const framing = ['^src-main/wire/(length-prefix|chunk-reader)\\.ts$'];
 const npm = (...names) => `(^|/)node_modules/(${names.join('|')})(/|$)`;
 const libp2pFamily = npm(
   'libp2p',
@@ -66,9 +67,12 @@ const modules = {
   ],
   'adapters-libp2p': [
     '^src-main/adapters/libp2p/',
-    [...domain, '^src-main/(ports|core/machine|store|formats|swarm)/', libp2pFamily],
+    [...domain, ...framing, '^src-main/(ports|core/machine|store|formats|swarm)/', libp2pFamily],
   ],
-  'adapters-disk': ['^src-main/adapters/disk/', [...domain, ...windows, '^src-main/(ports|core/machine|os)/']],
+  'adapters-disk': [
+    '^src-main/adapters/disk/',
+    [...domain, ...windows, '^src-main/(ports|core/machine|os)/', '^src-main/store/compaction\\.ts$'],
+  ],
   'adapters-process': [
     '^src-main/adapters/process/',
     [...domain, ...windows, '^src-main/(ports|core/machine|os)/', npm('node-pty')],
@@ -82,6 +86,7 @@ const modules = {
     [
       ...domain,
       ...contract,
+      ...framing,
       '^src-main/(runtime|ports|store|formats|swarm|core)/',
       '^src-main/windows/(cmd-quoting|code-page)\\.ts$',
       '^src-main/(api/service-interfaces\\.ts$|os/)',
@@ -95,7 +100,7 @@ const modules = {
   ],
   os: ['^src-main/os/', [...domain, ...contract, npm('@exodus/bytes', 'iconv-lite')]],
   windows: ['^src-main/windows/', [...domain, npm('iconv-lite')]],
-  'hosts-shared': ['^src-main/hosts/[a-z-]+\\.ts$', [...domain, ...windows, '^src-main/os/']],
+  'hosts-shared': ['^src-main/hosts/[a-z-]+\\.ts$', [...domain, ...windows, ...framing, '^src-main/os/']],
   'hosts-node': [
     '^src-main/hosts/node/',
     [

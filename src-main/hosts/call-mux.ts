@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { Deframer, lengthBytes, lengthPrefix } from '../wire/length-prefix.ts';
 
 /**
  * The HTTP upgrade protocol of a multiplexed connection, which carries many service calls at once as frames. One such
@@ -33,10 +34,9 @@ const frameBytesMax = partBytesMax + 2 * headBytesMax;
 /** The limit on concurrent calls per connection. */
 export const callsPerMuxMax = 1_024;
 
-/** Each frame's prefix, big-endian: the length of the rest, the call id and the frame kind. */
-const lengthBytes = 4;
+/** A frame starts with the call id, big-endian, and the frame kind. */
 const callBytes = 4;
-const prefixBytes = lengthBytes + callBytes + 1;
+const addressBytes = callBytes + 1;
 
 /** Flush after this many frames, so that the receiver can work on them while more are produced. */
 const framesPerWriteMax = 32;
@@ -49,20 +49,22 @@ type FrameHandler = (call: number, kind: MuxFrameKind, payload: Buffer) => void;
  */
 export class CallMux {
   readonly #socket: Duplex;
-  readonly #onFrame: FrameHandler;
   #outgoing: Uint8Array[] = [];
   #frames = 0;
-  #remainder: Buffer = Buffer.alloc(0);
 
   /** `head` holds the bytes that arrived right after the upgrade. */
   constructor(socket: Duplex, head: Buffer, onFrame: FrameHandler) {
     this.#socket = socket;
-    this.#onFrame = onFrame;
     // Errors are reported through `onClose`.
     socket.on('error', () => undefined);
     socket.on('end', () => socket.destroy());
     if (head.length > 0) socket.unshift(head);
-    socket.on('data', (bytes: Buffer) => this.#receive(bytes));
+    const deframer = new Deframer({ bytesMin: addressBytes, bytesMax: frameBytesMax }, (frame) =>
+      onFrame(frame.readUInt32BE(), frame.readUInt8(callBytes) as MuxFrameKind, frame.subarray(addressBytes)),
+    );
+    socket.on('data', (bytes: Buffer) => {
+      if (!deframer.push(bytes)) this.close();
+    });
   }
 
   get isOpen(): boolean {
@@ -85,19 +87,16 @@ export class CallMux {
 
   /** Grants flow-control credit for this many more bytes of a response. */
   grant(call: number, bytes: number): void {
-    const payload = Buffer.allocUnsafe(lengthBytes);
-    payload.writeUInt32BE(bytes);
-    this.send(call, muxFrameKinds.more, payload);
+    this.send(call, muxFrameKinds.more, lengthPrefix(bytes));
   }
 
   send(call: number, kind: MuxFrameKind, ...payload: readonly Uint8Array[]): void {
-    const prefix = Buffer.allocUnsafe(prefixBytes);
-    const length = payload.reduce((sum, part) => sum + part.length, prefixBytes - lengthBytes);
-    prefix.writeUInt32BE(length, 0);
-    prefix.writeUInt32BE(call, lengthBytes);
-    prefix.writeUInt8(kind, lengthBytes + callBytes);
+    const address = Buffer.allocUnsafe(addressBytes);
+    address.writeUInt32BE(call);
+    address.writeUInt8(kind, callBytes);
+    const length = payload.reduce((sum, part) => sum + part.length, addressBytes);
     if (this.#frames === 0) setImmediate(() => this.#flush());
-    this.#outgoing.push(prefix, ...payload);
+    this.#outgoing.push(lengthPrefix(length), address, ...payload);
     if (++this.#frames === framesPerWriteMax) this.#flush();
   }
 
@@ -107,21 +106,6 @@ export class CallMux {
     this.#outgoing = [];
     this.#frames = 0;
     if (this.isOpen) this.#socket.write(bytes);
-  }
-
-  #receive(arrived: Buffer): void {
-    const bytes = this.#remainder.length === 0 ? arrived : Buffer.concat([this.#remainder, arrived]);
-    let at = 0;
-    while (bytes.length - at >= prefixBytes) {
-      const length = bytes.readUInt32BE(at);
-      if (length < prefixBytes - lengthBytes || length > frameBytesMax) return this.close();
-      const end = at + lengthBytes + length;
-      if (end > bytes.length) break;
-      const kind = bytes.readUInt8(at + lengthBytes + callBytes) as MuxFrameKind;
-      this.#onFrame(bytes.readUInt32BE(at + lengthBytes), kind, bytes.subarray(at + prefixBytes, end));
-      at = end;
-    }
-    this.#remainder = bytes.subarray(at);
   }
 }
 

@@ -10,7 +10,7 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 import { openIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import type { RequestType } from '../../src-main/formats/request-type.ts';
 import { requests } from '../../src-main/formats/requests.ts';
-import { frame } from '../../src-main/services/common/exchange.ts';
+import { frame } from '../../src-main/wire/length-prefix.ts';
 import { openMembership } from '../../src-main/swarm/membership-file.ts';
 import { fuzzedMessages } from '../properties/schema-values.ts';
 import fc from '../seeded-check.ts';

@@ -1,7 +1,7 @@
 import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
-import { Deframer, frameHeader } from './deframer.ts';
+import { Deframer, lengthBytes, lengthPrefix } from '../../wire/length-prefix.ts';
 import { frameBatchBytes, frameQueueBytesMax } from './limits.ts';
 import { batchWindowUpdates } from './window-updates.ts';
 
@@ -34,7 +34,7 @@ export class FrameLink {
     this.#stream = stream;
     this.#events = events;
     batchWindowUpdates(stream);
-    const deframer = new Deframer(frameBytesMax, events.onFrame);
+    const deframer = new Deframer({ bytesMin: 1, bytesMax: frameBytesMax }, events.onFrame);
     stream.addEventListener('message', (event: StreamMessageEvent) => {
       if (this.#closed) return;
       if (!deframer.push(event.data.subarray())) this.close('broken frame');
@@ -54,7 +54,7 @@ export class FrameLink {
 
   /** Returns false if the frame was dropped because the link is closed or the peer is too slow. */
   send(frame: Uint8Array): boolean {
-    if (this.#closed || this.#queuedBytes + frame.length + 4 > frameQueueBytesMax) return false;
+    if (this.#closed || this.#queuedBytes + frame.length + lengthBytes > frameQueueBytesMax) return false;
     this.#enqueue(frame);
     this.#schedule();
     return true;
@@ -82,8 +82,8 @@ export class FrameLink {
   }
 
   #enqueue(frame: Uint8Array): void {
-    this.#queue.push(frameHeader(frame.length), frame);
-    this.#queuedBytes += frame.length + 4;
+    this.#queue.push(lengthPrefix(frame.length), frame);
+    this.#queuedBytes += frame.length + lengthBytes;
     this.sentAt = performance.now();
   }
 

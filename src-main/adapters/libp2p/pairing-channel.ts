@@ -4,8 +4,9 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { decodePairing, encodePairing } from '../../swarm/pairing-protocol.ts';
 import type { PairingMessage } from '../../swarm/pairing-protocol.ts';
+import { ChunkReader } from '../../wire/chunk-reader.ts';
+import { frame, readFrame } from '../../wire/length-prefix.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import { frameHeader } from './deframer.ts';
 import { olderPairingProtocol } from './pairing-node.ts';
 
 /** Length-prefixed pairing messages over one stream. Every wait and every length is bounded. */
@@ -14,19 +15,21 @@ export class PairingChannel {
   /** Whether the inviter first commits to its nonce. False with the older protocol, in which it sends the nonce at once. */
   readonly commits: boolean;
   readonly #stream: Libp2pByteStream;
-  readonly #chunks: AsyncIterator<Uint8Array>;
-  #bytes: Buffer = Buffer.alloc(0);
+  readonly #reader: ChunkReader;
 
   constructor(peer: NodeId, stream: Stream) {
     this.peer = peer;
     this.commits = stream.protocol !== olderPairingProtocol;
     this.#stream = new Libp2pByteStream(peer, stream);
-    this.#chunks = this.#stream.chunks[Symbol.asyncIterator]();
+    const chunks = this.#stream.chunks[Symbol.asyncIterator]();
+    this.#reader = new ChunkReader(
+      () => chunks.next(),
+      () => this.#malformed(),
+    );
   }
 
   async send(message: PairingMessage): Promise<void> {
-    const bytes = encodePairing(message);
-    await this.#stream.write(Buffer.concat([frameHeader(bytes.length), bytes]));
+    await this.#stream.write(frame(encodePairing(message)));
   }
 
   /**
@@ -38,9 +41,8 @@ export class PairingChannel {
       this.close('the other side took too long');
     }, options.timeoutMs);
     try {
-      const length = (await this.#take(4)).readUInt32BE(0);
-      if (length > options.bytesMax) throw this.#malformed();
-      const message = decodePairing(await this.#take(length));
+      const payload = await readFrame(this.#reader, options.bytesMax);
+      const message = payload === null ? null : decodePairing(payload);
       if (message === null) throw this.#malformed();
       return message;
     } finally {
@@ -51,7 +53,7 @@ export class PairingChannel {
   /** Discards input and resolves when the peer closes the stream. Used while waiting for the user's decision. */
   async waitForClose(): Promise<void> {
     try {
-      for (let next = await this.#chunks.next(); next.done !== true; next = await this.#chunks.next()) void next.value;
+      while (await this.#reader.hasMore()) this.#reader.takeBuffered();
     } catch (cause) {
       // A broken stream counts as closed.
       if (!(cause instanceof FailureError)) throw cause;
@@ -64,17 +66,6 @@ export class PairingChannel {
 
   close(reason: string): void {
     this.#stream.abort(reason);
-  }
-
-  async #take(count: number): Promise<Buffer> {
-    while (this.#bytes.length < count) {
-      const next = await this.#chunks.next();
-      if (next.done === true) throw this.#malformed();
-      this.#bytes = Buffer.concat([this.#bytes, next.value]);
-    }
-    const taken = this.#bytes.subarray(0, count);
-    this.#bytes = this.#bytes.subarray(count);
-    return taken;
   }
 
   #malformed(): FailureError {

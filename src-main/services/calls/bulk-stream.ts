@@ -1,8 +1,8 @@
 import type { BulkConnection } from '../../ports/bulk-connections.ts';
 import type { ByteStream } from '../../ports/streams.ts';
+import { lengthPrefix, readFrame } from '../../wire/length-prefix.ts';
 import { malformed } from '../common/exchange.ts';
 
-const headBytes = 4;
 const frameBytesMax = 1_024 * 1_024;
 
 /**
@@ -11,9 +11,7 @@ const frameBytesMax = 1_024 * 1_024;
  */
 export function streamOverBulkConnection(connection: BulkConnection): ByteStream {
   const writeFrame = async (bytes: Uint8Array): Promise<void> => {
-    const head = Buffer.alloc(headBytes);
-    head.writeUInt32BE(bytes.length);
-    await Promise.all([connection.write(head), connection.write(bytes)]);
+    await Promise.all([connection.write(lengthPrefix(bytes.length)), connection.write(bytes)]);
   };
   return {
     peer: connection.peer,
@@ -22,20 +20,19 @@ export function streamOverBulkConnection(connection: BulkConnection): ByteStream
     },
     chunks: {
       async *[Symbol.asyncIterator]() {
-        const head = Buffer.alloc(headBytes);
         // Alternate between two buffers, since allocating per chunk is too costly: one is filled while the previous one
         // is still in use.
         let buffer = Buffer.alloc(0);
         let next = Buffer.alloc(0);
-        for (;;) {
-          await connection.read(head);
-          const length = head.readUInt32BE();
-          if (length === 0) return;
-          if (length > frameBytesMax) throw malformed(`a chunk of ${length} bytes, which exceeds the limit`);
+        const allocate = (length: number): Buffer => {
           [buffer, next] = [next, buffer];
           if (buffer.length < length) buffer = Buffer.allocUnsafeSlow(Math.min(frameBytesMax, 2 * length));
-          const part = buffer.subarray(0, length);
-          await connection.read(part);
+          return buffer.subarray(0, length);
+        };
+        for (;;) {
+          const part = await readFrame(connection, frameBytesMax, { allocate });
+          if (part === null) throw malformed(`a chunk of more than ${frameBytesMax} bytes`);
+          if (part.length === 0) return;
           yield part;
         }
       },

@@ -5,6 +5,8 @@ import { msg } from '../../../shared/language/msg.ts';
 import { encodeMessage, type MessageType } from '../../formats/request-type.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ByteStream } from '../../ports/streams.ts';
+import { ChunkReader } from '../../wire/chunk-reader.ts';
+import { frame, readFrame } from '../../wire/length-prefix.ts';
 import { pause } from './backoff.ts';
 
 /** The most bytes in one stream write; larger writes would delay everything else on the connection. */
@@ -15,20 +17,16 @@ const idleTimeoutMs = 60_000;
 const keepAliveMs = 10_000;
 const keepAlive = { coming: true };
 
-/** Prefixes a document with its length as a big-endian 32-bit integer. */
-export function frame(document: Uint8Array): Buffer {
-  const head = Buffer.alloc(4);
-  head.writeUInt32BE(document.length);
-  return Buffer.concat([head, document]);
-}
-
 /** One request's stream, which carries JSON messages with raw bytes between them. Methods throw a FailureError. */
 export class Exchange {
   readonly peer: NodeId;
   readonly #stream: ByteStream;
   readonly #service: string;
   readonly #iterator: AsyncIterator<Uint8Array>;
-  #buffered: Uint8Array = new Uint8Array(0);
+  readonly #reader = new ChunkReader(
+    () => this.#nextChunk(),
+    () => malformed('fewer bytes than it announced'),
+  );
 
   constructor(stream: ByteStream, service: string) {
     this.peer = stream.peer;
@@ -75,18 +73,16 @@ export class Exchange {
 
   /** Reads the next message, skipping keep-alives; null at the end of the stream. */
   async next<Value>({ schema, bytesMax }: MessageType<Value>): Promise<Value | null> {
-    for (;;) {
-      const head = await this.#take(4, true);
-      if (head === null) return null;
-      const length = head.readUInt32BE();
-      if (length > bytesMax)
-        throw malformed(`a “${this.#service}” message of ${length} bytes; the limit is ${bytesMax}`);
-      const document = parseJson((await this.buffer(length)).toString());
+    while (await this.#reader.hasMore()) {
+      const payload = await readFrame(this.#reader, bytesMax);
+      if (payload === null) throw malformed(`a “${this.#service}” message of more than ${bytesMax} bytes`);
+      const document = parseJson(payload.toString());
       if (isObject(document) && document['coming'] === true) continue;
       const parsed = schema.safeParse(document);
       if (parsed.success && document !== undefined) return parsed.data;
       throw malformed(`an invalid “${this.#service}” message`);
     }
+    return null;
   }
 
   /** Like `next`, for a message that must come. */
@@ -97,42 +93,22 @@ export class Exchange {
   }
 
   async buffer(count: number): Promise<Buffer> {
-    return (await this.#take(count, false)) ?? Buffer.alloc(0);
+    const parts: Uint8Array[] = [];
+    for await (const part of this.bytes(count)) parts.push(part);
+    return Buffer.concat(parts);
   }
 
   /** Yields exactly `count` raw bytes as they arrive. Throws `malformed` if the stream ends early. */
-  async *bytes(count: number): AsyncGenerator<Uint8Array> {
-    let left = count;
-    while (left > 0) {
-      if (this.#buffered.length === 0 && !(await this.#fill())) throw malformed(`${left} bytes less than it announced`);
-      const part = this.#buffered.subarray(0, left);
-      this.#buffered = this.#buffered.subarray(part.length);
-      left -= part.length;
-      yield part;
-    }
+  bytes(count: number): AsyncGenerator<Uint8Array> {
+    return this.#reader.bytes(count);
   }
 
   /** Yields the rest of the stream, with no idle timeout. */
   async *rest(): AsyncGenerator<Uint8Array> {
-    if (this.#buffered.length > 0) yield this.#buffered;
+    const buffered = this.#reader.takeBuffered();
+    if (buffered.length > 0) yield buffered;
     for (let next = await this.#iterator.next(); next.done !== true; next = await this.#iterator.next())
       yield next.value;
-  }
-
-  async #take(count: number, mayEnd: boolean): Promise<Buffer | null> {
-    const parts: Uint8Array[] = [];
-    let have = 0;
-    while (have < count) {
-      if (this.#buffered.length === 0 && !(await this.#fill())) {
-        if (mayEnd && have === 0) return null;
-        throw malformed('an incomplete message');
-      }
-      const part = this.#buffered.subarray(0, count - have);
-      this.#buffered = this.#buffered.subarray(part.length);
-      parts.push(part);
-      have += part.length;
-    }
-    return Buffer.concat(parts);
   }
 
   /** Reads the next chunk with a timeout, because a machine that loses power does not close its streams. */
@@ -149,13 +125,6 @@ export class Exchange {
     } finally {
       clearTimeout(timer);
     }
-  }
-
-  async #fill(): Promise<boolean> {
-    const next = await this.#nextChunk();
-    if (next.done === true) return false;
-    this.#buffered = next.value;
-    return true;
   }
 }
 

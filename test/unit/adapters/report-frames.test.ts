@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Connection, Stream } from '@libp2p/interface';
 import { expect, it, vi } from 'vitest';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
-import { Deframer } from '../../../src-main/adapters/libp2p/deframer.ts';
+import { Deframer } from '../../../src-main/wire/length-prefix.ts';
 import { FrameLink } from '../../../src-main/adapters/libp2p/frame-link.ts';
 import { frameBatchBytes, gossipBytesMax } from '../../../src-main/adapters/libp2p/limits.ts';
 import { isReportFrame, ReportFrames } from '../../../src-main/adapters/libp2p/report-frames.ts';
@@ -39,7 +39,9 @@ it('exchanges reports only with members, and ignores broken, oversized and unkno
 
 it('sends a slow peer only the latest report of each topic, after all other frames', async () => {
   const written: string[] = [];
-  const deframer = new Deframer(frameBatchBytes, (frame) => written.push(Buffer.from(frame).toString().trim()));
+  const deframer = new Deframer({ bytesMin: 1, bytesMax: frameBatchBytes }, (frame) =>
+    written.push(Buffer.from(frame).toString().trim()),
+  );
   const stream = Object.assign(new EventTarget(), {
     writableNeedsDrain: true,
     send: (bytes: Uint8Array) => deframer.push(bytes),

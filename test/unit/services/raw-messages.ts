@@ -2,7 +2,8 @@
 import * as z from 'zod/mini';
 import { message } from '../../../src-main/formats/request-type.ts';
 import type { ByteStream } from '../../../src-main/ports/streams.ts';
-import { frame, Exchange } from '../../../src-main/services/common/exchange.ts';
+import { Exchange } from '../../../src-main/services/common/exchange.ts';
+import { frame } from '../../../src-main/wire/length-prefix.ts';
 
 export const writeMessage = (stream: ByteStream, document: unknown): Promise<void> =>
   stream.write(frame(Buffer.from(JSON.stringify(document))));

@@ -113,7 +113,8 @@ describe.each([1, 3, 1_000])('with %i bytes arriving at a time', (chunkBytes) =>
   });
 
   it('multiplexed calls', async () => {
-    const recorded = '\0\0\0\x12\0\0\x01\x02\0\0\0\0\x05s\nGETbody\0\0\0\x09\0\0\0\x07\x01\0\x01\0\0\0\0\0\x05\0\0\0\x07\x06';
+    const recorded =
+      '\0\0\0\x12\0\0\x01\x02\0\0\0\0\x05s\nGETbody\0\0\0\x09\0\0\0\x07\x01\0\x01\0\0\0\0\0\x05\0\0\0\x07\x06';
     let written = '';
     const socket = new Duplex({
       read: () => undefined,
@@ -152,7 +153,10 @@ describe.each([1, 3, 1_000])('with %i bytes arriving at a time', (chunkBytes) =>
 
     expect(await new Exchange(byteStream(''), 'test').next(type)).toBeNull();
     for (const bad of ['\0\0', '\0\0\0\x07{"n"', tooLong])
-      await expect(new Exchange(byteStream(bad), 'test').next(type)).rejects.toHaveProperty('failure.code', 'malformed');
+      await expect(new Exchange(byteStream(bad), 'test').next(type)).rejects.toHaveProperty(
+        'failure.code',
+        'malformed',
+      );
   });
 
   it('requests for blobs', async () => {
@@ -169,7 +173,8 @@ describe.each([1, 3, 1_000])('with %i bytes arriving at a time', (chunkBytes) =>
     const recorded = { demand: '\x01\0\0\0\0\0\x01\x02\0\0\0\x03ask', slice: '\0\0\0\x03get' };
     const clock = new ManualClock();
     const download = { priority: () => 'awaited' as const, bytesLeft: () => 258 };
-    const [near, far] = [bulkConnection(recorded.slice), bulkConnection(recorded.demand)];
+    const near = bulkConnection(recorded.slice);
+    const far = bulkConnection(recorded.demand);
     const receiver = pacedReceiver(near, new LinkScheduler(clock), clock, download);
     const sender = pacedSender(far, new LinkScheduler(clock));
     await receiver.write(bytesOf('ask'));

@@ -10,7 +10,8 @@ import { decodeMessage, type MessageType, type ValueOfMessage } from '../../../f
 import { messages } from '../../../formats/requests.ts';
 import type { BulkConnection } from '../../../ports/bulk-connections.ts';
 import type { PiecedBlob } from '../../../ports/content-store.ts';
-import { frame, malformed } from '../../common/exchange.ts';
+import { frame, readFrame } from '../../../wire/length-prefix.ts';
+import { malformed } from '../../common/exchange.ts';
 import type { Download } from './paced-connection.ts';
 
 type BlobRequest = ValueOfMessage<typeof messages.blobRequest>;
@@ -26,13 +27,8 @@ export const writeBlobFrame = (connection: BulkConnection, document: BlobRequest
 
 /** Throws `malformed` for an invalid message. */
 export async function readBlobFrame<Value>(connection: BulkConnection, type: MessageType<Value>): Promise<Value> {
-  const head = Buffer.alloc(4);
-  await connection.read(head);
-  const length = head.readUInt32BE();
-  // An oversized message is not read. The empty buffer then fails to decode.
-  const document = Buffer.alloc(length > type.bytesMax ? 0 : length);
-  if (document.length > 0) await connection.read(document);
-  const value = decodeMessage(type, document);
+  const document = await readFrame(connection, type.bytesMax);
+  const value = document === null ? undefined : decodeMessage(type, document);
   if (value === undefined) throw malformed('an invalid message about a blob');
   return value;
 }

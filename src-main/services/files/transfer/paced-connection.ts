@@ -4,12 +4,13 @@
  */
 import type { BulkConnection } from '../../../ports/bulk-connections.ts';
 import type { Clock } from '../../../ports/clock.ts';
+import { frame, lengthBytes, lengthPrefix, readFrame, readLength } from '../../../wire/length-prefix.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { malformed } from '../../common/exchange.ts';
 import { sliceBytesMin, type Demand, type LinkScheduler } from './link-scheduler.ts';
 import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
 
-const demandBytes = 12;
+const demandBytes = 8;
 const flags = { acknowledges: 1, isPaused: 2, isInteractive: 4 };
 /** The limit on requests that the sender has received and not yet handled. */
 const requestBytesMax = 256 * 1_024;
@@ -25,16 +26,14 @@ export interface Download {
 }
 
 function encodeDemand(demand: Demand, acknowledges: boolean, data: Uint8Array): Uint8Array {
-  const frame = Buffer.alloc(demandBytes + data.length);
-  frame[0] = transferPriorities.indexOf(demand.priority);
-  frame[1] =
+  const fields = Buffer.alloc(demandBytes);
+  fields[0] = transferPriorities.indexOf(demand.priority);
+  fields[1] =
     (acknowledges ? flags.acknowledges : 0) |
     (demand.isPaused ? flags.isPaused : 0) |
     (demand.isInteractive ? flags.isInteractive : 0);
-  frame.writeUIntBE(Math.max(0, demand.bytesLeft), 2, 6);
-  frame.writeUInt32BE(data.length, 8);
-  frame.set(data, demandBytes);
-  return frame;
+  fields.writeUIntBE(Math.max(0, demand.bytesLeft), 2, 6);
+  return frame(data, fields);
 }
 
 /** The end that requests blobs. It acknowledges each slice once it has been read. */
@@ -44,7 +43,7 @@ export function pacedReceiver(
   clock: Clock,
   download: Download,
 ): BulkConnection {
-  const head = Buffer.alloc(4);
+  const header = Buffer.alloc(lengthBytes);
   let sliceBytes = 0;
   let sliceBytesLeft = 0;
   let isReading = false;
@@ -69,8 +68,7 @@ export function pacedReceiver(
   const readInto = async (into: Uint8Array): Promise<void> => {
     for (let offset = 0; offset < into.length;) {
       if (sliceBytesLeft === 0) {
-        await connection.read(head);
-        sliceBytes = head.readUInt32BE();
+        sliceBytes = await readLength(connection, header);
         sliceBytesLeft = sliceBytes;
       }
       const part = into.subarray(offset, offset + sliceBytesLeft);
@@ -115,22 +113,20 @@ export function pacedSender(connection: BulkConnection, link: LinkScheduler): Bu
   };
 
   const receive = async (): Promise<never> => {
-    const frame = Buffer.alloc(demandBytes);
+    const header = Buffer.alloc(demandBytes + lengthBytes);
     for (;;) {
-      await connection.read(frame);
-      const hasFlag = (flag: number): boolean => (frame.readUInt8(1) & flag) !== 0;
+      const data = await readFrame(connection, requestBytesMax, { header });
+      if (data === null || requests.length + data.length > requestBytesMax)
+        throw malformed('too many requests at once');
+      const hasFlag = (flag: number): boolean => (header.readUInt8(1) & flag) !== 0;
       flow.setDemand({
-        priority: transferPriorities[frame.readUInt8(0)] ?? 'copy',
-        bytesLeft: frame.readUIntBE(2, 6),
+        priority: transferPriorities[header.readUInt8(0)] ?? 'copy',
+        bytesLeft: header.readUIntBE(2, 6),
         isPaused: hasFlag(flags.isPaused),
         isInteractive: hasFlag(flags.isInteractive),
       });
       if (hasFlag(flags.acknowledges)) flow.acknowledge();
-      const length = frame.readUInt32BE(8);
-      if (length === 0) continue;
-      if (requests.length + length > requestBytesMax) throw malformed('too many requests at once');
-      const data = Buffer.alloc(length);
-      await connection.read(data);
+      if (data.length === 0) continue;
       requests = Buffer.concat([requests, data]);
       wakeReader();
     }
@@ -138,9 +134,7 @@ export function pacedSender(connection: BulkConnection, link: LinkScheduler): Bu
   receive().catch(end);
 
   const writeSlice = (slice: Uint8Array): Promise<unknown> => {
-    const head = Buffer.alloc(4);
-    head.writeUInt32BE(slice.length);
-    const parts = slice.length <= joinedSliceBytesMax ? [Buffer.concat([head, slice])] : [head, slice];
+    const parts = slice.length <= joinedSliceBytesMax ? [frame(slice)] : [lengthPrefix(slice.length), slice];
     return Promise.all(parts.map((part) => connection.write(part))).catch(end);
   };
   const write = async (bytes: Uint8Array): Promise<void> => {

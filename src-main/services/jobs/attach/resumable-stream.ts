@@ -1,16 +1,17 @@
 import type { BulkConnection } from '../../../ports/bulk-connections.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { LocalSocket } from '../../../ports/local-sockets.ts';
+import { frame, lengthBytes, readFrame } from '../../../wire/length-prefix.ts';
 import { pause } from '../../common/backoff.ts';
-import { succeeds } from '../../common/succeeds.ts';
 
 /** How much may be sent beyond what the other end has consumed. */
 const windowBytes = 512 * 1_024;
 const messageBytesMax = 64 * 1_024;
 const heartbeatMs = 2_000;
 const silentHeartbeatsMax = 4;
-/** A frame's header has its `sequence` (6 bytes), `consumed` (6 bytes) and the length of its message (4 bytes). */
-const headerBytes = 16;
+/** A frame starts with its `sequence` and `consumed`, of 6 bytes each. */
+const fieldsBytes = 12;
+const headerBytes = fieldsBytes + lengthBytes;
 /** A sender that is this far ahead of the reader ignores the window, and is disconnected. */
 const inboxBytesMax = 8 * windowBytes;
 /** Consumed bytes are acknowledged in batches of this size. */
@@ -78,15 +79,15 @@ export class ResumableStream implements LocalSocket {
 
   /** Joins two ends in the same process. */
   static join(one: ResumableStream, other: ResumableStream): void {
-    one.#connect({ send: (frame) => other.#receive(frame), close: () => undefined });
-    other.#connect({ send: (frame) => one.#receive(frame), close: () => undefined });
+    one.#connect({ send: (sent) => other.#receive(sent), close: () => undefined });
+    other.#connect({ send: (sent) => one.#receive(sent), close: () => undefined });
   }
 
   /** Uses a connection until it breaks, falls silent or is replaced. Never rejects. */
   async carryOver(connection: BulkConnection): Promise<void> {
     const ended = new AbortController();
     const close = (): void => connection.close();
-    this.#connect({ close, send: (frame) => void connection.write(encode(frame)).catch(close) });
+    this.#connect({ close, send: (sent) => void connection.write(encode(sent)).catch(close) });
 
     let silentHeartbeats = 0;
     const keepAlive = async (): Promise<void> => {
@@ -100,11 +101,9 @@ export class ResumableStream implements LocalSocket {
     void keepAlive();
 
     const header = Buffer.alloc(headerBytes);
-    while (!this.closed.aborted && (await succeeds(connection.read(header)))) {
-      const length = header.readUInt32BE(12);
-      if (length > messageBytesMax || this.#inboxBytes > inboxBytesMax) break;
-      const bytes = Buffer.allocUnsafe(length);
-      if (length > 0 && !(await succeeds(connection.read(bytes)))) break;
+    while (!this.closed.aborted) {
+      const bytes = await readFrame(connection, messageBytesMax, { header }).catch(() => null);
+      if (bytes === null || this.#inboxBytes > inboxBytesMax) break;
       silentHeartbeats = 0;
       this.#receive({ sequence: header.readUIntBE(0, 6), consumed: header.readUIntBE(6, 6), bytes });
     }
@@ -178,10 +177,8 @@ export class ResumableStream implements LocalSocket {
 }
 
 function encode({ sequence, consumed, bytes }: Frame): Buffer {
-  const frame = Buffer.allocUnsafe(headerBytes + bytes.length);
-  frame.writeUIntBE(sequence, 0, 6);
-  frame.writeUIntBE(consumed, 6, 6);
-  frame.writeUInt32BE(bytes.length, 12);
-  frame.set(bytes, headerBytes);
-  return frame;
+  const fields = Buffer.allocUnsafe(fieldsBytes);
+  fields.writeUIntBE(sequence, 0, 6);
+  fields.writeUIntBE(consumed, 6, 6);
+  return frame(bytes, fields);
 }

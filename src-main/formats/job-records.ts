@@ -6,7 +6,7 @@ import { jobSourceSchema } from '../../shared/contract/job-views.ts';
 import { submissionSchema } from '../../shared/contract/submission.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
-import { byName, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
+import { byName, count, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
 import { appendedTextsSchema } from './ledger.ts';
 import { withTexts } from './texts.ts';
@@ -28,6 +28,21 @@ const appendedFilesSchema = z.object({
 });
 /** The files that a job's command appends to. */
 export type AppendedFiles = z.infer<typeof appendedFilesSchema>;
+
+/** Recorded before an attempt's `part` of its result `name` is appended to the user's file at `path`, which has `offset` bytes. */
+export const begunAppendSchema = z.object({
+  task: count,
+  attempt: z.string(),
+  name: z.string(),
+  path: z.string(),
+  offset: count,
+  part: z.object({ hash: hashField, at: count, bytes: count }),
+});
+export type BegunAppend = z.infer<typeof begunAppendSchema>;
+
+/** Recorded once the file is known to have all of that part, or none of it. */
+export const endedAppendSchema = z.object({ task: count, name: z.string(), isWhole: z.boolean() });
+export type EndedAppend = z.infer<typeof endedAppendSchema>;
 
 /**
  * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always

@@ -70,7 +70,10 @@ type Change =
   | { readonly type: 'respell'; readonly to: string }
   /** Changes a file or folder in place. With `bytes`, the file is cut to that length. */
   | { readonly type: 'adjust'; readonly expected: Expected; readonly metadata: Metadata; readonly bytes?: number }
-  /** Appends a range of `source`, and syncs. With `createMode` the path must be free; otherwise it may have any regular file. */
+  /**
+   * Appends a range of `source`, and syncs. With `createMode` the path must be free; otherwise it may have any regular file. After an
+   * error, the bytes that were written are cut off again.
+   */
   | {
       readonly type: 'append';
       readonly source: string;
@@ -90,7 +93,8 @@ export type OperationResult =
   | { readonly type: 'done'; readonly stat?: PathStat }
   /** The path was not as expected, and is left as it was found. */
   | { readonly type: 'changed' }
-  | { readonly type: 'failed'; readonly failure: Failure };
+  /** `isPartial`: the bytes of a failed append could not be cut off. */
+  | { readonly type: 'failed'; readonly failure: Failure; readonly isPartial?: boolean };
 
 export interface UserFiles {
   /** Stats each path without following links. Gives null for a path that does not exist, and undefined for one that cannot be read. */

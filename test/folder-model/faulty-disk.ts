@@ -51,6 +51,7 @@ export const disk = {
   lockedPath: null as string | null,
   /** The paths of the operation that is being carried out. */
   operation: [] as readonly string[],
+  isAppending: false,
 };
 
 const systemError = (code: string, path: string): Error => Object.assign(new Error(`${code}: ${path}`), { code, path });
@@ -66,7 +67,7 @@ export function spelled(path: string): string {
   return posix.join(folder, names.find((entry) => entry.toLowerCase() === name.toLowerCase()) ?? name);
 }
 
-const needSpace = new Set(['open', 'mkdir', 'link', 'symlink', 'copyFile', 'writeFile']);
+const needSpace = new Set(['open', 'mkdir', 'link', 'symlink', 'copyFile', 'writeFile', 'write', 'fdatasync']);
 const needClosedFiles = new Set(['rename', 'renameat2', 'rm', 'truncate']);
 
 /** Lets the model act before a call that writes, and throws the error of any fault that is active. */
@@ -114,7 +115,7 @@ export async function interceptDisk(): Promise<void> {
   fs.createReadStream = (path, options) => createReadStream(spelled(String(path)), options);
   // The model simulates crashes of the process, not power cuts, so syncing is unnecessary.
   fs.fsyncSync = () => undefined;
-  fs.fdatasyncSync = () => undefined;
+  interceptAppends();
   await interceptHandles();
   syncBuiltinESMExports();
   interceptLibc();
@@ -122,6 +123,19 @@ export async function interceptDisk(): Promise<void> {
   Atomics.wait = () => {
     disk.onMoment({ kind: 'retry', paths: disk.operation });
     return 'timed-out';
+  };
+}
+
+/** An append changes the user's file in place. It gets only a few bytes into the file at a time, so that a fault can tear a line. */
+function interceptAppends(): void {
+  const bytesPerWrite = 4;
+  fs.writeSync = ((file: number, bytes: Uint8Array, at: number): number => {
+    if (!disk.isAppending) return realFs.writeSync(file, bytes, at);
+    beforeWrite('write', disk.operation);
+    return realFs.writeSync(file, bytes, at, Math.min(bytesPerWrite, bytes.length - at));
+  }) as typeof fs.writeSync;
+  fs.fdatasyncSync = () => {
+    if (disk.isAppending) beforeWrite('fdatasync', disk.operation);
   };
 }
 
@@ -171,7 +185,9 @@ async function runWorkerHere(): Promise<void> {
     return request.operations.flatMap((operation) => {
       disk.operation = [operation.path, ...('to' in operation ? [operation.to] : [])];
       disk.onMoment({ kind: 'operation', paths: disk.operation });
+      disk.isAppending = operation.type === 'append';
       const results = answer({ type: 'perform', operations: [operation] });
+      disk.isAppending = false;
       disk.operation = [];
       return results;
     });

@@ -97,6 +97,9 @@ export class JobGenerator {
       () => [this.#write(file)],
       () => [this.#write('out.txt')],
       () => [this.#append('run.log')],
+      () => [this.#append('run.log'), this.#append('run.log')],
+      (task) => [this.#append('run.log'), this.#write(`out${task}.txt`)],
+      () => [this.#append(file)],
       (task) => [remove(twins[task % 2] ?? 'nothing')],
       (task) => [rename(sent[task] ?? 'nothing', folder.has('same.txt') ? 'other.txt' : 'same.txt')],
     ]);

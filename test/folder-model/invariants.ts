@@ -1,10 +1,19 @@
-/** F1 to F4 of docs/invariants.md. Each check throws if its invariant is broken. */
+/** F1 to F5 of docs/invariants.md. Each check throws if its invariant is broken. */
 import assert from 'node:assert/strict';
 import type { ChangeOutcome } from '../../src-main/services/files/results/folder-changes.ts';
 import { disk } from './faulty-disk.ts';
 import { afterRunning } from './generated-jobs.ts';
 import type { SubmittedJob, Submitter } from './submitter.ts';
-import { differingNames, isBelow, isSameEntry, textsIn, type Tree, type TreeEntry, userLinesIn } from './tree.ts';
+import {
+  differingNames,
+  filesIn,
+  isBelow,
+  isSameEntry,
+  textsIn,
+  type Tree,
+  type TreeEntry,
+  userLinesIn,
+} from './tree.ts';
 import type { User } from './user.ts';
 
 type Summary = Awaited<ReturnType<Submitter['summaryOf']>>;
@@ -39,6 +48,19 @@ export function checkTidy(after: Tree): void {
     assert(!name.includes('.skein-'), `${name} is left behind`);
     assert(!inodes.has(inode), `F3: ${name} and ${inodes.get(inode)} are one file`);
     inodes.set(inode, name);
+  }
+}
+
+/** The forms of all lines that the user and the commands write. */
+const wholeLine = /^((SQLite format 3\0)?user \d{4}|(again |retried )*job \d{4}|old \d+|elsewhere .+|)$/;
+
+/** F5. Each line of a command is unique. */
+export function checkWholeLines(tree: Tree): void {
+  for (const name of filesIn(tree).filter((name) => !name.includes('.skein-'))) {
+    const lines = tree.get(name)!.text.split('\n');
+    assert(lines.at(-1) === '' && lines.every((line) => wholeLine.test(line)), `F5: ${name} has a torn line`);
+    const commandLines = lines.filter((line) => /job \d{4}$/.test(line));
+    assert.equal(new Set(commandLines).size, commandLines.length, `F5: ${name} has a line twice`);
   }
 }
 

@@ -75,6 +75,16 @@ export const mutants: Readonly<Record<string, Mutant>> = {
     from: 'const untaken = batch.filter(isUntaken);',
     to: 'const untaken = [];',
   },
+  'leaves a part of an append after an error': {
+    file: 'user-files/append-file.ts',
+    from: 'written > 0 && !rollBack(path, { inode, offset, written })',
+    to: 'false',
+  },
+  'leaves a part of an append after a crash': {
+    file: 'writer/interrupted-append.ts',
+    from: 'if (written < part.bytes) {',
+    to: 'if (false) {',
+  },
   'restores a file without its attributes': {
     file: 'writer/stage-files.ts',
     from: 'sourcePath === undefined ? [] : [sourcePath]',

@@ -122,6 +122,8 @@ export class Scenario {
     const started = this.#user.actions;
     const indexes = chance(this.#random, 0.5) ? [...job.tasks.keys()] : [...job.tasks.keys()].reverse();
     await this.#disturbed(`deliver job ${job.id}`, async () => {
+      // After a fault, any task may be the first to be tried again.
+      indexes.push(...indexes.splice(0, pick(this.#random, [0, 1])));
       for (const index of indexes) await this.#submitter.deliver(job, index);
       await this.#submitter.settle(job);
     });
@@ -215,6 +217,7 @@ export class Scenario {
     const copies: Tree = fs.existsSync(undoFolder) ? readTree(undoFolder) : new Map();
     invariants.checkNothingLost(this.#user, { before, after, copies }, { submitted, started, mayLackCopies });
     invariants.checkTidy(after);
+    invariants.checkWholeLines(after);
     return after;
   }
 
@@ -251,6 +254,8 @@ export class Scenario {
         return result.value;
       } else if (!isFull && !isHomeFull && lockedPath === null && !this.transcript.at(-1)?.startsWith('user'))
         throw result.error;
+      // A locked file cannot be cut, so a torn append stays until the next try.
+      if (lockedPath === null) invariants.checkWholeLines(readTree(this.#folder));
       this.transcript.push('again');
     }
   }
@@ -279,6 +284,8 @@ export class Scenario {
     // Files are seldom parked, so those moments are used whatever else was planned.
     if (paths.some((path) => path.endsWith('.moving')) && chance(this.#random, 0.08))
       return pick<Disturbance>(this.#random, ['crash', 'crash', 'user', 'lock']);
+    // So are appends.
+    if (disk.isAppending && chance(this.#random, 0.08)) return pick<Disturbance>(this.#random, ['crash', 'full disk']);
     if (kinds.length === 0) return null;
     // Most operations only read or prepare.
     const changesUsersFile = disk.operation.some((path) => !path.includes('.skein-'));

@@ -225,6 +225,11 @@ export class Submitter {
     };
   }
 
+  /** The remarks that are stored in the job's record, such as those of recovery. */
+  async noticesOf(job: SubmittedJob): Promise<readonly string[]> {
+    return english((await this.#withRecord(job)).record.notices.shown);
+  }
+
   change(job: SubmittedJob, action: ChangeAction, isPreview = false) {
     const logged = this.removed.has(job) ? null : this.#logged(job.id);
     return this.#node.changes.run(job.id, logged, { action, isPreview, cwd: this.cwd });

@@ -74,6 +74,8 @@ export const results = {
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} files ({names}): {notice}',
   'results.similarNotices': '{count} files ({names}) have a notice like this: {notice}',
+  'results.appendInterrupted':
+    'Skein was interrupted while it added lines to {path}, and something else has changed the file since. Some of those lines may be there twice, or incomplete.',
   'results.appendedBeside': '{path} was not sent, so it was kept; the new lines are in {other}.',
   'changes.toEdit': 'Changed by the command, but not here: {names}. To change them: skein apply {job}',
   'changes.toDelete': 'Deleted by the command, but kept here: {names}. To delete them: skein apply {job}',

@@ -80,6 +80,8 @@ export const results: Record<keyof typeof english, string> = {
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} Dateien ({names}): {notice}',
   'results.similarNotices': '{count} Dateien ({names}) haben einen Hinweis wie diesen: {notice}',
+  'results.appendInterrupted':
+    'Skein wurde beim Anhängen von Zeilen an {path} unterbrochen, und etwas anderes hat die Datei seitdem geändert. Einige dieser Zeilen sind vielleicht doppelt oder unvollständig.',
   'results.appendedBeside': '{path} wurde nicht gesendet und bleibt; die neuen Zeilen stehen in {other}.',
   'changes.toEdit': 'Vom Befehl geändert, hier aber noch nicht: {names}.',
   'changes.toDelete': 'Vom Befehl gelöscht, hier aber behalten: {names}.',

@@ -8,15 +8,20 @@ export function copyRange(
   source: number,
   target: number,
   { at, bytes, path }: { readonly at: number; readonly bytes: number; readonly path: string },
+  onWritten?: (bytes: number) => void,
 ): void {
   for (let done = 0; done < bytes;) {
     const count = readSync(source, buffer, 0, Math.min(buffer.length, bytes - done), at + done);
     if (count === 0) throw Object.assign(new Error('its stored bytes end too early'), { code: 'EIO', path });
-    writeAll(target, buffer.subarray(0, count));
+    writeAll(target, buffer.subarray(0, count), onWritten);
     done += count;
   }
 }
 
-export function writeAll(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
+export function writeAll(file: number, bytes: Uint8Array, onWritten?: (bytes: number) => void): void {
+  for (let at = 0; at < bytes.length;) {
+    const count = writeSync(file, bytes, at);
+    onWritten?.(count);
+    at += count;
+  }
 }

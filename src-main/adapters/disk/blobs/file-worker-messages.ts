@@ -151,7 +151,10 @@ export interface PackResult {
   readonly bytes: readonly number[];
 }
 
-export type OperationEffect = Exclude<OperationResult, { type: 'failed' }>;
+/** An `OperationResult` with a system error in place of its failure. */
+export type OperationReply =
+  | Exclude<OperationResult, { type: 'failed' }>
+  | { readonly type: 'failed'; readonly error: FileWorkerError; readonly isPartial?: boolean };
 
 export interface FileWorkerResults {
   /** Stat data as encoded by `statAsRows`. */
@@ -172,7 +175,7 @@ export interface FileWorkerResults {
   readonly inspect: readonly (PathStat | null | undefined)[];
   readonly 'find-databases': readonly boolean[];
   readonly 'hash-files': readonly (ContentHash | null)[];
-  readonly perform: readonly (OperationEffect | { readonly type: 'failed'; readonly error: FileWorkerError })[];
+  readonly perform: readonly OperationReply[];
   /** A SHA-256 digest. */
   readonly digest: Uint8Array;
 }

@@ -39,6 +39,7 @@ import { copyRange, writeAll } from './copy-range.ts';
 import { commitBlob, renameDurably, extractFiles, syncAll } from './durable-writes.ts';
 import {
   serializeError,
+  type OperationReply,
   type PackResult,
   type ReadBlobRequest,
   type FileWorkerResults,
@@ -101,7 +102,7 @@ function answer(request: FileWorkerRequest): FileWorkerValue {
 }
 
 /** One failed operation must not fail the others of its request. */
-function tryOperation(operation: FileOperation): FileWorkerResults['perform'][number] {
+function tryOperation(operation: FileOperation): OperationReply {
   try {
     return performOperation(operation);
   } catch (error) {

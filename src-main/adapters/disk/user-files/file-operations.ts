@@ -4,17 +4,7 @@
  * Another program may save a file between the check of its path and the rename. So the file that a rename has displaced is checked again,
  * and put back if it is not the expected one.
  */
-import {
-  chmodSync,
-  closeSync,
-  constants,
-  fdatasyncSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  symlinkSync,
-  truncateSync,
-} from 'node:fs';
+import { chmodSync, linkSync, mkdirSync, symlinkSync, truncateSync } from 'node:fs';
 import { toFsPath } from '../../../os/fs-path.ts';
 import {
   removeEmptyFolderSync,
@@ -24,20 +14,20 @@ import {
   retryWhileInUse,
 } from '../../../os/single-files.ts';
 import type { FileOperation, Metadata } from '../../../ports/user-files.ts';
-import { copyRange } from '../blobs/copy-range.ts';
-import type { OperationEffect } from '../blobs/file-worker-messages.ts';
+import type { OperationReply } from '../blobs/file-worker-messages.ts';
 import { errorCode, isDiskFull } from '../disk-failure.ts';
+import { appendFile } from './append-file.ts';
 import { exchange, renameIfFree } from './atomic-renames.ts';
 import { inspectPath, isCheckedFile, statIfExpected } from './inspect-paths.ts';
 import { inheritedMetadata, setMetadata } from './metadata.ts';
 
 type Operation<Type extends FileOperation['type']> = Extract<FileOperation, { type: Type }>;
 
-const done: OperationEffect = { type: 'done' };
-const changed: OperationEffect = { type: 'changed' };
+const done: OperationReply = { type: 'done' };
+const changed: OperationReply = { type: 'changed' };
 
 /** Throws system errors. */
-export function performOperation(operation: FileOperation): OperationEffect {
+export function performOperation(operation: FileOperation): OperationReply {
   const path = toFsPath(operation.path);
   switch (operation.type) {
     case 'hard-link':
@@ -69,7 +59,7 @@ export function performOperation(operation: FileOperation): OperationEffect {
     case 'adjust':
       return adjust(operation);
     case 'append':
-      return changedOnError(['EEXIST', 'ENOENT', 'ELOOP', 'EISDIR'], () => append(operation));
+      return changedOnError(['EEXIST', 'ENOENT', 'ELOOP', 'EISDIR'], () => appendFile(operation));
     case 'make-folder':
       return changedOnError(['EEXIST'], () => {
         mkdirSync(path, operation.mode);
@@ -90,7 +80,7 @@ const mergeMetadata = (inherited: Metadata, explicit: Metadata): Metadata => ({
 });
 
 /** Runs `attempt`, and returns `changed` if it fails with one of these codes, which mean that the path is not as expected. */
-function changedOnError(codes: readonly string[], attempt: () => OperationEffect): OperationEffect {
+function changedOnError(codes: readonly string[], attempt: () => OperationReply): OperationReply {
   try {
     return attempt();
   } catch (error) {
@@ -99,14 +89,14 @@ function changedOnError(codes: readonly string[], attempt: () => OperationEffect
   }
 }
 
-function updateMetadata(path: string, metadata: Metadata): OperationEffect {
+function updateMetadata(path: string, metadata: Metadata): OperationReply {
   const current = inspectPath(path);
   if (current === null) return changed;
   setMetadata(path, current, metadata);
   return done;
 }
 
-function hardLink({ path, source, expected }: Operation<'hard-link'>): OperationEffect {
+function hardLink({ path, source, expected }: Operation<'hard-link'>): OperationReply {
   removeFileSync(toFsPath(path));
   const checked = expected === undefined ? inspectPath(source) : statIfExpected(source, expected);
   if (checked?.hardLinks !== 1) return changed;
@@ -118,10 +108,10 @@ function hardLink({ path, source, expected }: Operation<'hard-link'>): Operation
   return changed;
 }
 
-const create = ({ path, temporary, isParked = false }: Operation<'create'>): OperationEffect =>
+const create = ({ path, temporary, isParked = false }: Operation<'create'>): OperationReply =>
   renameIfFree(temporary, path, { mayLink: !isParked }) ? done : changed;
 
-function replace({ path, temporary, expected }: Operation<'replace'>): OperationEffect {
+function replace({ path, temporary, expected }: Operation<'replace'>): OperationReply {
   const replacement = inspectPath(temporary);
   const checked = statIfExpected(path, expected);
   if (checked === null || checked.type === 'folder') return changed;
@@ -135,7 +125,7 @@ function replace({ path, temporary, expected }: Operation<'replace'>): Operation
   return changed;
 }
 
-function deleteFile({ path, temporary, expected }: Operation<'delete'>): OperationEffect {
+function deleteFile({ path, temporary, expected }: Operation<'delete'>): OperationReply {
   const checked = statIfExpected(path, expected);
   if (checked === null) return changed;
   try {
@@ -151,7 +141,7 @@ function deleteFile({ path, temporary, expected }: Operation<'delete'>): Operati
   return changed;
 }
 
-function discardOld(temporary: string): OperationEffect {
+function discardOld(temporary: string): OperationReply {
   try {
     removeFileSync(toFsPath(temporary));
   } catch {
@@ -161,7 +151,7 @@ function discardOld(temporary: string): OperationEffect {
 }
 
 /** Sets the metadata before renaming, because after a crash a file under its new name is assumed to be finished. */
-function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationEffect {
+function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationReply {
   const before = statIfExpected(path, expected);
   if (before === null) return changed;
   setMetadata(path, before, metadata);
@@ -178,32 +168,8 @@ function rename({ path, to, expected, metadata }: Operation<'rename'>): Operatio
   }
 }
 
-function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationEffect {
+function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationReply {
   if (statIfExpected(path, expected) === null) return changed;
   if (bytes !== undefined) truncateSync(toFsPath(path), bytes);
   return updateMetadata(path, metadata);
-}
-
-/** Appends in place, so that other writers and `tail -f` keep working with the same file. */
-function append({ path, source, at, bytes, createMode, metadata }: Operation<'append'>): OperationEffect {
-  const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = constants;
-  const createFlags = createMode === undefined ? 0 : O_CREAT | O_EXCL;
-  const file = openSync(toFsPath(path), O_WRONLY | O_APPEND | O_NOFOLLOW | createFlags, createMode);
-  try {
-    if (bytes > 0) appendFrom(source, file, { at, bytes, path });
-    fdatasyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  updateMetadata(path, metadata);
-  return done;
-}
-
-function appendFrom(source: string, file: number, range: Parameters<typeof copyRange>[2]): void {
-  const blob = openSync(source, 'r');
-  try {
-    copyRange(blob, file, range);
-  } finally {
-    closeSync(blob);
-  }
 }

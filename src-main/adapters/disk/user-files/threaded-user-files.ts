@@ -58,7 +58,8 @@ export class ThreadedUserFiles implements UserFiles {
       const results = await this.#pool.run({ type: 'perform', operations: batch });
       return results.map((result, index): OperationResult => {
         if (result.type !== 'failed') return result;
-        return { type: 'failed', failure: placingFailure(deserializeError(result.error), batch[index]?.path ?? '') };
+        const { error, ...failed } = result;
+        return { ...failed, failure: placingFailure(deserializeError(error), batch[index]?.path ?? '') };
       });
     });
   }

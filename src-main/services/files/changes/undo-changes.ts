@@ -201,13 +201,16 @@ export async function isJobsVersion(
   const path = run.log.pathOf(name);
   const current = run.found(name).version;
   const base = results.at(-1) ?? original;
-  let [end] = appends.keys();
-  if (current?.type !== 'file' || end === undefined) return false;
+  const [start] = appends.keys();
+  if (current?.type !== 'file' || start === undefined) return false;
+  let end = start;
   if (base?.type === 'file') {
     const [hash] = await run.store.userFiles.hash([{ path, bytes: end }]);
     if (base.bytes !== end || hash !== base.hash) return false;
   }
   for (const [offset, { bytes, digest }] of appends) {
+    // The log is written ahead, so the last append may be absent. A file of which nothing has been compared is not the job's for that.
+    if (end === current.bytes && (end === 0 || end > start || base?.type === 'file')) return true;
     if (offset !== end) return false;
     const text = await describeText({ path, at: offset, bytes }).catch(() => null);
     if (text?.digest !== digest) return false;

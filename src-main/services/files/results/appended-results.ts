@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { AddedText } from '../../../formats/change-log.ts';
-import type { AppendedFiles } from '../../../formats/job-records.ts';
+import type { AppendedFiles, BegunAppend, EndedAppend } from '../../../formats/job-records.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { PlacedResult } from '../ledger/runs.ts';
@@ -41,23 +41,47 @@ function compileRules(files: AppendedFiles): (path: string) => AppendRule {
 }
 
 /**
- * Records where one task's lines begin in each file. Placement is repeated after a crash, a full disk or a retry, and
- * must not append the lines twice.
+ * Records the start and the end of one attempt's appends. Placement is repeated after a crash, a full disk or a retry, and
+ * must not append the lines twice. A `name` is the path of a result.
  */
 export interface AppendJournal {
-  offsetOf(path: string): number | undefined;
-  /** The offset is on disk when this resolves. */
-  record(path: string, offset: number, text?: AddedText): Promise<void>;
+  /** Where the task has last appended to the file, in any attempt. */
+  offsetOf(name: string): number | undefined;
+  /** Whether this attempt's lines have been appended. */
+  isWhole(name: string): boolean;
+  /** The start is on disk when this resolves. */
+  begin(append: Omit<BegunAppend, 'task' | 'attempt'>, text?: AddedText): Promise<void>;
+  /** Does nothing if no append to the file has begun. */
+  end(name: string, isWhole: boolean): Promise<void>;
+  /** See `InterruptedAppends.recoverAt`. */
+  recoverAt(paths: readonly string[]): Promise<boolean>;
 }
 
-/** The offset at which each task of a job has appended to each file, rebuilt from the submission record. */
+const keyOf = (task: number, name: string): string => `${task} ${name}`;
+
+/** How far each task of a job has got with its append to each file, rebuilt from the submission record. */
 export class AppendOffsets {
-  readonly #offsets = new Map<string, number>();
-  readonly #latestKeyByPath = new Map<string, string>();
+  /** `wholeAttempt` is the attempt whose lines are known to have been appended. */
+  readonly #appends = new Map<string, { readonly offset: number; readonly wholeAttempt?: string }>();
+  readonly #open = new Map<string, BegunAppend>();
+  readonly #latestKeyByName = new Map<string, string>();
   readonly #texts = new Map<number, AppendedTexts>();
 
-  of(task: number, path: string): number | undefined {
-    return this.#offsets.get(`${task} ${path}`);
+  of(task: number, name: string): number | undefined {
+    return this.#appends.get(keyOf(task, name))?.offset;
+  }
+
+  wholeAttemptOf(task: number, name: string): string | undefined {
+    return this.#appends.get(keyOf(task, name))?.wholeAttempt;
+  }
+
+  /** The appends that have begun and not ended. */
+  open(): Iterable<BegunAppend> {
+    return this.#open.values();
+  }
+
+  isOpen(task: number, name: string): boolean {
+    return this.#open.has(keyOf(task, name));
   }
 
   /** Empty for the records of releases up to 0.6. */
@@ -69,13 +93,31 @@ export class AppendOffsets {
     this.#texts.set(task, [...this.textsOf(task).filter(({ path }) => path !== added.path), added]);
   }
 
-  add(task: number, path: string, offset: number): void {
-    // If the previous task recorded the same offset, it never wrote its lines. Forget that offset, or a repeat of its
+  begin(append: BegunAppend): void {
+    this.add(append.task, append.name, append.offset);
+    this.#open.set(keyOf(append.task, append.name), append);
+  }
+
+  end({ task, name, isWhole }: EndedAppend): void {
+    const key = keyOf(task, name);
+    const begun = this.#open.get(key);
+    this.#open.delete(key);
+    if (isWhole && begun !== undefined) this.#appends.set(key, { offset: begun.offset, wholeAttempt: begun.attempt });
+    else this.#appends.delete(key);
+  }
+
+  /** Releases up to 0.8 recorded only this much. */
+  add(task: number, name: string, offset: number): void {
+    // If the previous append has the same offset and no recorded end, it never wrote its lines. Forget it, or a repeat of its
     // placement could mistake this task's lines for its own.
-    const previous = this.#latestKeyByPath.get(path) ?? '';
-    if (this.#offsets.get(previous) === offset) this.#offsets.delete(previous);
-    this.#offsets.set(`${task} ${path}`, offset);
-    this.#latestKeyByPath.set(path, `${task} ${path}`);
+    const previousKey = this.#latestKeyByName.get(name) ?? '';
+    const previous = this.#appends.get(previousKey);
+    if (previous?.offset === offset && previous.wholeAttempt === undefined) {
+      this.#appends.delete(previousKey);
+      this.#open.delete(previousKey);
+    }
+    this.#appends.set(keyOf(task, name), { offset });
+    this.#latestKeyByName.set(name, keyOf(task, name));
   }
 }
 
@@ -85,7 +127,7 @@ export async function addedPart(result: StagedFile, sent: StagedFile, store: Con
   return isExtended ? { ...result, at: result.at + sent.bytes, bytes: result.bytes - sent.bytes } : null;
 }
 
-/** How much of `part` an earlier try has already added to the file at `path`, which has `size` bytes. */
+/** How much of `part` an earlier try or attempt has already added to the file at `path`, which has `size` bytes. */
 export async function appendedBytes(
   part: StagedFile,
   path: string,
@@ -93,6 +135,8 @@ export async function appendedBytes(
   journal: AppendJournal,
   store: ContentStore,
 ): Promise<number> {
+  // The user may have edited the file since, so that the lines are no longer at their offset.
+  if (size > 0 && journal.isWhole(part.path)) return part.bytes;
   const offset = journal.offsetOf(part.path) ?? size;
   const bytes = Math.min(part.bytes, size - offset);
   const blob = bytes > 0 ? await store.pathOf(part.hash) : null;

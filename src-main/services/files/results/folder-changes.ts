@@ -65,6 +65,8 @@ export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
   readonly folder: string;
 }
 
+type Placer = Pick<ResultPlacer, 'locks' | 'forget' | 'interruptedAppends'>;
+
 /** Writes the postponed results that an attempt has at `paths`. */
 type PlacePostponed = (job: ResultsJob, attempt: string, paths: ReadonlySet<string>) => Promise<void>;
 
@@ -83,7 +85,7 @@ export const needsSettling = (job: Job, record: SubmissionHistory): boolean =>
 
 export class FolderChanges {
   readonly #options: FolderChangesOptions;
-  readonly #placer: Pick<ResultPlacer, 'locks' | 'forget'>;
+  readonly #placer: Placer;
   readonly #placePostponed: PlacePostponed;
   readonly #jobMutex = new KeyedMutex();
   /**
@@ -92,23 +94,20 @@ export class FolderChanges {
    */
   readonly #folderMutex = new KeyedMutex();
 
-  constructor(
-    options: FolderChangesOptions,
-    placer: Pick<ResultPlacer, 'locks' | 'forget'>,
-    placePostponed: PlacePostponed,
-  ) {
+  constructor(options: FolderChangesOptions, placer: Placer, placePostponed: PlacePostponed) {
     this.#options = options;
     this.#placer = placer;
     this.#placePostponed = placePostponed;
   }
 
-  /** Puts back the files that a crash has left under temporary names. */
+  /** Puts back the files that a crash has left under temporary names, and cuts off the appends that it has torn. */
   async recover(): Promise<void> {
     const { undo, store } = this.#options;
     // `recover` can also remove the temporary files of unfinished writes, but none are named here.
     const unfinishedWrites: readonly string[] = [];
     for (const log of await undo.withParkedFiles())
       await this.#jobMutex.run(String(log.job), () => new FolderWriter(log, store).recover(unfinishedWrites));
+    await this.#placer.interruptedAppends.recoverAll();
   }
 
   /** Call when the job has ended and its results are delivered. With `--apply`, this moves and deletes files, and fails the tasks that conflict. */

@@ -14,12 +14,14 @@ import { shortHash } from '../ledger/runs.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { withLinkFallback } from '../manifests/symlink-fallback.ts';
 import { realFolder } from '../paths/real-path.ts';
+import type { Outcomes } from '../writer/folder-writer.ts';
 import type { Outcome, Step } from '../writer/steps.ts';
 import { appendRuleFor } from './appended-results.ts';
 import { examine, type Findings } from './file-facts.ts';
 import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
 import { type Placement, type ResultFate, ResultSteps, type StepRules } from './result-steps.ts';
+import { throwIfFailed } from './task-changes.ts';
 
 /** Everything that `ResultFolder` needs to know about the task whose results it places. */
 export interface ResultSource extends StepRules {
@@ -159,6 +161,9 @@ export class ResultFolder {
           findings,
           fate: pending[index]?.fate ?? fallback ?? fateOf(findings.facts),
         }));
+        const appendedTo = decisions.flatMap(({ findings, fate }) => (fate.action === 'append' ? findings.path : []));
+        // Recovery may shorten a file, which must then be examined again.
+        if (appendedTo.length > 0 && (await this.#source.appends?.recoverAt(appendedTo)) === true) continue;
         pending = await this.#carryOut(
           decisions.filter(({ fate }) => isWanted(fate)),
           steps,
@@ -172,7 +177,9 @@ export class ResultFolder {
     const placements: (Decision & Placement)[] = [];
     for (const { findings, fate } of decisions)
       placements.push({ findings, fate, ...(await steps.placementOf(findings, fate)) });
-    const outcomes = await this.#source.changes.runSteps(placements.flatMap((placement) => placement.steps));
+    const outcomes = await this.#source.changes.trySteps(placements.flatMap((placement) => placement.steps));
+    await this.#endAppends(outcomes);
+    throwIfFailed(outcomes);
 
     const pending: Pending[] = [];
     for (const { findings, fate, steps: resultSteps, remarks } of placements) {
@@ -190,6 +197,15 @@ export class ResultFolder {
       }
     }
     return pending;
+  }
+
+  /** Records which appends are whole, and which are absent. One that is neither stays open, and is recovered before the next. */
+  async #endAppends(outcomes: Outcomes): Promise<void> {
+    for (const [step, outcome] of outcomes) {
+      const isPartial = outcome.type === 'failed' && outcome.isPartial === true;
+      if (step.type === 'append' && !isPartial)
+        await this.#source.appends?.end(step.part.path, outcome.type === 'done');
+    }
   }
 
   /** Whether replacing another user's file has made this user its owner. Only root can keep the old owner. */

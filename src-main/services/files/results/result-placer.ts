@@ -32,6 +32,7 @@ import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
 import { partitionRequestedOutputs, editedInputsOf } from './requested-outputs.ts';
 import { ResultFolder, type ResultSource } from './result-folder.ts';
 import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
+import { InterruptedAppends } from './interrupted-appends.ts';
 import { JobChangeLog } from './job-change-log.ts';
 import { Producers } from './producers.ts';
 import { TaskChanges } from './task-changes.ts';
@@ -109,6 +110,7 @@ export class ResultPlacer {
   readonly #logger: Logger;
   /** Locks on the paths that are being changed, keyed by the lower-case real path. */
   readonly locks = new KeyedMutex();
+  readonly interruptedAppends: InterruptedAppends;
   readonly #undo: UndoStore;
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
   readonly #manifests: ManifestStore;
@@ -124,6 +126,7 @@ export class ResultPlacer {
     this.#records = records;
     this.#ledger = ledger;
     this.#logger = logger;
+    this.interruptedAppends = new InterruptedAppends(records, store, this.locks);
     this.#producers = new Producers(ledger, records);
   }
 
@@ -244,8 +247,12 @@ export class ResultPlacer {
     const appends: ResultSource['appends'] = {
       files: record.appended,
       treatsGrowthAsAppend: (path) => mergesLines && !given.isTaskInput(path),
-      offsetOf: (path) => record.appendOffsets.of(task.index, path),
-      record: (path, offset, text) => this.#records.recordAppend(job.manifest, task.index, path, offset, text),
+      offsetOf: (name) => record.appendOffsets.of(task.index, name),
+      isWhole: (name) => record.appendOffsets.wholeAttemptOf(task.index, name) === task.name,
+      begin: (append, text) =>
+        this.#records.recordAppendBegun(job.manifest, { ...append, task: task.index, attempt: task.name }, text),
+      end: (name, isWhole) => this.#records.recordAppendEnded(job.manifest, { task: task.index, name, isWhole }),
+      recoverAt: (paths) => this.interruptedAppends.recoverAt(paths),
     };
     return {
       store: this.#store,

@@ -9,6 +9,7 @@ import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { BesideReason, Fate } from '../../../core/delivery/file-fate.ts';
 import type { ChangeLine, Version } from '../../../formats/change-log.ts';
+import type { Metadata } from '../../../ports/user-files.ts';
 import { type PathState, readPaths, unreadable } from '../history/read-paths.ts';
 import { conflictName } from '../paths/name-suffix.ts';
 import type { Content, Origin, Step } from '../writer/steps.ts';
@@ -194,14 +195,20 @@ export class ResultSteps {
 
     const createMode = stat === null && steps.length === 0 ? creationMode(entry, { umask, defaultAclBits }) : undefined;
     const isModeChanged = given?.type === 'file' && given.mode !== entry.mode;
-    const metadata = isModeChanged
+    const metadata: Metadata = isModeChanged
       ? { mode: resultMode(entry, { umask, replacedMode: stat?.mode ?? null, given }) }
       : {};
 
     const writtenBytes = await appendedBytes(added, path, stat?.bytes ?? 0, appends, store);
     const part = { ...added, at: added.at + writtenBytes, bytes: added.bytes - writtenBytes };
+    // The file is not opened without need, since the append itself may have made it read-only.
+    if (stat !== null && part.bytes === 0 && (metadata.mode ?? stat.mode) === stat.mode) return [];
     const isNew = writtenBytes === 0 && added.bytes > 0;
-    if (isNew) await appends.record(entry.path, size, added.text.isLines ? added.text : undefined);
+    if (isNew) {
+      const { hash, at, bytes, text } = added;
+      const append = { name: entry.path, path, offset: size, part: { hash, at, bytes } };
+      await appends.begin(append, text.isLines ? text : undefined);
+    }
     const logged = isNew ? { offset: size, text: added.text, before } : undefined;
     return [...steps, changes.appending(path, { part, createMode, metadata }, logged)];
   }

@@ -8,7 +8,14 @@ import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { type AddedText, type Settlement, settlementSchema } from '../../../formats/change-log.ts';
 import { splitFileSchema, type JobSources, type SplitFile } from '../../../formats/job-inputs.ts';
-import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/job-records.ts';
+import {
+  type BegunAppend,
+  begunAppendSchema,
+  type EndedAppend,
+  endedAppendSchema,
+  submissionRecordSchema,
+  type SubmissionRecord,
+} from '../../../formats/job-records.ts';
 import { appendedTextsSchema } from '../../../formats/ledger.ts';
 import { lineLogs, records } from '../../../formats/records.ts';
 import { isHash, serializeEntries, parseResultEntries } from '../../../formats/staged-entries.ts';
@@ -47,7 +54,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly joined: ReadonlySet<string>;
   /** The attempts whose results wait to be joined in the results folder instead of the store. */
   readonly spilled: ReadonlySet<string>;
-  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf'>;
+  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf' | 'wholeAttemptOf'>;
   /** Whether the job's change log has anything that its summary may have to mention. */
   readonly hasChanges?: boolean;
   readonly settlement?: Settlement | undefined;
@@ -115,6 +122,8 @@ const cutPrefix = 'cut ';
 const absentPrefix = 'absent ';
 const postponedPrefix = 'postponed ';
 const settledPrefix = 'settled ';
+const appendBegunPrefix = 'append-begun ';
+const appendEndedPrefix = 'append-ended ';
 
 /**
  * The durable state of this machine's submissions, from which delivery resumes after a restart. Each submission has one
@@ -242,21 +251,33 @@ export class SubmissionRecords {
     return this.#record(manifest, spilledPrefix + name, { sync: true });
   }
 
-  /** Records where a task is about to append to a file, and the text that it adds. */
-  async recordAppend(
-    manifest: ContentHash,
-    task: number,
-    path: string,
-    offset: number,
-    text?: AddedText,
-  ): Promise<void> {
+  /** Records that a task is about to append to a file, and the text that it adds. */
+  async recordAppendBegun(manifest: ContentHash, append: BegunAppend, text?: AddedText): Promise<void> {
     const { bytes, digest, head } = text ?? {};
+    const texts = JSON.stringify([{ path: append.name, bytes, digest, head }]);
     await Promise.all([
-      this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), { sync: true }),
-      this.#record(manifest, ['added', task, JSON.stringify([{ path, bytes, digest, head }])].join(' '), {
-        sync: false,
-      }),
+      this.#record(manifest, appendBegunPrefix + JSON.stringify(append), { sync: true }),
+      this.#record(manifest, `added ${append.task} ${texts}`, { sync: false }),
     ]);
+  }
+
+  /**
+   * Takes effect in memory even if the write fails. A whole append needs no sync, since recovery would find its lines. For an absent one,
+   * it could find the same lines of another job.
+   */
+  async recordAppendEnded(manifest: ContentHash, append: EndedAppend): Promise<void> {
+    const appendOffsets = (await this.#historyOf(manifest))?.appendOffsets;
+    if (appendOffsets?.isOpen(append.task, append.name) !== true) return;
+    appendOffsets.end(append);
+    await succeeds(this.#append(manifest, appendEndedPrefix + JSON.stringify(append), { sync: !append.isWhole }));
+  }
+
+  /** The appends that have begun and not ended, in the records that have been read. */
+  openAppends(): readonly (BegunAppend & { readonly manifest: ContentHash })[] {
+    const appends = [];
+    for (const [manifest, { appendOffsets }] of this.#histories)
+      for (const append of appendOffsets.open()) appends.push({ ...append, manifest });
+    return appends;
   }
 
   async recordHasChanges(manifest: ContentHash): Promise<void> {
@@ -474,6 +495,15 @@ function applyRemarkEvent(history: LiveHistory, event: string): void {
 
 /** The events about the job's changes to files in its folder. */
 function applyChangeEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(appendBegunPrefix)) {
+    const { data } = begunAppendSchema.safeParse(payloadOf(event, appendBegunPrefix));
+    if (data !== undefined) history.appendOffsets.begin(data);
+  }
+  if (event.startsWith(appendEndedPrefix)) {
+    const { data } = endedAppendSchema.safeParse(payloadOf(event, appendEndedPrefix));
+    if (data !== undefined) history.appendOffsets.end(data);
+  }
+  // Releases up to 0.8 wrote this event instead.
   const [, task, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
   if (task !== undefined) history.appendOffsets.add(Number(task), String(parseJson(path)), Number(offset));
 

@@ -149,14 +149,19 @@ export class TaskChanges {
 
   /** Runs all steps, and then throws a FailureError if any of them has failed. */
   async runSteps(steps: readonly Step[]): Promise<Outcomes> {
+    const outcomes = await this.trySteps(steps);
+    throwIfFailed(outcomes);
+    return outcomes;
+  }
+
+  /** Like `runSteps`, but returns the failures among the outcomes. */
+  async trySteps(steps: readonly Step[]): Promise<Outcomes> {
     const { job, retainedBlobs, onNotable } = this.#options;
     if (steps.length === 0) return new Map();
     if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line)))) await succeeds(onNotable());
     // Keep a copy of each edit that is saved beside its input, so that `skein apply` works even if that file is gone.
     await job.writer.copies.keepResults(steps.flatMap(editsSavedBeside));
-    const outcomes = await job.runSteps(steps, retainedBlobs);
-    for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);
-    return outcomes;
+    return job.runSteps(steps, retainedBlobs);
   }
 
   /** Logs which inputs the task deleted and which files it withheld. Returns whether the lines were written. */
@@ -187,6 +192,10 @@ export class TaskChanges {
     job.hasSharedSources = isShared;
     return paths.length === 0 ? [] : [{ kind: 'sources', ...(!isShared && { task }), paths: paths.map(this.nameOf) }];
   }
+}
+
+export function throwIfFailed(outcomes: Outcomes): void {
+  for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);
 }
 
 function editsSavedBeside(step: Step) {

@@ -5,7 +5,8 @@
  * 2. The new files are written under temporary names, and synced together.
  * 3. Each path is compared with what its step expects and changed, in one synchronous operation of the file worker.
  *
- * So a crash leaves each path in its old or its new state, and a file that the user saves meanwhile is not touched.
+ * So a crash leaves each path in its old or its new state, and a file that the user saves meanwhile is not touched. Only an append
+ * changes a file in place. If a crash interrupts it, `recoverAppend` restores the old state.
  */
 import { dirname } from 'node:path';
 import { inBatches } from '../../../../shared/domain/collections.ts';
@@ -185,7 +186,7 @@ export class FolderWriter {
 /** A step counts with its new file's size, but at least so much that `batchSteps` of them fill a batch. */
 const weightOf = (pending: PendingStep): number => Math.max(batchBytes / batchSteps, newFileOf(pending)?.bytes ?? 0);
 
-/** A failed append counts as taken, because it may have written some of its lines. */
+/** A failed append counts as taken, because it may have created its file, which undo must know of. */
 const isUntaken = ({ step, outcome }: PendingStep): boolean =>
   outcome?.type !== 'done' && !(step.type === 'append' && outcome?.type === 'failed');
 

@@ -85,4 +85,5 @@ export type Outcome =
   | { readonly type: 'no-room' }
   /** There is no copy of the version to be written. */
   | { readonly type: 'expired' }
-  | { readonly type: 'failed'; readonly failure: Failure };
+  /** `isPartial`: the bytes of a failed append could not be cut off. */
+  | { readonly type: 'failed'; readonly failure: Failure; readonly isPartial?: boolean };

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { makeTemporaryFolder } from '../../../../../src-main/os/own-folders.ts';
 import { AppendOffsets, appendedBytes } from '../../../../../src-main/services/files/results/appended-results.ts';
 
-it.each([0, 2, 4])('adds each task’s lines once after a crash that left %i of their bytes', async (written) => {
+it.each([0, 2, 4])('adds each task’s lines once after release 0.8 has written %i of their bytes', async (written) => {
   const folder = await makeTemporaryFolder('append');
   onTestFinished(() => rm(folder, { recursive: true }));
   const log = join(folder, 'log');
@@ -13,7 +13,7 @@ it.each([0, 2, 4])('adds each task’s lines once after a crash that left %i of 
   const offsets = new AppendOffsets();
   const append = async (task: number) => {
     const { size } = await stat(log);
-    const journal = { offsetOf: (path: string) => offsets.of(task, path) } as never;
+    const journal = { offsetOf: (path: string) => offsets.of(task, path), isWhole: () => false } as never;
     const part = { path: 'log', at: 4, bytes: 4 } as never;
     const done = await appendedBytes(part, log, size, journal, { pathOf: async () => blob } as never);
     if (done === 0) offsets.add(task, 'log', size);

@@ -125,6 +125,93 @@ describe('lines that several tasks have added to an input without --apply', () =
   });
 });
 
+describe('an append that is interrupted', () => {
+  const submitAppends = (...texts: string[]) =>
+    submit(
+      texts.map((text) => [append('list', text)]),
+      { appendsTo: ['list'] },
+    );
+
+  /** A task's append writes `written`, and then the node dies or the disk reports an error. */
+  async function interrupt(job: SubmittedJob, written: string, end: 'crash' | 'error', task = 0): Promise<void> {
+    const { userFiles } = submitter.store;
+    const perform = userFiles.perform.bind(userFiles);
+    const spy = vi.spyOn(userFiles, 'perform').mockImplementation(async (operations) => {
+      if (operations[0]?.type !== 'append') return perform(operations);
+      await fs.appendFile(operations[0].path, written);
+      if (end === 'crash') throw new Error('interrupted');
+      return [{ type: 'failed', failure: { code: 'disk-full', message: 'interrupted' }, isPartial: written !== '' }];
+    });
+    await expect(submitter.deliver(job, task)).rejects.toThrow('interrupted');
+    spy.mockRestore();
+  }
+
+  async function restart(): Promise<void> {
+    await submitter.stop();
+    await submitter.start();
+  }
+
+  beforeEach(() => save({ list: '0\n' }));
+
+  it('is cut off when the node starts', async () => {
+    const job = await submitAppends('one\ntwo\n');
+    await interrupt(job, 'one\nt', 'crash');
+    await restart();
+    expect(files()).toEqual({ list: '0\n' });
+    await finish(job);
+    expect(files()).toEqual({ list: '0\none\ntwo\n' });
+    expect([await change(job, 'undo'), files()]).toEqual([[], { list: '0\n' }]);
+  });
+
+  it('is cut off before another job appends, if its disk was unplugged at the start', async () => {
+    const job = await submitAppends('one\ntwo\n');
+    const other = await submitAppends('other\n');
+    await interrupt(job, 'one\nt', 'error');
+    await fs.rename(folder, `${folder}.away`);
+    await restart();
+    await fs.rename(`${folder}.away`, folder);
+    await finish(other);
+    await finish(job);
+    expect(files()).toEqual({ list: '0\nother\none\ntwo\n' });
+  });
+
+  it('is not mistaken for the same lines of another job', async () => {
+    const job = await submitAppends('same\n');
+    const other = await submitAppends('same\n');
+    await interrupt(job, '', 'error');
+    await finish(other);
+    await restart();
+    await finish(job);
+    expect(files()).toEqual({ list: '0\nsame\nsame\n' });
+  });
+
+  it('is not repeated once it is whole, even if the user then edits the file', async () => {
+    const job = await submitAppends('one\n');
+    await interrupt(job, 'one\n', 'crash');
+    await restart();
+    await save({ list: 'title\n0\none\n' });
+    await finish(job);
+    expect(files()).toEqual({ list: 'title\n0\none\n' });
+  });
+
+  it('is named, and nothing is cut off, if another program has appended after its torn line', async () => {
+    const job = await submitAppends('one\ntwo\n');
+    await interrupt(job, 'one\nt', 'crash');
+    await fs.appendFile(join(folder, 'list'), 'mine\n');
+    await restart();
+    await finish(job);
+    expect(files()).toEqual({ list: '0\none\ntmine\none\ntwo\n' });
+    expect(await submitter.noticesOf(job)).toEqual([expect.stringContaining('while it added lines to list')]);
+  });
+
+  it('does not keep undo from taking back the lines of earlier tasks', async () => {
+    const job = await submitAppends('one\n', 'two\n');
+    await submitter.deliver(job, 0);
+    await interrupt(job, '', 'error', 1);
+    expect([await change(job, 'undo'), files()]).toEqual([[], { list: '0\n' }]);
+  });
+});
+
 describe('a file that a task has deleted', () => {
   it('stays if another task has edited it', async () => {
     await save({ a: 'old' });

@@ -77,6 +77,8 @@ READS = frozenset("""
 """.split())
 
 
+# The oldest release whose node this package works with.
+OLDEST_NODE = [0, 8]
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 # Windows takes two seconds to report a refused connection.
@@ -193,7 +195,23 @@ def unconfirmed(awaited: str) -> SkeinError:
 class Connection:
     def __init__(self, home: str | os.PathLike[str] | None = None, timeout: float | None = None) -> None:
         self.home, self.timeout = pathlib.Path(home or home_folder()), timeout
-        self._connect(0, self._deadline(None, "the node")).close()
+        deadline = self._deadline(None, "the node")
+        self._connect(0, deadline).close()
+        # The record saves a request, but a node of Skein 0.8 does not write its version there.
+        version = self._recorded_version or self._ask_version(deadline)
+        if [int(part) for part in version.split(".")[:2]] < OLDEST_NODE:
+            oldest = ".".join(map(str, OLDEST_NODE))
+            raise SkeinError("unsupported-version", f"The running node is older than Skein {oldest}.", "Update Skein on this machine if you have not yet, then run: skein daemon restart")
+
+    def _ask_version(self, deadline: Deadline | None) -> str:
+        try:
+            with _whole(), self._begin("host/process", {}, deadline) as answer:
+                return str(json.load(answer)["version"])
+        except SkeinError as error:
+            # An outdated node may lack the procedure, or refuse its input.
+            if error.code not in ("not-found", "bad-input"):
+                raise
+            return "0.0"
 
     def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
@@ -214,16 +232,10 @@ class Connection:
     def _naming_job(self, submission: dict[str, Any], deadline: Deadline | None) -> Iterator[None]:
         """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
         with contextlib.ExitStack() as stack:
-            frames: Iterator[Any] = iter(())
             ticket = submission.setdefault("ticket", os.urandom(16).hex())
-            try:
-                with _whole():
-                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
-                    next(frames, None)
-            except SkeinError as error:
-                # Older nodes lack this procedure.
-                if error.code in ("not-running", "unknown-outcome", "timed-out"):
-                    raise
+            with _whole():
+                frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
+                next(frames, None)
             try:
                 yield
             except SkeinError as error:
@@ -272,7 +284,8 @@ class Connection:
         until = time.monotonic() + patience
         while True:
             try:
-                self.address = json.loads((self.home / "control.json").read_text())["web"]
+                record = json.loads((self.home / "control.json").read_text())
+                self.address, self._recorded_version = record["web"], record.get("version")
                 self.token = (self.home / "api-token").read_text().strip()
                 connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
                 connection.sock = _dial(connection.host, connection.port, check)
@@ -589,9 +602,9 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
     if procedure == "services/forward" and "port" in frame:
         return {"port": frame["port"]}
-    if procedure == "topics/subscribe" and frame["type"] == "listening" and "cursor" in frame:
+    if procedure == "topics/subscribe" and frame["type"] == "listening":
         return {"cursor": frame["cursor"]}
-    if procedure == "topics/subscribe" and "source" in frame and "cursor" in given:
+    if procedure == "topics/subscribe" and "source" in frame:
         return {"cursor": {**given["cursor"], **frame.get("cursor", {}), frame["source"]: frame["number"]}}
     return {}
 
@@ -719,7 +732,7 @@ class Task:
                     raise SkeinError("peer-unreachable", f"{self.machine}, which has the output, cannot be asked.")
                 time.sleep(0.5)
                 continue
-            parts.append(base64.b64decode(part["base64"]) if "base64" in part else part["text"].encode())
+            parts.append(base64.b64decode(part["base64"]))
             code_page = part.get("codePage")
             if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
                 break
@@ -1006,8 +1019,8 @@ class Messages(Client):
         with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
                 delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
-                # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
-                if "mark" in message and not self._report("queues/begin", delivery, stop, taking.time_left):
+                # After `begin`, a message that crashes this process uses up a try.
+                if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
                     run_handler(work, message)

@@ -118,7 +118,7 @@ class Task:
                     raise SkeinError("peer-unreachable", f"{self.machine}, which has the output, cannot be asked.")
                 time.sleep(0.5)
                 continue
-            parts.append(base64.b64decode(part["base64"]) if "base64" in part else part["text"].encode())
+            parts.append(base64.b64decode(part["base64"]))
             code_page = part.get("codePage")
             if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
                 break

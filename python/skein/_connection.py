@@ -20,6 +20,8 @@ from typing import Any, Callable, Iterable, Iterator, cast
 
 from ._reads import READS
 
+# The oldest release whose node this package works with.
+OLDEST_NODE = [0, 8]
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 # Windows takes two seconds to report a refused connection.
@@ -136,7 +138,23 @@ def unconfirmed(awaited: str) -> SkeinError:
 class Connection:
     def __init__(self, home: str | os.PathLike[str] | None = None, timeout: float | None = None) -> None:
         self.home, self.timeout = pathlib.Path(home or home_folder()), timeout
-        self._connect(0, self._deadline(None, "the node")).close()
+        deadline = self._deadline(None, "the node")
+        self._connect(0, deadline).close()
+        # The record saves a request, but a node of Skein 0.8 does not write its version there.
+        version = self._recorded_version or self._ask_version(deadline)
+        if [int(part) for part in version.split(".")[:2]] < OLDEST_NODE:
+            oldest = ".".join(map(str, OLDEST_NODE))
+            raise SkeinError("unsupported-version", f"The running node is older than Skein {oldest}.", "Update Skein on this machine if you have not yet, then run: skein daemon restart")
+
+    def _ask_version(self, deadline: Deadline | None) -> str:
+        try:
+            with _whole(), self._begin("host/process", {}, deadline) as answer:
+                return str(json.load(answer)["version"])
+        except SkeinError as error:
+            # An outdated node may lack the procedure, or refuse its input.
+            if error.code not in ("not-found", "bad-input"):
+                raise
+            return "0.0"
 
     def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
@@ -157,16 +175,10 @@ class Connection:
     def _naming_job(self, submission: dict[str, Any], deadline: Deadline | None) -> Iterator[None]:
         """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
         with contextlib.ExitStack() as stack:
-            frames: Iterator[Any] = iter(())
             ticket = submission.setdefault("ticket", os.urandom(16).hex())
-            try:
-                with _whole():
-                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
-                    next(frames, None)
-            except SkeinError as error:
-                # Older nodes lack this procedure.
-                if error.code in ("not-running", "unknown-outcome", "timed-out"):
-                    raise
+            with _whole():
+                frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
+                next(frames, None)
             try:
                 yield
             except SkeinError as error:
@@ -215,7 +227,8 @@ class Connection:
         until = time.monotonic() + patience
         while True:
             try:
-                self.address = json.loads((self.home / "control.json").read_text())["web"]
+                record = json.loads((self.home / "control.json").read_text())
+                self.address, self._recorded_version = record["web"], record.get("version")
                 self.token = (self.home / "api-token").read_text().strip()
                 connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
                 connection.sock = _dial(connection.host, connection.port, check)

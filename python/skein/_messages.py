@@ -92,8 +92,8 @@ class Messages(Client):
         with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
                 delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
-                # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
-                if "mark" in message and not self._report("queues/begin", delivery, stop, taking.time_left):
+                # After `begin`, a message that crashes this process uses up a try.
+                if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
                     run_handler(work, message)

@@ -208,9 +208,9 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
     if procedure == "services/forward" and "port" in frame:
         return {"port": frame["port"]}
-    if procedure == "topics/subscribe" and frame["type"] == "listening" and "cursor" in frame:
+    if procedure == "topics/subscribe" and frame["type"] == "listening":
         return {"cursor": frame["cursor"]}
-    if procedure == "topics/subscribe" and "source" in frame and "cursor" in given:
+    if procedure == "topics/subscribe" and "source" in frame:
         return {"cursor": {**given["cursor"], **frame.get("cursor", {}), frame["source"]: frame["number"]}}
     return {}
 

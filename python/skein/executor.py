@@ -231,7 +231,7 @@ class Executor(concurrent.futures.Executor):
         """A worker that leaves is replaced by a task that waits for its turn like any other."""
         self._pool.departures.forget_ended()
         machines = []
-        # Older nodes lack this procedure.
+        # While the node restarts, no worker has to leave.
         with contextlib.suppress(SkeinError):
             machines = self._skein.ask("tasks/giveWay", jobs=list({worker.job for worker in self._workers}))["machines"]
         self._pool.departures.update(machines)

@@ -2,9 +2,7 @@ import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from
 import type { ContractRouterClient } from '@orpc/contract';
 import { FailureError, isFailure, failureError, type Failure } from '../domain/failure.ts';
 import type { SkeinContract } from './contract.ts';
-import { extractValidationIssues, badInputFailure } from './input-errors.ts';
 import { withInterruptedWrites } from './interrupted-writes.ts';
-import { withStatuses } from './older-nodes.ts';
 import type { JoinEvent } from './swarm.ts';
 import { msg } from '../language/msg.ts';
 
@@ -15,7 +13,7 @@ export const windowHeader = 'skein-window';
 
 /** A typed client over any link: MessagePort, WebSocket or HTTP. */
 export const createSkeinClient = (link: ClientLink<ClientContext>, lost?: { readonly aborted: boolean }): SkeinClient =>
-  createORPCClient(withStatuses(withInterruptedWrites(link, lost)));
+  createORPCClient(withInterruptedWrites(link, lost));
 
 /**
  * Requests to join with an invitation link and waits for the outcome. `onWords` receives the verification words that
@@ -40,9 +38,6 @@ export function failureOf(error: unknown): Failure {
   if (error instanceof FailureError) return error.failure;
   if (error instanceof ORPCError) {
     if (isFailure(error.data)) return error.data;
-    // Older nodes send the raw validation issues and leave formatting to the client.
-    const issues = error.code === 'BAD_REQUEST' ? extractValidationIssues(error.data) : undefined;
-    if (issues !== undefined) return badInputFailure(issues);
     if (error.code === 'BAD_REQUEST') return { code: 'bad-input', message: error.message };
     if (error.code === 'NOT_FOUND')
       return {

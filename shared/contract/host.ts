@@ -17,18 +17,18 @@ export const host = {
       version: z.string(),
       /** Whether an installer has replaced the node's executable since the node started. */
       isReplaced: z.boolean(),
-      /** The answer to `checkInstalled`. Skein 0.4 takes no input here or in `restart`. */
+      /** The answer to `checkInstalled`. */
       installedVersion: z.optional(z.string()),
-      /** The Node.js that runs the node. Skein 0.5 does not report it. */
-      executable: z.optional(z.string()),
+      /** The Node.js that runs the node. */
+      executable: z.string(),
       /** The node's command-line arguments. */
       args: z.array(z.string()),
       /** The variables of the node's environment that hide graphics cards. */
-      gpuVariables: z.optional(z.record(z.string(), z.string())),
-      /** The jobs that commands on this machine wait for. Skein 0.4 does not report them. */
+      gpuVariables: z.record(z.string(), z.string()),
+      /** The jobs that commands on this machine wait for. */
       awaitedJobs: z.optional(z.array(z.number())),
       /** Changes with every restart. */
-      startedAt: z.optional(z.number()),
+      startedAt: z.number(),
     }),
   ),
   /**

@@ -1,4 +1,3 @@
-import { taskStatusOf } from './task-status.ts';
 import type { Job, Task } from './job-views.ts';
 import { t, translated } from '../language/i18n.ts';
 import { storedText } from '../language/message.ts';
@@ -17,9 +16,7 @@ export const describeFileFailure = (name: string, isUnreadable = false): string 
 
 /** The program's last error line if it has failed by itself, without ImageMagick's source position; else Skein's reason. */
 export const failureCause = (task: Task, lastError: string): string =>
-  isExplainedBy(task, lastError)
-    ? lastError.replace(/ @ \w+\/\S+$/, '')
-    : translated(storedText(taskStatusOf(task).text));
+  isExplainedBy(task, lastError) ? lastError.replace(/ @ \w+\/\S+$/, '') : translated(storedText(task.status.text));
 
 /** Whether a task's last line of error output is the cause of its failure. */
 export const isExplainedBy = (task: Task, lastError: string): boolean =>

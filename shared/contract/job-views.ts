@@ -32,8 +32,8 @@ export const jobSchema = z.object({
   source: z.optional(jobSourceSchema),
   command: z.string(),
   state: z.enum(taskStates),
-  /** What the job is doing. Absent from nodes up to 0.4; see `jobStatusOf`. */
-  status: z.optional(jobStatusSchema),
+  /** What the job is doing. */
+  status: jobStatusSchema,
   taskCount: z.number(),
   counts: countsSchema,
   /** How many of the active tasks are on unreachable machines, and may have stopped. Absent for 0. */
@@ -91,8 +91,8 @@ export const jobSchema = z.object({
       pending: z.number(),
       folder: z.string(),
       error: textSchema,
-      /** Sentences about results that were stored under an unexpected name. Absent from older nodes. */
-      remarks: z.optional(z.array(textSchema)),
+      /** Sentences about results that were stored under an unexpected name. */
+      remarks: z.array(textSchema),
       /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
       deferred: z.optional(
         z.object({
@@ -127,7 +127,7 @@ export const attemptSchema = z.object({
   /** The process's exit code, or the shell's code for a command that cannot start (126, 127). */
   exitCode: z.nullable(z.number()),
   /** The signal that killed the process, such as SIGKILL. */
-  signal: z._default(z.nullable(z.string()), null),
+  signal: z.nullable(z.string()),
   /** The peak memory observed for the process and its descendants. Linux only. */
   peakBytes: z.optional(z.number()),
   reason: textSchema,
@@ -138,8 +138,8 @@ export const taskSchema = z.object({
   job: z.number(),
   index: z.number(),
   state: z.enum(taskStates),
-  /** What the task is doing. Unlike `reason`, it does not repeat why the whole job waits. Absent from nodes up to 0.4. */
-  status: z.optional(taskStatusSchema),
+  /** What the task is doing. Unlike `reason`, it does not repeat why the whole job waits. */
+  status: taskStatusSchema,
   /** The task's machine is unreachable, so `state` is only the last known one. */
   unconfirmed: z.optional(z.boolean()),
   /** The task has succeeded, but its files are not in their folder yet. Only the submitter knows. */

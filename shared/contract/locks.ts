@@ -188,7 +188,7 @@ export const locks = {
     .output(
       z.object({
         guarded: z.boolean(),
-        /** With `isOver`: whether the lock was held until now. Skein 0.5 does not report it. */
+        /** With `isOver`: whether the lock was held until now. */
         isHeld: z.optional(z.boolean()),
       }),
     ),

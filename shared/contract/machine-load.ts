@@ -23,7 +23,7 @@ export const loadStepsSchema = z.object({
 export const machineLoadSchema = z.object({
   id: z.string(),
   name: z.string(),
-  /** `older`: its Skein version keeps no load history. `silent`: it is online but did not respond in time. */
+  /** `silent`: it is online but did not respond in time. `older` is not used. */
   state: z.enum(['here', 'away', 'older', 'silent']),
   /**
    * The machine's last report, even if it does not respond now; null if it never reported. `lastAt` is the start of the

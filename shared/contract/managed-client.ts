@@ -1,5 +1,5 @@
 import { createORPCClient } from '@orpc/client';
-import { failureOf, type SkeinClient } from './client.ts';
+import type { SkeinClient } from './client.ts';
 import type { managedProcedures } from './management.ts';
 
 /** These show the swarm, which looks the same from every member. */
@@ -15,14 +15,4 @@ export const managedClient = (local: SkeinClient, machine: string): SkeinClient 
       if (swarmViews.includes(procedure)) return (local as unknown as Procedures)[area]?.[name]?.(input, options);
       return (await local.management.call({ machine, procedure, input }, options)).output;
     },
-  });
-
-/** Calls a procedure that took no input in Skein 0.4, and repeats the call without it if the node refuses it. */
-export const withNewInput = <Input, Output>(
-  procedure: (input?: Input) => Promise<Output>,
-  input: Input,
-): Promise<Output> =>
-  procedure(input).catch((error: unknown) => {
-    if (failureOf(error).code !== 'bad-input') throw error;
-    return procedure();
   });

@@ -8,7 +8,6 @@ import {
 } from '../domain/accept-limits.ts';
 import { allowedNameCharsMax } from '../domain/allowed-commands.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
-import { noSharingConditions } from '../domain/sharing-conditions.ts';
 import { taskStates } from '../domain/task.ts';
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { knownProgramSchema } from './known-programs.ts';
@@ -44,7 +43,7 @@ const assignedTaskSchema = z.object({
   label: z.nullable(z.string()),
   submitter: z.optional(nodeRefSchema),
   state: z.enum(taskStates),
-  status: z.optional(taskStatusSchema),
+  status: taskStatusSchema,
   keepRunning: z.optional(z.boolean()),
   percent: z.optional(z.number()),
 });
@@ -84,9 +83,9 @@ export const peerSchema = z.object({
   load: z.nullable(z.number()),
   loadAgeMs: z.nullable(z.number()),
   /** The Skein version that the machine reported when it last started; empty if not reported. */
-  version: z._default(z.string(), ''),
+  version: z.string(),
   /** The highest feature level that its version supports; null if not reported. */
-  supports: z._default(z.nullable(z.number()), null),
+  supports: z.nullable(z.number()),
   /** A description of what the machine runs for other members. */
   accepts: textSchema,
   rttMs: z.nullable(z.number()),
@@ -121,7 +120,7 @@ export type VersionSkew = z.infer<typeof versionSkewSchema>;
 export const peersViewSchema = z.object({
   peers: z.array(peerSchema),
   /** Null unless versions differ. */
-  versions: z._default(z.nullable(versionSkewSchema), null),
+  versions: z.nullable(versionSkewSchema),
 });
 export type PeersView = z.infer<typeof peersViewSchema>;
 
@@ -254,35 +253,35 @@ export type SavedJobOption = z.infer<typeof savedJobOptionSchema>;
 const ownerPolicySchema = z.object({
   accepts: acceptSchema,
   /** Restricts accepted work to these executables and saved jobs (`saved:NAME`); empty for no restriction. */
-  only: z._default(z.array(z.string()), []),
+  only: z.array(z.string()),
   /** The saved jobs in `only`, as they were when the owner allowed them. */
-  saved: z._default(z.array(allowedSavedJobSchema), []),
+  saved: z.array(allowedSavedJobSchema),
   /** Whether the owner is asked before any task of another machine runs. */
-  asks: z._default(z.boolean(), false),
-  answers: z._default(z.array(standingConsentSchema), []),
+  asks: z.boolean(),
+  answers: z.array(standingConsentSchema),
   /** The total cores and memory available to other members' tasks; null for no limit. */
-  cores: z._default(z.nullable(z.number()), null),
-  memoryBytes: z._default(z.nullable(z.number()), null),
+  cores: z.nullable(z.number()),
+  memoryBytes: z.nullable(z.number()),
   slots: z.number(),
   /** When the machine runs other members' tasks. Its own jobs always run. */
-  when: z._default(sharingConditionsSchema, noSharingConditions),
+  when: sharingConditionsSchema,
   /** Whether other machines may wake this one when work is waiting for it. */
-  wakes: z._default(z.boolean(), false),
+  wakes: z.boolean(),
   /**
    * Prevents idle sleep while the machine runs tasks or transfers files on mains power. Absent on older nodes, which
    * lack the feature.
    */
-  staysAwake: z.optional(z.boolean()),
+  staysAwake: z.boolean(),
   /** While paused, the machine takes no new tasks, regardless of the other settings. */
-  paused: z._default(pauseSchema, null),
+  paused: pauseSchema,
   /** The quota for files retained from jobs; null lets the machine choose. */
-  keepBytes: z._default(z.nullable(z.number()), null),
+  keepBytes: z.nullable(z.number()),
   /** The bandwidth limit for file transfers in each direction, in bytes per second; null for no limit. */
-  filesPerSecond: z._default(z.nullable(z.number()), null),
+  filesPerSecond: z.nullable(z.number()),
   /** Tags that jobs can use to select this machine. */
-  tags: z._default(z.array(z.string()), []),
+  tags: z.array(z.string()),
   /** Whether the admins of this swarm may manage the machine from theirs. */
-  management: z.optional(z.boolean()),
+  management: z.boolean(),
 });
 
 export type Policy = z.infer<typeof ownerPolicySchema>;
@@ -345,9 +344,7 @@ export const policy = {
    */
   drain: procedure
     .input(z.nullish(z.object({ forMs: z.optional(pauseMsSchema) })))
-    .output(
-      z.object({ moving: z.number(), withState: z.optional(z.array(z.string())), paused: z.optional(pauseSchema) }),
-    ),
+    .output(z.object({ moving: z.number(), withState: z.optional(z.array(z.string())), paused: pauseSchema })),
   /** Takes new tasks again after a pause. */
   resume: procedure.output(ownerPolicySchema),
   /** Lists the saved jobs that the owner can allow, each with the commands that this would permit. */

@@ -29,7 +29,7 @@ const stepSchema = z.object({
     z.object({ plan: z.optional(z.number()), job: z.optional(z.number()), end: z.enum(dependencyConditions) }),
   ),
   /** A sentence that says what the step waits for or why it will not run; empty once it runs. */
-  waits: z._default(textSchema, ''),
+  waits: textSchema,
   /** The step has `eachResult`, and may still get further jobs. */
   isFeeding: z.optional(z.boolean()),
 });

@@ -56,8 +56,8 @@ const takenSchema = z.object({
   tries: z.number(),
   by: nodeRefSchema,
   at: wallTimeSchema,
-  /** The `SKEIN_TREE` value for a guarded process, as with locks. Absent on nodes that do not have `begin`. */
-  mark: z.optional(z.string()),
+  /** The `SKEIN_TREE` value for a guarded process, as with locks. */
+  mark: z.string(),
   /**
    * This is the last try and the previous consumer died on the message: process no other message in the same process
    * meanwhile.

@@ -5,7 +5,7 @@ import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
 import { dependentPrograms } from './dependent-programs.ts';
 import { programWaitMsMax, tasksLeft, waitWhile, type MachineRef, type Waiting } from './drain-machine.ts';
-import { managedClient, withNewInput } from './managed-client.ts';
+import { managedClient } from './managed-client.ts';
 import type { Peer } from './peers.ts';
 import { RestartPause, restartPauseMinutes } from './restart-pause.ts';
 
@@ -111,16 +111,14 @@ class MachineRestart {
     const { name } = this.#machine;
     if (installed) this.#report(msg('restart.checking', { name }));
     const { host } = await this.#target();
-    const { version, installedVersion } = await withNewInput(host.process, { checkInstalled: installed });
-    if (installed && installedVersion === undefined)
-      throw failureError('unsupported-version', msg('restart.tooOld', { name, version }), msg('restart.byHand'));
+    await host.process({ checkInstalled: installed });
     await (drain ? this.#drain() : this.#warn());
     const wasInSwarm = await this.#isInSwarm();
     const wereOnline = await this.#onlinePeers();
     const { startedAt } = await host.process();
     this.#report(msg('restart.restarting', { name }));
     if (this.#machine.self) this.#options.onOwnRestart?.(true);
-    await host.restart(installed ? { installed } : undefined).catch((error: unknown) => {
+    await host.restart({ installed }).catch((error: unknown) => {
       // Only the answer may have been lost.
       if (!['peer-unreachable', 'not-running', 'unknown-outcome'].includes(failureOf(error).code)) throw error;
       this.#remarks.push(failureOf(error).message);
@@ -168,7 +166,7 @@ class MachineRestart {
     if (programs !== null) this.#options.onWarning?.(msg('restart.interrupts', { programs }));
   }
 
-  async #waitForReturn(startedAt: number | undefined, mustRejoin: boolean): Promise<Omit<Restarted, 'text'>> {
+  async #waitForReturn(startedAt: number, mustRejoin: boolean): Promise<Omit<Restarted, 'text'>> {
     const { name } = this.#machine;
     let hasAnswered = false;
     for (const deadline = Date.now() + returnMsMax; Date.now() < deadline;) {

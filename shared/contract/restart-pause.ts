@@ -1,7 +1,6 @@
 import { failureError } from '../domain/failure.ts';
 import { msg } from '../language/msg.ts';
 import type { SkeinClient } from './client.ts';
-import { withNewInput } from './managed-client.ts';
 import type { Policy } from './peers.ts';
 
 export const restartPauseMinutes = 5;
@@ -35,12 +34,8 @@ export class RestartPause {
     if (paused?.until !== this.#ours?.until) this.#theirs = paused;
     else if (Date.now() - (this.#renewedAt ?? -Infinity) < renewAfterMs) return;
     this.#renewedAt = Date.now();
-    // Skein 0.4 pauses without an end.
-    const drained = await withNewInput(policy.drain, { forMs });
-    this.#ours = drained.paused ?? { until: null };
-    if (drained.paused !== undefined) {
-      if (drained.paused?.until === null) this.#theirs = drained.paused;
-    } else if (this.isHeld) this.#ours = (await policy.pause({ forMs: Math.max(forMs, this.#theirMsLeft()) })).paused;
+    this.#ours = (await policy.drain({ forMs })).paused;
+    if (this.#ours?.until === null) this.#theirs = this.#ours;
   }
 
   /** Restores the earlier pause, or none, unless somebody has changed it meanwhile. Returns the pause that stays. */

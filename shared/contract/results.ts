@@ -44,7 +44,7 @@ export const inputFileSchema = z.object({
   /** Of a file in pieces: the task that decides `state`. */
   task: z.number(),
   state: z.enum(taskStates),
-  status: z.optional(z.pick(taskStatusSchema, { kind: true })),
+  status: z.pick(taskStatusSchema, { kind: true }),
   percent: z.optional(z.number()),
   /** The names of the machines that are working on it. */
   machines: z.array(z.string()),

@@ -77,10 +77,7 @@ export const services = {
         checkPath: z.optional(z.string().check(z.maxLength(1_000), z.regex(/^\/[!-~]*$/, 'begins with /'))),
         /** Calls are idempotent: one that may have started can be retried on another instance. */
         isRepeatable: z._default(z.boolean(), false),
-        /**
-         * Whether each call runs a command. Only if this is false is a GET retried without `isRepeatable`: clients up to
-         * 0.7 omit it for commands too.
-         */
+        /** Whether each call runs a command. Only if this is false is a GET retried without `isRepeatable`. */
         isCommand: z.optional(z.boolean()),
         /** Names or ids of the machines that may call; otherwise all but observers. */
         callers: z.optional(z.array(machineText).check(z.minLength(1), z.maxLength(100))),

@@ -148,7 +148,7 @@ export const submissionSchema = z.object({
   priority: z.optional(z.enum(jobPriorities)),
   /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 32. */
   assign: z.optional(z.enum(jobFields.assign.kind.words)).check(
-    // Earlier releases read stored submissions, and know the default only by its absence.
+    // A stored submission shows the default only by its absence.
     z.overwrite((way) => (way === 'coordinator' ? undefined : way)),
   ),
   /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 32. */

@@ -1,5 +1,4 @@
 import { FailureError, type Failure } from '../domain/failure.ts';
-import type { Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
 import type { Submission } from './submission.ts';
@@ -14,7 +13,6 @@ declare const AbortController: new () => { readonly signal: Signal; abort(): voi
 
 interface Procedures {
   readonly submit: Call<Submission, Submitted>;
-  readonly submitPrivate: Call<Submission, Submitted>;
   readonly watchSubmission: Call<{ ticket: string }, AsyncIterable<{ readonly job: number | null }>>;
 }
 
@@ -35,21 +33,14 @@ export async function submitJob(
 ): Promise<Submitted> {
   const watching = new AbortController();
   const options = { signal: signal ?? watching.signal };
-  let numbered = Promise.resolve<number | null>(null);
+  const frames = (await tasks.watchSubmission({ ticket }, { signal: watching.signal }))[Symbol.asyncIterator]();
+  await frames.next();
+  const numbered = frames.next().then(
+    (frame) => (frame.done === true ? null : frame.value.job),
+    () => null,
+  );
   try {
-    const frames = (await tasks.watchSubmission({ ticket }, { signal: watching.signal }))[Symbol.asyncIterator]();
-    await frames.next();
-    numbered = frames.next().then(
-      (frame) => (frame.done === true ? null : frame.value.job),
-      () => null,
-    );
-  } catch (error) {
-    // A node of an older release lacks the procedure.
-    if (!['not-found', 'unsupported-version'].includes(toFailure(error).code)) throw error;
-  }
-  const send = submission.private === true ? tasks.submitPrivate : tasks.submit;
-  try {
-    return await send({ ...submission, ticket }, options).finally(() => watching.abort());
+    return await tasks.submit({ ...submission, ticket }, options).finally(() => watching.abort());
   } catch (error) {
     const failure = toFailure(error);
     const job = failure.code === 'not-running' || failure.code === 'unknown-outcome' ? await numbered : null;
@@ -74,15 +65,3 @@ export const namingPlan =
     if (failure.code !== 'not-running' && failure.code !== 'unknown-outcome') throw error;
     throw new FailureError({ ...failure, hint: msg('submit.planMayExist', { name }) }, { cause: error });
   };
-
-/** An earlier submission with today's tasks. A node of an older release can only repeat the old ones. */
-export const rereadTasksOf = (
-  client: SkeinClient,
-  submission: Submission,
-  toFailure = failureOf,
-): Promise<{ readonly submission: Submission; readonly warnings: readonly Text[] }> =>
-  client.jobFiles.reread({ submission }).catch((error: unknown) => {
-    if (!['not-found', 'unsupported-version'].includes(toFailure(error).code)) throw error;
-    const hasList = submission.each?.type === 'lines' || submission.each?.type === 'rows';
-    return { submission, warnings: hasList ? [msg('jobFile.oldListUsed')] : [] };
-  });

@@ -72,14 +72,14 @@ export const overviewSchema = z.object({
     running: z.number(),
     status: machineStatusSchema,
     /** Set while this machine takes no new tasks. */
-    paused: z._default(pauseSchema, null),
+    paused: pauseSchema,
     /**
      * Why the machine is unavailable for other members' tasks, such as “is unavailable until 22:00”; absent while it is
      * available.
      */
     rests: z.optional(textSchema),
     /** The swarm has other members, and the owner has not yet decided whether they may run tasks on this machine. */
-    undecided: z._default(z.boolean(), false),
+    undecided: z.boolean(),
     /** Whether admins may manage this machine from theirs. */
     managed: z.optional(z.boolean()),
   }),
@@ -95,7 +95,7 @@ export const overviewSchema = z.object({
   routine: z.optional(z.boolean()),
   members: z.object({ total: z.number(), reachable: z.number() }),
   /** Null unless the machines run different versions. */
-  versions: z._default(z.nullable(versionSkewSchema), null),
+  versions: z.nullable(versionSkewSchema),
   coordinator: z.nullable(
     z.object({ node: nodeRefSchema, ballot: z.string(), since: wallTimeSchema, reason: textSchema }),
   ),
@@ -108,7 +108,7 @@ export const overviewSchema = z.object({
     singleCopies: z.optional(z.nullable(z.object({ firstSlot: z.number(), count: z.number() }))),
   }),
   tasks: z.object({
-    /** The unfinished tasks by what they are doing now. Absent from nodes up to 0.4. */
+    /** The unfinished tasks by what they are doing now. Absent outside a swarm. */
     byStatus: z.optional(jobStatusSchema.shape.counts),
     /** `waiting` tasks are on no machine; `running` ones are on a reachable one, whatever they do there. */
     waiting: z.number(),
@@ -123,21 +123,21 @@ export const overviewSchema = z.object({
     /** Tasks that were active on machines that are now unreachable. They do not count as running. */
     unconfirmed: z.optional(z.number()),
   }),
-  /** The newest jobs, unfinished ones first. Absent from older nodes. */
+  /** The newest jobs, unfinished ones first. Absent outside a swarm. */
   latest: z.optional(z.array(jobSchema)),
   locks: z.object({ held: z.number(), waiting: z.number() }),
   /** Disk usage of the files retained from jobs on this machine; null if not reported. */
-  kept: z._default(z.nullable(diskUsageSchema), null),
+  kept: z.nullable(diskUsageSchema),
   /** The programs that this machine is getting for its jobs; absent if there are none. */
   downloads: z.optional(z.array(packageDownloadSchema)),
-  /** Descriptions of incoming transfers that the user has not seen yet. Absent from older nodes. */
-  inbox: z.optional(z.array(textSchema)),
+  /** Descriptions of incoming transfers that the user has not seen yet. */
+  inbox: z.array(textSchema),
   /** Other members' work that awaits the consent of this machine's owner. */
   questions: z.optional(z.array(consentRequestSchema)),
   /** Pairing requests that await the local user, whether to admit another machine or to join its swarm. */
-  requests: z._default(z.array(pairingRequestSchema), []),
+  requests: z.array(pairingRequestSchema),
   /** Machines that could join this swarm, or admit this machine to theirs. Empty if this machine may not decide that. */
-  nearby: z._default(z.array(nearbyMachineSchema), []),
+  nearby: z.array(nearbyMachineSchema),
   /** One sentence on why tasks wait although machines are idle; otherwise empty. */
   insight: textSchema,
   activity: z.array(
@@ -157,14 +157,14 @@ export type Overview = z.infer<typeof overviewSchema>;
 export const invitationMachinesMax = 100;
 
 export const invitationSchema = z.object({
-  id: z._default(z.string(), ''),
+  id: z.string(),
   link: z.string(),
   expiresAt: wallTimeSchema,
   role: z.enum(roles),
   addresses: z.array(z.string()),
-  machines: z._default(z.number(), 1),
+  machines: z.number(),
   /** How many machines were admitted or rejected with this invitation. */
-  used: z._default(z.number(), 0),
+  used: z.number(),
 });
 export type Invitation = z.infer<typeof invitationSchema>;
 

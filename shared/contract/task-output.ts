@@ -10,7 +10,7 @@ export const logChunkSchema = z.object({
   totalBytes: z.number(),
   /** Decoded as UTF-8; invalid bytes are decoded with `codePage` or become U+FFFD. Empty if `base64` was requested. */
   text: z.string(),
-  /** The raw bytes, if `encoding` requests them. Absent from older nodes, which return text. */
+  /** The raw bytes, if `encoding` requests them. */
   base64: z.optional(z.string()),
   /** The console code page, such as 850, of a Windows machine that ran the task. */
   codePage: z.optional(z.number()),
@@ -19,7 +19,7 @@ export const logChunkSchema = z.object({
   /** Requested bytes before `text` that are not retained. */
   missingBytes: z.number(),
   /** Bytes that the process wrote beyond the retention limit; known once it has exited. */
-  droppedBytes: z._default(z.number(), 0),
+  droppedBytes: z.number(),
   /** `worker`: read from the machine that runs the task. `tail`: read from the submitter's copy. */
   source: z.enum(['worker', 'tail', 'none']),
 });

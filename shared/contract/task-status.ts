@@ -43,6 +43,17 @@ export const jobStatusSchema = z.extend(taskStatusSchema, {
 });
 export type JobStatus = z.infer<typeof jobStatusSchema>;
 
+/** The swarm's unfinished tasks for a summary, in which starting and suspended ones count as waiting. */
+export function taskTotalsOf({
+  byStatus,
+}: {
+  readonly byStatus?: JobStatus['counts'] | undefined;
+}): Omit<JobStatus['counts'], 'starting' | 'suspended'> {
+  if (byStatus === undefined) return { running: 0, waiting: 0, delivering: 0, unreachable: 0 };
+  const { starting, suspended, ...totals } = byStatus;
+  return { ...totals, waiting: totals.waiting + starting + suspended };
+}
+
 const renamedStates = {
   assigned: 'queued',
   uploading: 'delivering',
@@ -52,51 +63,5 @@ const renamedStates = {
 } as const;
 const isRenamed = (state: TaskState): state is keyof typeof renamedStates => state in renamedStates;
 
-interface TaskFields {
-  readonly status?: Pick<TaskStatus, 'kind'> | undefined;
-  readonly state: TaskState;
-  readonly reason?: string;
-}
-
-/** A task's status. Nodes up to 0.4 send none, and get the closest one for their `state`. */
-export const taskStatusOf = ({ status, state, reason = '' }: TaskFields): TaskStatus => ({
-  kind: isRenamed(state) ? renamedStates[state] : state,
-  text: reason,
-  ...status,
-});
-
-interface JobFields extends TaskFields {
-  readonly status?: JobStatus | undefined;
-  readonly counts: { readonly waiting: number; readonly active: number };
-  readonly where: readonly { readonly id: string }[];
-  readonly unconfirmed?: number | undefined;
-}
-
-/** Like `taskStatusOf`, for a job. */
-export function jobStatusOf(job: JobFields): JobStatus {
-  if (job.status !== undefined) return job.status;
-  const { counts, unconfirmed: unreachable = 0 } = job;
-  const running = counts.active - unreachable;
-  const runningOn = running === 0 ? [] : job.where.map(({ id }) => id);
-  return {
-    ...taskStatusOf(running === 0 && unreachable > 0 ? { ...job, state: 'unknown' } : job),
-    counts: { running, starting: 0, delivering: 0, suspended: 0, unreachable, waiting: counts.waiting },
-    runningOn,
-    activeOn: runningOn,
-  };
-}
-
-interface SwarmTasks {
-  readonly byStatus?: JobStatus['counts'] | undefined;
-  readonly running: number;
-  readonly waiting: number;
-  readonly unconfirmed?: number | undefined;
-}
-
-/** The swarm's unfinished tasks for a summary, in which starting and suspended ones count as waiting. */
-export function taskTotalsOf(tasks: SwarmTasks): Omit<JobStatus['counts'], 'starting' | 'suspended'> {
-  const { byStatus, running, waiting, unconfirmed = 0 } = tasks;
-  if (byStatus === undefined) return { running, waiting, delivering: 0, unreachable: unconfirmed };
-  const { starting, suspended, ...totals } = byStatus;
-  return { ...totals, waiting: totals.waiting + starting + suspended };
-}
+/** The status of a task or job of which only the `state` is known. */
+export const kindOfState = (state: TaskState): TaskStatusKind => (isRenamed(state) ? renamedStates[state] : state);

@@ -38,8 +38,8 @@ const timelineMinutesMax = 10_080;
 
 const sentFilesSchema = z.array(z.object({ path: z.string(), bytes: z.number() }));
 
-/** Sentences about skipped files and other surprises in a submission. Absent from older nodes. */
-const warningsSchema = z.optional(z.array(textSchema));
+/** Sentences about skipped files and other surprises in a submission. */
+const warningsSchema = z.array(textSchema);
 
 const submittedSchema = z.object({
   job: z.number(),
@@ -52,7 +52,7 @@ const submittedSchema = z.object({
   unseen: z.optional(textSchema),
   /** The tasks search pieces of one input, and succeed if theirs has no match. */
   isSearch: z.optional(z.boolean()),
-  /** Whether `stdin` is forwarded. False while a machine in the swarm runs a version that does not support it. */
+  /** Whether `stdin` is forwarded. */
   stdin: z.optional(z.boolean()),
 });
 
@@ -72,10 +72,7 @@ export type DownloadOffer = z.infer<typeof downloadOfferSchema>;
 export const tasks = {
   /** Submits a job. */
   submit: procedure.input(submissionSchema).output(submittedSchema),
-  /**
-   * Submits a job that must be private. This is a separate procedure so that an older node process fails, instead of
-   * ignoring `private` and exposing the job.
-   */
+  /** The same as `submit` with `private`. */
   submitPrivate: procedure.input(submissionSchema).output(submittedSchema),
   /**
    * Streams requests for a job's standard input. For a job submitted with `stdin: fed`: each frame requests the input

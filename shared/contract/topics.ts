@@ -14,9 +14,9 @@ export const topicSchema = z.object({
   order: orderSchema,
   /** The number of posts that this machine retains. */
   kept: z.number(),
-  /** The posts that have entered this machine's history, and those that it had to skip. Older nodes report neither. */
-  received: z.optional(z.number()),
-  missed: z.optional(z.number()),
+  /** The posts that have entered this machine's history, and those that it had to skip. */
+  received: z.number(),
+  missed: z.number(),
   perMinute: z.number(),
   lastAt: wallTimeSchema,
   lastBy: nodeRefSchema,
@@ -28,7 +28,7 @@ const cursorSchema = z.record(z.string(), z.number());
 
 export const topicEventSchema = z.discriminatedUnion('type', [
   /** The first event: the subscription is active, and receives everything published from now on. */
-  z.object({ type: z.literal('listening'), cursor: z.optional(cursorSchema) }),
+  z.object({ type: z.literal('listening'), cursor: cursorSchema }),
   z.object({
     type: z.literal('post'),
     /** Present in a subscription with `prefix`. */
@@ -78,10 +78,7 @@ export const topics = {
       }),
     )
     .output(z.object({ number: z.number() })),
-  /**
-   * Lists the machines that currently have subscribers, with the number of clients and windows on each. Older nodes do
-   * not report them.
-   */
+  /** Lists the machines that currently have subscribers, with the number of clients and windows on each. */
   listeners: procedure
     .input(z.object({ topic: nameSchema }))
     .output(z.object({ machines: z.array(z.object({ ...nodeRefSchema.shape, count: z.number() })) })),

@@ -64,9 +64,17 @@ const machineRecords = {
   }),
   control: defineRecord({
     file: 'control.json',
-    about: 'while a node runs: the addresses of its control socket (`path`) and its web server (`web`)',
+    about:
+      'while a node runs: the addresses of its control socket (`path`) and its web server (`web`), and its `version`',
     format: json(
-      z.object({ v: version, path: z.string(), pid: count, web: z.string(), locked: z.optional(z.boolean()) }),
+      z.object({
+        v: version,
+        path: z.string(),
+        pid: count,
+        web: z.string(),
+        version: z.optional(z.string()),
+        locked: z.optional(z.boolean()),
+      }),
     ),
     bytesMax: 4 * KiB,
     ifDamaged: 'ignore',

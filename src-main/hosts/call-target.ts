@@ -6,5 +6,5 @@ export function encodeTarget(input: string): string {
   return `${pathname}${search}`;
 }
 
-/** Encodes a machine's name for an HTTP header. Latin-1 is left unchanged, so that older nodes understand it too. */
+/** Encodes a machine's name for an HTTP header. Latin-1 is valid there as it is. */
 export const encodeMachine = (name: string): string => name.replace(/[^ -\xff]+/g, encodeURIComponent);

@@ -3,15 +3,25 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeFiles } from './home-folder.ts';
 
+/** Empty if no node runs, or the record is damaged. */
+function readRecord(home: string): Readonly<Record<string, unknown>> {
+  try {
+    return { ...(JSON.parse(readFileSync(join(home, homeFiles.control), 'utf8')) as object) };
+  } catch {
+    return {};
+  }
+}
+
 /** The path of the control socket; null if there is no record or it cannot be trusted. */
 export function recordedControlPath(home: string): string | null {
-  try {
-    const { path, locked } = JSON.parse(readFileSync(join(home, homeFiles.control), 'utf8')) as Record<string, unknown>;
-    return typeof path === 'string' && (locked !== true || isLockHeld(home)) ? path : null;
-  } catch {
-    // No node runs, or the record is damaged.
-    return null;
-  }
+  const { path, locked } = readRecord(home);
+  return typeof path === 'string' && (locked !== true || isLockHeld(home)) ? path : null;
+}
+
+/** Null if the node has not recorded it, as one of Skein 0.8 does not. */
+export function recordedVersion(home: string): string | null {
+  const { version } = readRecord(home);
+  return typeof version === 'string' ? version : null;
 }
 
 /**

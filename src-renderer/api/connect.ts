@@ -3,6 +3,7 @@ import { RPCLink as WebSocketLink } from '@orpc/client/websocket';
 import { pageProtocol, passProtocol, passScheme } from '../../shared/contract/browser-auth.ts';
 import { createSkeinClient, windowHeader, type SkeinClient } from '../../shared/contract/client.ts';
 import { portMessage, type DesktopBridge } from '../../shared/contract/desktop-bridge.ts';
+import { OutdatedNodeError, requireSupportedNode } from '../../shared/contract/supported-node.ts';
 import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
 import { fail, FailureError, isFailure, ok, storedFailure, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
@@ -92,8 +93,16 @@ async function connectWebSocket(page: Window, session: BrowserSession): Promise<
     socket.close();
     return notAnswering;
   }
+  const client = createSkeinClient(explainingLoss(link));
+  try {
+    // The node serves this page from the installed files, which an update may have replaced.
+    await requireSupportedNode(() => client.host.process());
+  } catch (error) {
+    socket.close();
+    return error instanceof OutdatedNodeError ? outdated() : notAnswering;
+  }
   return ok({
-    client: createSkeinClient(explainingLoss(link)),
+    client,
     upload: (part, bytes, signal) =>
       putUpload(proof.value, part, { method: 'PUT', body: bytes, signal: signal ?? null }),
     ended: ended.promise,
@@ -127,6 +136,8 @@ async function putUpload(
 }
 
 const notAnswering = fail('not-running', t('app.nodeNotAnswering'), t('app.nodeStatusHint'));
+
+const outdated = () => fail('unsupported-version', t('desktop.olderVersionRunning'), t('app.nodeOutdatedHint'));
 
 /** Signs in with the one-time token in the URL, if there is one, and removes it from the address bar. */
 async function proveSession(page: Window, session: BrowserSession): Promise<Result<string>> {

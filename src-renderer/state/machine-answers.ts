@@ -1,7 +1,6 @@
 /** The output of a command on all machines, with equal answers grouped as by `clush -b`. */
 import type { SkeinClient } from '../../shared/contract/client.ts';
 import type { Task } from '../../shared/contract/job-views.ts';
-import { taskStatusOf } from '../../shared/contract/task-status.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
 import { t } from '../../shared/language/i18n.ts';
 import { OutputLines, plainText } from '../format/output-lines.ts';
@@ -33,7 +32,7 @@ export class MachineAnswers {
     const { view } = await client.tasks.show({ selector: String(job), limit: tasksMax });
     const answers = await Promise.all(view.tasks.map((task) => this.#answerOf(client, task)));
     const groups = Map.groupBy(answers, ({ task, text, remark, isCut }) =>
-      isCut ? task.index : [taskStatusOf(task).kind, remark, text].join('\0'),
+      isCut ? task.index : [task.status.kind, remark, text].join('\0'),
     );
     return [...groups.values()].sort((one, other) => other.length - one.length);
   }

@@ -1,4 +1,4 @@
-import { taskStatusOf, type TaskStatus } from '../../shared/contract/task-status.ts';
+import type { TaskStatus } from '../../shared/contract/task-status.ts';
 import type { Task } from '../../shared/contract/job-views.ts';
 import { t, taskStatusLabel } from '../../shared/language/i18n.ts';
 
@@ -14,7 +14,7 @@ export function besideBadge({ kind, text }: TaskStatus): string {
 
 /** What a task's badge and the name of its machine do not say. */
 export function taskRemark(task: Task): string {
-  const { kind, text } = taskStatusOf(task);
+  const { kind, text } = task.status;
   const attempt = task.attempts.at(-1);
   if (attempt === undefined) return text;
   if (kind === 'failed' && attempt.state === 'failed') return attempt.outcome;

@@ -9,14 +9,10 @@ import { fakeServices } from '../unit/api/fake-services.ts';
 
 const ignore = (): void => undefined;
 
-it.each([
-  ['not-found', { kind: 'running', process: null }],
-  ['unsupported-version', { kind: 'running', process: null }],
-  ['internal', { kind: 'restarting' }],
-] as const)('the desktop app treats a node that responds with %s as %o', async (code, expected) => {
+it('the desktop app connects again to a node that fails to describe its process', async () => {
   const home = await mkdtemp(join(tmpdir(), 'skein-supervisor-'));
   const services = fakeServices({});
-  const process = () => Promise.reject(failureError(code, 'no answer'));
+  const process = () => Promise.reject(failureError('internal', 'no answer'));
   const host = await startNodeHost({
     home,
     services: { ...services, host: { ...services.host, process } },
@@ -30,7 +26,7 @@ it.each([
   const supervisor = new NodeSupervisor({ home, flags: [], commandLine, onState: first.resolve });
   const supervising = supervisor.supervise();
   try {
-    expect(await first.promise).toMatchObject(expected);
+    expect(await first.promise).toEqual({ kind: 'restarting' });
   } finally {
     supervisor.detach();
     await supervising;

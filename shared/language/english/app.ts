@@ -5,6 +5,7 @@ export const app = {
   'app.nodeStopped': 'The Skein process on this machine stopped.',
   'app.nodeNotAnswering': 'The Skein process on this machine does not answer.',
   'app.nodeStatusHint': 'If it has stopped, open Skein again.',
+  'app.nodeOutdatedHint': 'Restart this computer to finish the update.',
   'app.keyInvalid': 'The key in this address was already used or is no longer valid.',
   'app.keyInvalidHint': 'Open Skein again from your applications, or with “skein daemon open”.',
   'app.pageNotSignedIn': 'This page is not signed in to Skein.',

@@ -93,8 +93,6 @@ export const desktop = {
   'desktop.replaceQuestion': '{name} already exists. Replace it?',
   'desktop.replace': 'Replace',
   'desktop.saveFailed': '{name} could not be saved',
-  'desktop.savingNeedsUpdate':
-    'An older version of Skein is still running on this machine. Quit this app, open it again, and choose “Restart” if it asks. Then save the file again.',
   'desktop.resultUnavailable':
     'The file could not be fetched. Check that the machine that has it is online, and try again.',
   'desktop.help': 'Help',

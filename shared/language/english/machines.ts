@@ -50,7 +50,6 @@ export const machines = {
   'machines.loadNotReported': '{time}: not reported yet',
   'machines.loadOffline': '{time}: asleep, off, or without Skein',
   'machines.loadSample': '{when}: processors {percent}, memory {size}, {tasks, plural, one {# task} other {# tasks}}',
-  'machines.loadUnsupported': 'It runs an earlier version of Skein, which keeps no record of this.',
   'machines.loadRetrying': 'It did not answer. Retrying.',
   'machines.loadAway': 'It is offline. Its history appears when it is back.',
   'machines.loadStale': 'It is offline. This is what it reported {ago}.',

@@ -7,6 +7,7 @@ export const app: Record<keyof typeof english, string> = {
   'app.nodeStopped': 'Skein wurde auf diesem Rechner beendet.',
   'app.nodeNotAnswering': 'Skein antwortet auf diesem Rechner nicht.',
   'app.nodeStatusHint': 'Wenn Skein beendet wurde, öffne es noch einmal.',
+  'app.nodeOutdatedHint': 'Starte diesen Rechner neu, um die Aktualisierung abzuschließen.',
   'app.keyInvalid': 'Der Schlüssel in dieser Adresse wurde schon benutzt oder gilt nicht mehr.',
   'app.keyInvalidHint': 'Öffne Skein noch einmal aus deinen Programmen oder mit „skein daemon open“.',
   'app.pageNotSignedIn': 'Diese Seite ist nicht bei Skein angemeldet.',

@@ -94,8 +94,6 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.replaceQuestion': '{name} gibt es schon. Ersetzen?',
   'desktop.replace': 'Ersetzen',
   'desktop.saveFailed': '{name} konnte nicht gespeichert werden',
-  'desktop.savingNeedsUpdate':
-    'Auf diesem Rechner läuft noch eine ältere Version von Skein. Beende diese App, öffne sie wieder und wähle „Neu starten“, falls sie fragt. Speichere die Datei dann noch einmal.',
   'desktop.resultUnavailable':
     'Die Datei ließ sich nicht holen. Prüfe, ob der Rechner, auf dem sie liegt, an ist, und versuche es noch einmal.',
   'desktop.help': 'Hilfe',

@@ -53,7 +53,6 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.loadOffline': '{time}: Ruhezustand, aus oder ohne Skein',
   'machines.loadSample':
     '{when}: Prozessoren {percent}, Speicher {size}, {tasks, plural, one {# Aufgabe} other {# Aufgaben}}',
-  'machines.loadUnsupported': 'Er hat eine ältere Version von Skein, die das nicht aufzeichnet.',
   'machines.loadRetrying': 'Er hat gerade nicht geantwortet und wird noch einmal gefragt.',
   'machines.loadAway': 'Er ist weg. Was er bis dahin getan hat, zeigt sich, wenn er zurück ist.',
   'machines.loadStale': 'Er ist weg. Das hat er {ago} gesagt.',

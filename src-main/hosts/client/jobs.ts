@@ -29,10 +29,9 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
           ? { each: { type: 'lines' as const, lines: [...lines] } }
           : {};
     await link.open(signal);
-    const { job, warnings = [] } = await submitJob(
+    const { job, warnings } = await submitJob(
       {
         submit: api.tasks.submit,
-        submitPrivate: api.tasks.submitPrivate,
         watchSubmission: (input, own) => api.tasks.watchSubmission(input, { signal: anySignal(own.signal, signal) }),
       },
       {
@@ -160,7 +159,7 @@ async function readOutputText(api: Contract, output: Output, signal: AbortSignal
       await pause(outputRetryMs, undefined, { signal });
       continue;
     }
-    parts.push(Buffer.from(part.base64 ?? part.text, part.base64 === undefined ? 'utf8' : 'base64'));
+    parts.push(Buffer.from(part.base64 ?? '', 'base64'));
     if (part.ended && part.nextOffset >= part.totalBytes) return toText(Buffer.concat(parts), part.codePage);
     offset = part.nextOffset;
   }

@@ -83,11 +83,8 @@ export class MuxClient {
   }
 }
 
-/**
- * Opens a multiplexed connection. Resolves with null if the node's release does not support it, and rejects if no node
- * is running.
- */
-export async function openMuxClient(home: string, signal?: AbortSignal): Promise<MuxClient | null> {
+/** Opens a multiplexed connection. Rejects if no node is running. */
+export async function openMuxClient(home: string, signal?: AbortSignal): Promise<MuxClient> {
   const socketPath = await controlPath(home);
   return new Promise((resolve, reject) => {
     const headers = { host: 'localhost', connection: 'Upgrade', upgrade: muxProtocol };
@@ -95,10 +92,7 @@ export async function openMuxClient(home: string, signal?: AbortSignal): Promise
     request
       .setTimeout(connectTimeoutMs, () => request.destroy(new NoAnswerError()))
       .on('upgrade', (_answer, socket, head) => resolve(new MuxClient(socket.setTimeout(0), head)))
-      .on('response', (answer) => {
-        answer.resume();
-        resolve(null);
-      })
+      .on('response', ({ statusCode }) => request.destroy(new Error(`status ${statusCode}`)))
       .on('error', reject)
       .end();
   });

@@ -2,11 +2,11 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { failureOf } from '../../../shared/contract/client.ts';
-import { contractVersion } from '../../../shared/contract/version.ts';
 import { isWrite } from '../../../shared/contract/writes.ts';
 import { FailureError, toFailure, type Failure } from '../../../shared/domain/failure.ts';
-import { controlPath, notRunning } from '../cli/connection/control-socket-path.ts';
-import { openTextChannel, type NodeChannel } from '../cli/connection/text-channel.ts';
+import { notRunning } from '../cli/connection/control-socket-path.ts';
+import { openNodeChannel } from '../cli/connection/node-channel.ts';
+import type { NodeChannel } from '../cli/connection/text-channel.ts';
 import { anySignal, unlessAborted } from '../operations/cancellation.ts';
 import { Reconnector, type Connection } from '../operations/reconnector.ts';
 import type { Cancellable } from './contract.ts';
@@ -170,26 +170,12 @@ async function openChannel(
   onWarning: (warning: string) => void,
   signal: AbortSignal,
 ): Promise<NodeChannel> {
-  let channel: NodeChannel | null;
   try {
-    channel = await openTextChannel(await controlPath(home), {
-      letsExit: true,
-      framesMax,
-      endTimeoutMs,
-      onWarning,
-      signal,
-    });
+    return await openNodeChannel(home, { letsExit: true, framesMax, endTimeoutMs, onWarning, signal });
   } catch (error) {
     signal.throwIfAborted();
-    throw new SkeinError(notRunning(home, error).failure, { cause: error });
+    throw new SkeinError(failureOf(error), { cause: error });
   }
-  if (channel !== null && channel.contract === contractVersion) return channel;
-  channel?.close();
-  throw new SkeinError({
-    code: 'unsupported-version',
-    message: `the node of ${home} and this program have different versions of Skein`,
-    hint: 'Install the same release for both, then restart the node: skein daemon stop, skein daemon start',
-  });
 }
 
 /** Wraps a subscription's frames, converting errors to the client library's error types. */

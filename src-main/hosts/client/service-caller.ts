@@ -16,11 +16,11 @@ import { answerMs, anySignal, unlessAborted } from '../operations/cancellation.t
  */
 export class ServiceCaller {
   readonly #link: NodeLink;
-  #mux: Promise<MuxClient | null> | null = null;
+  #mux: Promise<MuxClient> | null = null;
 
   constructor(link: NodeLink) {
     this.#link = link;
-    link.closed.addEventListener('abort', () => void this.#mux?.then((mux) => mux?.close()).catch(() => undefined));
+    link.closed.addEventListener('abort', () => void this.#mux?.then((mux) => mux.close()).catch(() => undefined));
   }
 
   call(service: string, options: CallOptions = {}): Promise<Response> {
@@ -56,23 +56,23 @@ export class ServiceCaller {
     if (bytes.length > 0) lines.push('content-length', String(bytes.length));
     const head = packHead(lines);
     const isShort = bytes.length <= partBytesMax && head.length <= headBytesMax;
-    const mux = isShort ? await connectWithRetry(this.#link, signal, () => unlessAborted(this.#open(), signal)) : null;
-    if (mux === null) return callByHttp(this.#link, { service, request, body: bytes, signal });
+    if (!isShort) return callByHttp(this.#link, { service, request, body: bytes, signal });
+    const mux = await connectWithRetry(this.#link, signal, () => unlessAborted(this.#open(), signal));
     const response = await mux.request({ service, head, body: bytes, signal });
     if (response.streamed === null) onWholeResponse?.();
     return responseOf(response, request.method);
   }
 
-  /** The multiplexed connection shared by all calls; null if the node does not support it. */
-  #open(): Promise<MuxClient | null> {
+  /** The multiplexed connection shared by all calls. */
+  #open(): Promise<MuxClient> {
     this.#mux ??= this.#dial();
     return this.#mux;
   }
 
-  async #dial(): Promise<MuxClient | null> {
+  async #dial(): Promise<MuxClient> {
     try {
       const mux = await openMuxClient(this.#link.home, this.#link.closed);
-      mux?.onClose(() => (this.#mux = null));
+      mux.onClose(() => (this.#mux = null));
       return mux;
     } catch (error) {
       this.#mux = null;

@@ -16,7 +16,7 @@ import { expandPathList } from './launch/long-arguments.ts';
 import { BundledCli } from './node/bundled-cli.ts';
 import { requestLocalNetworkAccess } from './node/local-network-access.ts';
 import { NodeSupervisor, type NodeState } from './node/node-supervisor.ts';
-import { updateNode } from './node/node-update.ts';
+import { replaceOutdatedNode, updateNode } from './node/node-update.ts';
 import { reportPower } from './node/power-reporter.ts';
 import { subscribeToSummary } from './node/summary-feed.ts';
 import { Notifier } from './notifier.ts';
@@ -194,8 +194,10 @@ export class DesktopApp {
         if (answer === 'retry') this.#node.start();
         if (answer === 'quit') this.#quitting.now();
       });
+    if (state.kind === 'outdated')
+      void reportFailure(t('desktop.updateFailed'), replaceOutdatedNode(this.#node, this.#commandLine, this.#launch));
     if (state.kind !== 'running') return;
-    if (state.process !== null) this.#stops.push(reportPower(state.client));
+    this.#stops.push(reportPower(state.client));
     const idle = Promise.withResolvers<void>();
     this.#stops.push(
       subscribeToSummary(state.client, (summary) => {

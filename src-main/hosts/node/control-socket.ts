@@ -12,6 +12,7 @@ import { contractHeader, contractVersion } from '../../../shared/contract/versio
 import { failureError } from '../../../shared/domain/failure.ts';
 import { records } from '../../formats/records.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { version } from '../../services/common/version.ts';
 import { StoredRecord } from '../../store/record.ts';
 import { controlAddress, type ControlAddress } from '../control-address.ts';
 import { homeFiles } from '../home-folder.ts';
@@ -103,7 +104,7 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   // By default other users cannot write to a pipe, but they can connect to it and use up its connections.
   else if (!restrictToUser(address.path)) options.log.info('the control pipe keeps the default permissions of Windows');
   const locked = lock === null ? {} : { locked: true };
-  await record.write({ v: 1, path: address.path, pid: process.pid, web: options.webOrigin, ...locked });
+  await record.write({ v: 1, path: address.path, pid: process.pid, web: options.webOrigin, version, ...locked });
   return {
     path: address.path,
     async stop() {

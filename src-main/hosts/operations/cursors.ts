@@ -25,25 +25,20 @@ class KeyCursor implements Cursor<KvWatchFrame> {
 
 class TopicCursor implements Cursor<TopicEvent> {
   mayRepeat = false;
-  #read: Record<string, number> | undefined;
-  #lastEventAt: number | null = null;
+  #read: Record<string, number> = {};
+  #hasBegun = false;
 
   advance(event: TopicEvent): boolean {
-    const isFirst = this.#lastEventAt === null;
-    this.#lastEventAt = Date.now();
-    if (event.type === 'listening') this.#read = event.cursor && { ...event.cursor };
+    const isFirst = !this.#hasBegun;
+    this.#hasBegun = true;
+    if (event.type === 'listening') this.#read = { ...event.cursor };
     if (event.type !== 'post') return isFirst || event.type === 'missed';
-    if (this.#read === undefined || event.source === undefined) this.mayRepeat = true;
+    if (event.source === undefined) this.mayRepeat = true;
     else Object.assign(this.#read, event.cursor)[event.source] = event.number;
     return true;
   }
 
-  /** An older node gives no cursor, and resumes by time. */
-  position = () => ({
-    cursor: this.#read,
-    from: undefined,
-    sinceMs: Math.max(1, Date.now() - (this.#lastEventAt ?? 0)),
-  });
+  position = () => ({ cursor: this.#read });
 }
 
 /** Stays with one job, even if the selector was `last`. */

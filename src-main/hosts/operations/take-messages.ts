@@ -56,8 +56,6 @@ export class Delivery {
 
   /** From now on, a crash of this process uses up a try. Returns false if the message must not be worked on. */
   async begin(process: { readonly guard?: boolean; readonly pid?: number } = {}): Promise<boolean> {
-    // Older nodes have no `begin`, and send no mark.
-    if (this.message.mark === undefined) return true;
     const { queues } = this.#consumer.node.client;
     return (await this.#report((signal) => queues.begin({ ...this.#reference, ...process }, { signal }))) === null;
   }

@@ -59,8 +59,7 @@ export class LoadQueries {
       setNewest(this.#cache, key, told, cachedResponsesMax);
       return { state: 'here', told };
     }
-    if (!connected().includes(node)) return { state: 'away', told: before };
-    return { state: !answer.ok && answer.failure.code === 'timed-out' ? 'silent' : 'older', told: before };
+    return { state: connected().includes(node) ? 'silent' : 'away', told: before };
   }
 
   #inLocalTime({ lastAgoMs, ...steps }: ResponseOf<typeof requests.loadHistory>): ReportedLoad {

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import type { Job } from '../../../shared/contract/job-views.ts';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import { formatNumber } from '../../format/bytes.ts';
@@ -19,7 +18,7 @@
   /** Where a job's results are, or else its status. */
   function newsOf(job: Job): string {
     const { delivery } = job;
-    const { kind, text } = jobStatusOf(job);
+    const { kind, text } = job.status;
     return kind === 'succeeded' && delivery !== null && delivery.delivered > 0 && delivery.deferred === undefined
       ? t('overview.resultsIn', { folder: delivery.folder })
       : text;
@@ -31,7 +30,7 @@
 
 <ul aria-label={t('overview.latestJobs')}>
   {#each jobs.slice(0, shownMax) as job (job.id)}
-    {@const { kind } = jobStatusOf(job)}
+    {@const { kind } = job.status}
     {@const isLastKnown = kind === 'unreachable' && app.overview.view?.state === 'no-quorum'}
     <li>
       <a

@@ -1,7 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { Command, computeCommandScore } from 'bits-ui';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { localizeKeys, shortcuts } from './shortcuts.ts';
@@ -96,7 +95,7 @@
     return (app.jobs.view?.jobs ?? []).map((job) => ({
       value: `${job.id} ${jobTitle(job)}`,
       folder: job.source?.folder.toLowerCase(),
-      note: taskStatusLabel(jobStatusOf(job).kind),
+      note: taskStatusLabel(job.status.kind),
       run: () => app.router.go('tasks', String(job.id)),
     }));
   }

@@ -73,7 +73,6 @@
 
   const why = $derived.by(() => {
     if (load === null || load.state === 'here') return '';
-    if (load.state === 'older') return t('machines.loadUnsupported');
     if (load.state === 'silent') return t('machines.loadRetrying');
     return load.told === null
       ? t('machines.loadAway')

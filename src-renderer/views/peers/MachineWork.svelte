@@ -1,6 +1,5 @@
 <script lang="ts">
   import LockKeyhole from '@lucide/svelte/icons/lock-keyhole';
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -36,10 +35,10 @@
               >{/if}</span
           >
           {#if task.percent !== undefined}<span class="chip tone-accent">{Math.round(task.percent)} %</span>
-          {:else if task.keepRunning && taskStatusOf(task).kind === 'running'}<span class="chip tone-good"
+          {:else if task.keepRunning && task.status.kind === 'running'}<span class="chip tone-good"
               >{t('overview.keptRunning')}</span
             >
-          {:else}<TaskStateBadge kind={taskStatusOf(task).kind} />{/if}
+          {:else}<TaskStateBadge kind={task.status.kind} />{/if}
         </a>
       </li>
     {/each}

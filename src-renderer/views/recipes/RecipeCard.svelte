@@ -165,7 +165,7 @@
     {/if}
   {/if}
   {#if skipped !== ''}<p class="hint">{t('recipes.skipped', { names: skipped })}</p>{/if}
-  {#if isProject && preview?.warnings?.length}
+  {#if isProject && preview?.warnings.length}
     <ul class="notices hint">
       {#each preview.warnings as warning, at (at)}<li>{warning}</li>{/each}
     </ul>

@@ -11,8 +11,7 @@
   const stored = new PolledValue(
     async (client) => ({
       loginItem: (await window.skein?.loginItem()) ?? null,
-      // Errors are ignored, because older nodes do not have this procedure.
-      service: (await client.startup.get().catch(() => null))?.on ?? null,
+      service: (await client.startup.get()).on,
     }),
     15_000,
   );

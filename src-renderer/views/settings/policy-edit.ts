@@ -3,8 +3,8 @@ import { noSharingConditions } from '../../../shared/domain/sharing-conditions.t
 
 export type PolicyEdit = Partial<Omit<Policy, 'saved' | 'paused' | 'keepBytes' | 'management'>>;
 
-/** Older nodes lack some of the fields. */
-export const withDefaults = (policy: Partial<Policy>): Policy => ({
+/** What the controls show until the node has answered. */
+export const emptyPolicy: Policy = {
   accepts: { from: 'nobody' },
   only: [],
   saved: [],
@@ -19,8 +19,9 @@ export const withDefaults = (policy: Partial<Policy>): Policy => ({
   keepBytes: null,
   filesPerSecond: null,
   tags: [],
-  ...policy,
-});
+  staysAwake: false,
+  management: false,
+};
 
 /** The node merges composite fields part by part, so it also gets the values that the edit started from. */
 export const toPolicyChange = ({ accepts, only, answers, when, tags }: Policy, edit: PolicyEdit): PolicyChange => ({

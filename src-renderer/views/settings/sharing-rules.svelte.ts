@@ -1,7 +1,7 @@
 import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
 import { useApp } from '../../state/app.svelte.ts';
 import type { PolledValue } from '../../state/polled-value.svelte.ts';
-import { toPolicyChange, withDefaults, type PolicyEdit } from './policy-edit.ts';
+import { emptyPolicy, toPolicyChange, type PolicyEdit } from './policy-edit.ts';
 
 /** This machine's policy, for controls whose changes apply at once. Create it while a component initialises. */
 export class SharingRules {
@@ -19,7 +19,7 @@ export class SharingRules {
   }
 
   get shown(): Policy {
-    return Object.assign(withDefaults(this.#stored.value ?? {}), ...this.#pending);
+    return Object.assign({ ...(this.#stored.value ?? emptyPolicy) }, ...this.#pending);
   }
 
   /** Resolves to whether the edit was saved. `anew` are saved jobs to allow in the version that the owner was shown. */

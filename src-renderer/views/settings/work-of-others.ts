@@ -1,13 +1,12 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Job } from '../../../shared/contract/job-views.ts';
-import { jobStatusOf } from '../../../shared/contract/task-status.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 
 const statesOnMachine: readonly TaskState[] = ['assigned', 'fetching', 'running', 'uploading'];
 const pageSize = 1_000;
 
 export const jobsOfOthersOn = (self: string, jobs: readonly Job[]): Job[] =>
-  jobs.filter((job) => job.submitter.id !== self && jobStatusOf(job).activeOn.includes(self));
+  jobs.filter((job) => job.submitter.id !== self && job.status.activeOn.includes(self));
 
 /** Cancels the tasks of a job that are on one machine, and returns their number. Those on other machines go on. */
 export async function cancelTasksOn(

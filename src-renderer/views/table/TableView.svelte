@@ -55,8 +55,7 @@
   }
 
   async function follow(key: string, of: { readonly of?: string } = {}): Promise<void> {
-    // Errors are ignored, because older nodes do not have this procedure.
-    lookup = await app.client.table.lookup({ key, ...of }).catch(() => null);
+    lookup = await app.client.table.lookup({ key, ...of });
   }
 
   function search(event: SubmitEvent): void {

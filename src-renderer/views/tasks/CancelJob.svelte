@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import type { Job } from '../../../shared/contract/job-views.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
@@ -10,7 +9,7 @@
   const { job, onclose }: { job: Job; onclose: () => void } = $props();
   const app = useApp();
   let reason = $state('');
-  const { counts } = $derived(jobStatusOf(job));
+  const { counts } = $derived(job.status);
   const open = $derived(job.counts.waiting + job.counts.active);
 
   async function cancel(): Promise<void> {

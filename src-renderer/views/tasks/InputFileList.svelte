@@ -1,7 +1,6 @@
 <script lang="ts">
   import File from '@lucide/svelte/icons/file';
   import { untrack } from 'svelte';
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { InputFile } from '../../../shared/contract/results.ts';
@@ -23,11 +22,10 @@
     folderVersion: string;
     /** Whether another machine that has the results may still get more. */
     isIncomplete: boolean;
-    lacksResults: boolean;
     onopen: (task: number) => void;
   }
   /** A row for each input file: its progress, and then its results. */
-  let { job, folderVersion, isIncomplete, lacksResults = $bindable(), onopen }: Props = $props();
+  let { job, folderVersion, isIncomplete, onopen }: Props = $props();
   const app = useApp();
   const refreshMs = 1_000;
   let opened = $state('');
@@ -60,7 +58,6 @@
   async function follow(client: SkeinClient, start: number, repeats: boolean, signal: AbortSignal): Promise<void> {
     do {
       const page = await client.results.byInput({ selector, from: start }, { signal });
-      lacksResults = page.lacksResults === true;
       // Rows that stay the same keep their previews.
       const known = new Map(files?.map((file) => [JSON.stringify(file), file]));
       files = page.files.map((file) => known.get(JSON.stringify(file)) ?? file);
@@ -87,11 +84,11 @@
               >{[formatBytes(input.bytes), formatNameSummary(input.machines)].filter(Boolean).join(' · ')}</span
             >
           </div>
-          {#if input.percent !== undefined && taskStatusOf(input).kind === 'running'}
+          {#if input.percent !== undefined && input.status.kind === 'running'}
             <span class="flex items-center gap-2 whitespace-nowrap tabular-nums"
               ><Meter share={input.percent / 100} widthPx={96} glides />{Math.floor(input.percent)} %</span
             >
-          {:else}<TaskStateBadge kind={taskStatusOf(input).kind} />{/if}
+          {:else}<TaskStateBadge kind={input.status.kind} />{/if}
         </li>
       {/if}
       {#each input.results as file (`${file.task}/${file.name}`)}<ResultRow

@@ -7,7 +7,7 @@
   import Trash from '@lucide/svelte/icons/trash';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import type { Submission } from '../../../shared/contract/submission.ts';
-  import { rereadTasksOf, submitJob } from '../../../shared/contract/submit-job.ts';
+  import { submitJob } from '../../../shared/contract/submit-job.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
@@ -60,7 +60,7 @@
           newOnly: unfinished > 0 && job.source !== undefined,
         };
       else {
-        const current = await rereadTasksOf(app.client, submission);
+        const current = await app.client.jobFiles.reread({ submission });
         await submit({ ...current.submission, ...changes });
         for (const warning of current.warnings) app.notices.good(translated(warning));
       }

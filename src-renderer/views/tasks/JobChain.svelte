@@ -1,6 +1,5 @@
 <script lang="ts">
   import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import type { Job } from '../../../shared/contract/job-views.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import type { JobChainLink } from './job-chain.ts';
@@ -19,7 +18,7 @@
           {#if link.job === null}<span class="chip">{t('jobs.toCome')}</span><strong>{link.name}</strong><span
               class="hint">{link.waits}</span
             >
-          {:else}<TaskStateBadge kind={jobStatusOf(link.job).kind} />
+          {:else}<TaskStateBadge kind={link.job.status.kind} />
             {#if link.job.id === job.id}<strong>{link.name}</strong>{:else}<a href="#/tasks/{link.job.id}"
                 >{link.name}</a
               >{/if}<span class="hint">{t('common.jobId', { id: link.job.id })}</span>{/if}

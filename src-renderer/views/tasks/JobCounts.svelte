@@ -1,11 +1,10 @@
 <script lang="ts">
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import type { Job } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatNumber } from '../../format/bytes.ts';
 
   const { job }: { job: Job } = $props();
-  const { counts } = $derived(jobStatusOf(job));
+  const { counts } = $derived(job.status);
   const occasional = [
     ['starting', t('jobs.startingCount')],
     ['delivering', t('jobs.deliveringCount')],

@@ -2,7 +2,6 @@
   import type { Snippet } from 'svelte';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import DeliveredResults from './DeliveredResults.svelte';
@@ -47,7 +46,7 @@
           time: formatClock(job.endedAt, app.clock.wallTime),
         })}
       </p>{:else}<p class="hint">
-        {isAbridged(job) ? `${jobStatusOf(job).text} · ` : ''}{t('jobs.soFar', {
+        {isAbridged(job) ? `${job.status.text} · ` : ''}{t('jobs.soFar', {
           duration: formatAge(app.clock.wallTime - job.submittedAt),
         })}
       </p>{/if}

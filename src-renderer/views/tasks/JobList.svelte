@@ -3,7 +3,6 @@
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import Bookmark from '@lucide/svelte/icons/bookmark';
   import Plus from '@lucide/svelte/icons/plus';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
@@ -142,7 +141,7 @@
             >
             <tbody>
               {#each found.slice(0, Math.min(shownMax, rows.count)) as job (job.id)}
-                {@const status = jobStatusOf(job)}
+                {@const status = job.status}
                 {@const hasBar = job.endedAt === null && job.taskCount > 1}
                 <tr data-row>
                   {#if !app.isObserver}<RowCheck {selection} row={job} name="{job.id} {jobTitle(job)}" />{/if}

@@ -37,7 +37,7 @@
 {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
 {#if job.delivery}
   {#if job.delivery.error !== ''}<p class="text-bad">{job.delivery.error}</p>{/if}
-  {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint wrap-anywhere">
+  {#each job.delivery.remarks as remark (remark)}<p class="hint wrap-anywhere">
       {deliveryRemark(remark, dryRuns)}
     </p>{/each}
   <DeferredResults {job} />

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
@@ -32,7 +31,7 @@
 </script>
 
 <div class="flex min-w-0 grow basis-80 flex-wrap items-center gap-x-3 gap-y-1">
-  <TaskStateBadge kind={jobStatusOf(job).kind} />
+  <TaskStateBadge kind={job.status.kind} />
   {#if job.endedAt === null && (job.taskCount > 1 || partial > 0)}<div class="w-32">
       <SegmentedBar segments={jobSegments(job)} total={job.taskCount} {partial} />
     </div>{/if}

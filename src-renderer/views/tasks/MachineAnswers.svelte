@@ -1,6 +1,5 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import CopyButton from '../../components/CopyButton.svelte';
@@ -34,7 +33,7 @@
       {@const names = group.map(machineOf).join(', ')}
       <div class="grid grid-cols-1 gap-1.5" role="group" aria-label={names}>
         <div class="flex flex-wrap items-center gap-x-3 gap-y-1">
-          <TaskStateBadge kind={taskStatusOf(first.task).kind} />
+          <TaskStateBadge kind={first.task.status.kind} />
           <h3 class="wrap-anywhere">{names}{group.length > 1 ? ` (${group.length})` : ''}</h3>
           <span class="hint grow">{first.remark}</span>
           {#if first.isCut}<span class="hint">{t('jobs.answerCut')}</span>

@@ -35,11 +35,8 @@
   const isAway = $derived(app.peers.view?.peers.some(({ id, state }) => id === submitter.id && state !== 'online'));
   const hasEnded = $derived(detail.job.endedAt !== null);
   const pollMs = 1_500;
-  let lacksResults = $state(false);
   const hasFiles = $derived(results.files.length > 0 && results.failure === null);
   const presentCount = $derived(results.files.filter(isPresent).length);
-  /** Skein 0.4 lists its results, but not by input file. */
-  const showsInputs = $derived(hasSource && !(lacksResults && hasFiles));
   const succeeded = $derived(detail.job.counts.succeeded);
   /** Until the first results arrive, the input is the best guess of what they will be. */
   const names = $derived(hasFiles ? results.files.map(({ name }) => name) : [detail.job.source?.firstFile ?? '']);
@@ -112,10 +109,8 @@
       {/if}
     </div>
   {/if}
-  {#if hasSource}<div hidden={!showsInputs}>
-      <InputFileList job={detail.job} {folderVersion} isIncomplete={results.isIncomplete} bind:lacksResults {onopen} />
-    </div>{/if}
-  {#if hasFiles && !showsInputs}
+  {#if hasSource}<InputFileList job={detail.job} {folderVersion} isIncomplete={results.isIncomplete} {onopen} />{/if}
+  {#if hasFiles && !hasSource}
     <ul>
       {#each results.files as file (`${file.task}/${file.name}`)}<ResultRow
           bind:opened

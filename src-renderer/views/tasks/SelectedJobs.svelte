@@ -7,7 +7,6 @@
   import SelectionBar from '../parts/SelectionBar.svelte';
   import { jobActions, type JobAction } from './job-actions.ts';
   import { jobTitle } from '../../../shared/contract/job-title.ts';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
 
   const { selection }: { selection: RowSelection<Job> } = $props();
   const app = useApp();
@@ -28,7 +27,7 @@
     title={label}
     rows={selection.rows}
     nameOf={(job) => `${job.id} ${jobTitle(job)}`}
-    describe={(job) => jobStatusOf(current(job)).text}
+    describe={(job) => current(job).status.text}
     whyNot={(job) => whyNot(current(job), app.overview.view?.self.id ?? '')}
     act={label}
     {tone}

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
   import type { JobDetail, Task } from '../../../shared/contract/job-views.ts';
   import { isExplainedBy } from '../../../shared/contract/job-title.ts';
   import Meter from '../../components/Meter.svelte';
@@ -39,7 +38,7 @@
   /** Outside the details, the mark and the meter speak for a task that goes its way. */
   function remarkOf(task: Task): string {
     if (task.attempts.length === 0 && waitTogether) return '';
-    const { kind } = taskStatusOf(task);
+    const { kind } = task.status;
     if (!showsDetails && (kind === 'fetching' || kind === 'delivering')) return taskStatusLabel(kind);
     const isUneventful = ['running', 'queued', 'succeeded'].includes(kind);
     return isUneventful && !showsDetails ? (task.progress?.text ?? '') : unbrokenPercents(taskRemark(task));
@@ -70,7 +69,7 @@
       <tbody>
         {#each detail.tasks.slice(0, rows.count) as task, row (task.index - offset)}
           {@const attempt = task.attempts.at(-1)}
-          {@const { kind } = taskStatusOf(task)}
+          {@const { kind } = task.status}
           {@const hasOwnCause = !showsDetails && kind === 'failed' && isExplainedBy(task, errors.of(task))}
           <tr data-row aria-rowindex={offset + row + 2}>
             <td class="name first">

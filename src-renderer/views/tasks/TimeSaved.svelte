@@ -1,7 +1,6 @@
 <script lang="ts">
   import Timer from '@lucide/svelte/icons/timer';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
-  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -19,10 +18,7 @@
   /** Its user has chosen where it runs, and did not mean to save time. */
   const isOneCommand = $derived(detail.eachMachine === true || (taskCount === 1 && source === undefined));
   const isEstimated = $derived(
-    jobStatusOf(detail.job).kind === 'succeeded' &&
-      delivery !== null &&
-      taskCount <= estimatedTasksMax &&
-      !isOneCommand,
+    detail.job.status.kind === 'succeeded' && delivery !== null && taskCount <= estimatedTasksMax && !isOneCommand,
   );
   const timeline = $derived(
     isEstimated ? app.connection.client?.tasks.timeline({ selector: String(id) }).catch(() => null) : null,

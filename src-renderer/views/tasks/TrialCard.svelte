@@ -2,7 +2,7 @@
   import Check from '@lucide/svelte/icons/check';
   import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
+  import { kindOfState } from '../../../shared/contract/task-status.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { withoutAnsi } from '../../format/ansi.ts';
   import { formatNumber } from '../../format/bytes.ts';
@@ -40,7 +40,7 @@
 <section class="card" aria-labelledby="trial-title" bind:this={card}>
   <div class="card-head">
     <h2 id="trial-title">{t('newJob.trialRun')}</h2>
-    {#if trial.failure === null}<TaskStateBadge kind={taskStatusOf(job ?? { state: trial.state }).kind} />{/if}
+    {#if trial.failure === null}<TaskStateBadge kind={job?.status.kind ?? kindOfState(trial.state)} />{/if}
     {#if trial.job?.id != null}<a class="link" href="#/tasks/{trial.job.id}?tab=output"
         >{t('common.jobId', { id: trial.job.id })}</a
       >{/if}

@@ -4,7 +4,6 @@ import { t, translated } from '../../../shared/language/i18n.ts';
 import { formatNameSummary } from '../../format/names.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
-import { rereadTasksOf } from '../../../shared/contract/submit-job.ts';
 
 /** Opens a copy of a job for editing. For the job of another machine, the page asks for what stays there. */
 export async function duplicateJob(app: App, detail: JobDetail): Promise<void> {
@@ -64,7 +63,7 @@ function guessEach({ job, argv, eachMachine }: JobDetail): JobTemplate['each'] {
 /** Fills the form with an earlier submission. If its list cannot be read now, the old one can be edited there. */
 export async function fillWithCurrentTasks({ client, draft }: App, earlier: Submission): Promise<void> {
   if (earlier.origin === undefined) return draft.fill(earlier);
-  const { submission, warnings } = await rereadTasksOf(client, earlier).catch((error: unknown) => ({
+  const { submission, warnings } = await client.jobFiles.reread({ submission: earlier }).catch((error: unknown) => ({
     submission: earlier,
     warnings: [failureOf(error).message],
   }));

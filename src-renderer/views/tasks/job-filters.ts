@@ -1,4 +1,3 @@
-import { jobStatusOf } from '../../../shared/contract/task-status.ts';
 import type { Job } from '../../../shared/contract/job-views.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
@@ -98,7 +97,7 @@ function inTab(job: Job, tab: JobTab, self: string): boolean {
     case 'mine':
       return job.submitter.id === self;
     case 'active':
-      return !finalTaskStates.has(job.state) || ['delivering', 'undelivered'].includes(jobStatusOf(job).kind);
+      return !finalTaskStates.has(job.state) || ['delivering', 'undelivered'].includes(job.status.kind);
     case 'failed':
       return job.counts.failed > 0;
   }
@@ -110,7 +109,7 @@ function matches(job: Job, word: string): boolean {
   const value = word.slice(at + 1).replace(/^~/, '');
   switch (key) {
     case 'state':
-      return jobStatusOf(job).kind === value;
+      return job.status.kind === value;
     case 'name':
       return job.name.toLowerCase().includes(value);
     case 'peer':

@@ -1,6 +1,6 @@
 /** How much a job's row and its header say. The node's whole sentence is for jobs that wait or have failed. */
 import type { Job } from '../../../shared/contract/job-views.ts';
-import { jobStatusOf, type TaskStatusKind } from '../../../shared/contract/task-status.ts';
+import type { TaskStatusKind } from '../../../shared/contract/task-status.ts';
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
 import { unbrokenPercents } from '../../format/bytes.ts';
@@ -10,18 +10,18 @@ import { besideBadge } from '../../state/task-text.ts';
 const selfExplanatory: ReadonlySet<TaskStatusKind> = new Set(['running', 'delivering', 'succeeded', 'cancelled']);
 
 export function needsReason(job: Job): boolean {
-  const { kind, counts } = jobStatusOf(job);
+  const { kind, counts } = job.status;
   const isHindered = job.hint !== undefined || job.held === true || counts.suspended + counts.unreachable > 0;
   return !selfExplanatory.has(kind) || (job.endedAt === null && isHindered);
 }
 
 /** Whether the header counts by itself. The tasks of a job over files may be pieces, which only the node can count. */
 export const isAbridged = (job: Job): boolean =>
-  jobStatusOf(job).kind === 'running' && !needsReason(job) && job.taskCount > 1 && job.source === undefined;
+  job.status.kind === 'running' && !needsReason(job) && job.taskCount > 1 && job.source === undefined;
 
 /** The text beside a job's badge. */
 export function jobHeadline(job: Job, now: number): string {
-  if (!isAbridged(job)) return unbrokenPercents(besideBadge(jobStatusOf(job)));
+  if (!isAbridged(job)) return unbrokenPercents(besideBadge(job.status));
   const { succeeded: done, failed } = job.counts;
   const leftMs = (job.endsAt ?? now) - now;
   return [

@@ -41,7 +41,7 @@ export async function submitJobs(
     );
     router.go('tasks');
   } else {
-    const { job, taskCount, inputBytes, warnings = [] } = await submitJob(client.tasks, submission);
+    const { job, taskCount, inputBytes, warnings } = await submitJob(client.tasks, submission);
     notices.good(
       t('newJob.submitted', { job, tasks: taskCount }),
       [

@@ -40,7 +40,7 @@
 
   $effect(() => {
     if (app.connection.state !== 'open') return;
-    // Errors are ignored, because older nodes do not have this procedure.
+    // A poll fails if the connection is lost, which the window shows already.
     const look = (): void =>
       void app.client.topics.listeners({ topic: name }).then(
         ({ machines }) => (heardOn = machines),

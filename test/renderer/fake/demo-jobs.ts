@@ -1,5 +1,6 @@
 import type { ResultFile } from '../../../shared/contract/results.ts';
 import type { Job, JobDetail, Task, Timeline } from '../../../shared/contract/job-views.ts';
+import { kindOfState } from '../../../shared/contract/task-status.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 
@@ -12,7 +13,23 @@ type Nodes = Readonly<Record<'desk' | 'studio' | 'render' | 'laptop' | 'attic', 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-export function jobs(uncertain: boolean, now: number, nodes: Nodes): Job[] {
+export const jobs = (uncertain: boolean, now: number, nodes: Nodes): Job[] =>
+  jobFacts(uncertain, now, nodes).map(withJobStatus);
+
+/** Adds the status that fits the other fields. */
+function withJobStatus(job: Omit<Job, 'status'>): Job {
+  const { active: running, waiting } = job.counts;
+  const runningOn = running === 0 ? [] : job.where.map(({ id }) => id);
+  const counts = { running, starting: 0, delivering: 0, suspended: 0, unreachable: 0, waiting };
+  return { ...job, status: { kind: kindOfState(job.state), text: job.reason, counts, runningOn, activeOn: runningOn } };
+}
+
+const withTaskStatus = <Facts extends { readonly state: TaskState; readonly reason?: string }>(facts: Facts) => ({
+  ...facts,
+  status: { kind: kindOfState(facts.state), text: facts.reason ?? '' },
+});
+
+function jobFacts(uncertain: boolean, now: number, nodes: Nodes): Omit<Job, 'status'>[] {
   const common = {
     extraAttempts: 0,
     refusedResults: 0,
@@ -81,7 +98,7 @@ export function jobs(uncertain: boolean, now: number, nodes: Nodes): Job[] {
       reason: uncertain
         ? 'this job needs a majority of the machines, and no coordinator is reachable'
         : '1202 of 1204 done, 2 running, a few seconds left',
-      delivery: { delivered: 1_198, pending: 4, folder: '/home/ada/archive/box-17', error: '' },
+      delivery: { delivered: 1_198, pending: 4, folder: '/home/ada/archive/box-17', error: '', remarks: [] },
     },
     {
       ...common,
@@ -97,7 +114,7 @@ export function jobs(uncertain: boolean, now: number, nodes: Nodes): Job[] {
       endedAt: now - 95 * minuteMs,
       where: [nodes.studio, nodes.render],
       reason: '3 failed, 57 succeeded',
-      delivery: { delivered: 57, pending: 0, folder: '/home/ada/sweep', error: '' },
+      delivery: { delivered: 57, pending: 0, folder: '/home/ada/sweep', error: '', remarks: [] },
     },
     {
       ...common,
@@ -148,12 +165,12 @@ export function jobDetail(job: Job, offset: number, limit: number, now: number, 
       ),
     })),
     manifest: 'b3c1f0a94d2e77118c5a60f2d9e4b7136a08c2f5e1d39b4470af68be52c97d10',
-    tasks: Array.from({ length }, (_unused, row) => task(job, offset + row, now, nodes)),
+    tasks: Array.from({ length }, (_unused, row) => withTaskStatus(task(job, offset + row, now, nodes))),
     tasksTotal: job.taskCount,
   };
 }
 
-function task(job: Job, index: number, now: number, nodes: Nodes): Task {
+function task(job: Job, index: number, now: number, nodes: Nodes): Omit<Task, 'status'> {
   const { counts } = job;
   const state: TaskState =
     job.taskCount === 1
@@ -285,5 +302,5 @@ export function withDemoTasks(peer: Peer, submitter: Node): Peer {
     submitter,
     ...(available ? { state: 'running' as const, percent: 80 - 23 * index } : { state: 'unknown' as const }),
   }));
-  return { ...peer, available, assigned: { count: peer.running, first } };
+  return { ...peer, available, assigned: { count: peer.running, first: first.map(withTaskStatus) } };
 }

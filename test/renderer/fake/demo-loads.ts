@@ -4,8 +4,7 @@ import type { Peer } from '../../../shared/contract/peers.ts';
 const minuteMs = 60_000;
 
 /**
- * Load history of the demo machines, each with its own pattern. One slept, one is offline, and one runs an older
- * version.
+ * Load history of the demo machines, each with its own pattern. One slept, one is offline, and one does not answer.
  */
 export const demoLoads = (peers: readonly Peer[], input: unknown, now: number): { machines: MachineLoad[] } => {
   const { machines, minutes = 60, step = 1 } = input as { machines?: string[]; minutes?: number; step?: number };
@@ -18,7 +17,7 @@ function loadOf(
   index: number,
   { minutes, step, now }: { readonly minutes: number; readonly step: number; readonly now: number },
 ): MachineLoad {
-  if (name === 'ben-laptop') return { id, name, state: 'older', told: null };
+  if (name === 'ben-laptop') return { id, name, state: 'silent', told: null };
   const isAway = state !== 'online';
   const count = Math.ceil(minutes / step);
   const level = load ?? 0.3;

@@ -7,9 +7,36 @@ export function demoTopics(variant: DemoVariant, now: number): { topics: Topic[]
   if (variant === 'empty') return { topics: [] };
   return {
     topics: [
-      { name: 'renders', order: 'sender', kept: 212, perMinute: 4, lastAt: now - 12_000, lastBy: nodes.render },
-      { name: 'front-desk', order: 'causal', kept: 18, perMinute: 0, lastAt: now - 9 * minuteMs, lastBy: nodes.desk },
-      { name: 'takes', order: 'total', kept: 64, perMinute: 1, lastAt: now - 44_000, lastBy: nodes.studio },
+      {
+        name: 'renders',
+        order: 'sender',
+        kept: 212,
+        received: 212,
+        missed: 0,
+        perMinute: 4,
+        lastAt: now - 12_000,
+        lastBy: nodes.render,
+      },
+      {
+        name: 'front-desk',
+        order: 'causal',
+        kept: 18,
+        received: 18,
+        missed: 0,
+        perMinute: 0,
+        lastAt: now - 9 * minuteMs,
+        lastBy: nodes.desk,
+      },
+      {
+        name: 'takes',
+        order: 'total',
+        kept: 64,
+        received: 64,
+        missed: 0,
+        perMinute: 1,
+        lastAt: now - 44_000,
+        lastBy: nodes.studio,
+      },
     ],
   };
 }

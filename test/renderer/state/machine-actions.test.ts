@@ -16,15 +16,3 @@ it('says that a machine stays paused when the user stops waiting for its tasks',
     text: 'Interrupted before the machine had finished its work. It stays paused until you resume it.',
   });
 });
-
-it('says how to restart or update a machine with Skein 0.4', async () => {
-  const peer = { id: 'a', name: 'ada', self: true } as Peer;
-  const client = { host: { process: async () => ({ version: '0.4.0' }) } } as unknown as SkeinClient;
-  const report = vi.fn();
-  await machineRunners(() => client, { drain: true, installed: true }).restart(
-    [peer],
-    report,
-    new AbortController().signal,
-  );
-  expect(report.mock.lastCall?.[1].text).toMatch(/To update it, stop Skein.*untick “Load the version/);
-});

@@ -16,8 +16,10 @@ describe('the summary of a job', () => {
 
   it('counts for a running job, unless something hinders it', () => {
     expect(jobHeadline({ ...running, endsAt: 300_000 }, 0)).toBe('228 of 480 done, 2 failed, about 5 min left');
-    for (const hindrance of [{ held: true }, { unconfirmed: 1 }, { hint: 'Resume desk.' }])
-      expect(jobHeadline({ ...running, ...hindrance, reason: 'the others wait' }, 0)).toBe('the others wait');
+    const status = { ...running.status, text: 'the others wait' };
+    const unreachable = { ...status, counts: { ...status.counts, unreachable: 1 } };
+    for (const hindrance of [{ held: true }, { status: unreachable }, { hint: 'Resume desk.' }])
+      expect(jobHeadline({ ...running, status, ...hindrance }, 0)).toBe('the others wait');
   });
 
   it('gives an age in one unit', () => {
@@ -30,6 +32,7 @@ describe('the summary of a job', () => {
       bytes,
       task: 0,
       state: 'succeeded',
+      status: { kind: 'succeeded' },
       machines: [],
       results: results.map((size) => ({ task: 0, path: 'a', name: 'a', place: '', bytes: size, state: 'there' })),
     });

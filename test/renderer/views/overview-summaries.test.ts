@@ -8,7 +8,14 @@ import { demoJobs } from '../fake/demo-swarm.ts';
 
 const anna = { id: 'a', name: 'anna' };
 const boris = { id: 'b', name: 'boris' };
-const task = { job: 1, index: 0, name: 'make all', label: null, state: 'running' } as const;
+const task = {
+  job: 1,
+  index: 0,
+  name: 'make all',
+  label: null,
+  state: 'running',
+  status: { kind: 'running', text: '' },
+} as const;
 
 it('counts a failure as fresh while its job runs, and briefly afterwards', () => {
   const now = Date.now();

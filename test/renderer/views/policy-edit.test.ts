@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
-import { toPolicyChange, withDefaults } from '../../../src-renderer/views/settings/policy-edit.ts';
+import { emptyPolicy, toPolicyChange } from '../../../src-renderer/views/settings/policy-edit.ts';
 
-const stored = withDefaults({ accepts: { from: 'listed', members: ['a'] }, only: ['lame'], memoryBytes: 123_456_789 });
+const stored: typeof emptyPolicy = {
+  ...emptyPolicy,
+  accepts: { from: 'listed', members: ['a'] },
+  only: ['lame'],
+  memoryBytes: 123_456_789,
+};
 
 test('a change holds only the edited setting', () => {
   expect(toPolicyChange(stored, { cores: 2 })).toEqual({ cores: 2, base: {} });

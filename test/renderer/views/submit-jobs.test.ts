@@ -25,7 +25,7 @@ async function recordCalls(wanted: JobsToSubmit) {
           (async function* () {
             yield { job: null };
           })(),
-        submit: noted('submit', { job: 81, taskCount: 2, inputBytes: 0 }),
+        submit: noted('submit', { job: 81, taskCount: 2, inputBytes: 0, warnings: [] }),
       },
       plans: {
         add: noted('plan', { plan: { nextAt: null }, warnings: [] }),

@@ -1,6 +1,5 @@
 import type { ConsensusView, LogEntry } from '../../../shared/contract/consensus.ts';
 import type { Call, SkeinServices } from '../../../src-main/api/service-interfaces.ts';
-import type { Job, JobDetail, Task } from '../../../shared/contract/job-views.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
@@ -12,8 +11,10 @@ import { fakeOutages } from './fake-drills.ts';
 import { anna, berta, noon } from './sample-machines.ts';
 import { sampleQueues, sampleServices, sampleTopics } from './sample-messaging.ts';
 import { samplePlan } from './sample-plan.ts';
+import { detail, job, task } from './sample-job.ts';
+import { nodeProcess, ownerPolicy } from './sample-settings.ts';
 
-export { anna, berta, noon };
+export { anna, berta, detail, job, noon, task };
 
 const provenance = { consistency: 'quorum', ageMs: 40, slot: 120 } as const;
 
@@ -58,11 +59,20 @@ export const overview: Overview = {
     mayFail: 1,
   },
   log: { committed: 120, applied: 120, configId: 2 },
-  tasks: { waiting: 12, running: 3, succeeded: 80, failed: 1, slotsUsed: 3, slotsTotal: 12 },
+  tasks: {
+    byStatus: { running: 3, starting: 0, delivering: 0, suspended: 0, unreachable: 0, waiting: 12 },
+    waiting: 12,
+    running: 3,
+    succeeded: 80,
+    failed: 1,
+    slotsUsed: 3,
+    slotsTotal: 12,
+  },
   locks: { held: 1, waiting: 0 },
   kept: diskUsage,
   requests: [],
   nearby: [],
+  inbox: [],
   insight: '',
   activity: [{ id: 1, at: noon, kind: 'coordinator', text: 'anna coordinates since 12:00' }],
 };
@@ -103,61 +113,6 @@ export const peer: Peer = {
   committed: 120,
   lastSeen: noon,
   joinedAt: noon,
-};
-
-export const job: Job = {
-  id: 81,
-  name: 'gzip',
-  command: 'gzip -k {file}',
-  state: 'running',
-  taskCount: 3,
-  counts: { waiting: 1, active: 1, succeeded: 1, failed: 0, cancelled: 0 },
-  extraAttempts: 0,
-  refusedResults: 0,
-  submitter: anna,
-  submittedAt: noon,
-  endedAt: null,
-  policy: 'least-loaded',
-  lock: null,
-  where: [anna, berta],
-  reason: '1 task waits for a free slot',
-  delivery: { delivered: 1, pending: 2, folder: '/tmp/out', error: '' },
-};
-
-export const task: Task = {
-  job: 81,
-  index: 0,
-  state: 'running',
-  label: 'a.txt',
-  reason: 'runs on berta',
-  attempts: [
-    {
-      number: 1,
-      node: berta,
-      token: 55,
-      state: 'running',
-      assignedAt: noon,
-      startedAt: noon + 500,
-      endedAt: null,
-      outcome: '',
-      exitCode: null,
-      signal: null,
-      reason: 'least loaded',
-    },
-  ],
-};
-
-export const detail: JobDetail = {
-  job,
-  argv: ['gzip', '-k', '{file}'],
-  env: {},
-  outputs: ['{name}.gz'],
-  retries: 0,
-  timeoutMs: null,
-  slots: 1,
-  manifest: 'c0ffee',
-  tasks: [task],
-  tasksTotal: 3,
 };
 
 const lockHolder: Lock['holders'][number] = {
@@ -271,6 +226,9 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       watch: (call) => stayOpen([framed(overview)], call),
       create: async ({ name }) => ({ id: 'ab12', name }),
       invite: async ({ role, ttlMs }) => ({
+        id: 'a1b2',
+        machines: 1,
+        used: 0,
         link: 'skein://join/abc',
         expiresAt: noon + ttlMs,
         role,
@@ -301,7 +259,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       ...fakes.swarm,
     },
     host: {
-      process: async () => ({ version: '0.1.0', isReplaced: false, args: [] }),
+      process: async () => nodeProcess,
       reportUse: async () => null,
       reportSleep: async () => null,
       restart: notStubbed('host.restart'),
@@ -319,8 +277,8 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
     startup: { get: async () => ({ on: false }), set: async ({ on }) => ({ on }), ...fakes.startup },
     outages: { ...fakeOutages(berta, anna, framed), ...fakes.outages },
     peers: {
-      list: async () => framed({ peers: [peer] }),
-      watch: (call) => stayOpen([framed({ peers: [peer] })], call),
+      list: async () => framed({ peers: [peer], versions: null }),
+      watch: (call) => stayOpen([framed({ peers: [peer], versions: null })], call),
       connect: async () => ({ id: 'node-b', name: 'ben' }),
       ping: async () => ({ rttMs: 0.8 }),
       links: async () => ({ machines: [{ id: anna.id, links: [] }] }),
@@ -336,14 +294,17 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
     },
     policy: {
       drain: notStubbed('policy.drain'),
-      get: async () => ({ accepts: { from: 'nobody' }, slots: 4 }),
-      set: async ({ accepts, slots }) => ({ accepts: accepts ?? { from: 'nobody' }, slots: slots ?? 4 }),
+      get: async () => ownerPolicy,
+      set: async ({ accepts, slots }) => ({
+        ...ownerPolicy,
+        accepts: accepts ?? { from: 'nobody' },
+        slots: slots ?? 4,
+      }),
       pause: async ({ forMs }) => ({
-        accepts: { from: 'nobody' },
-        slots: 4,
+        ...ownerPolicy,
         paused: { until: forMs === null ? null : noon + forMs },
       }),
-      resume: async () => ({ accepts: { from: 'nobody' }, slots: 4 }),
+      resume: async () => ownerPolicy,
       offers: async () => [],
       questions: async () => [],
       answer: notStubbed('policy.answer'),
@@ -351,7 +312,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
     },
     tasks: {
       previewRetry: async () => ({}),
-      submit: async () => ({ job: 81, taskCount: 3, inputBytes: 2_048 }),
+      submit: async () => ({ job: 81, taskCount: 3, inputBytes: 2_048, warnings: [] }),
       remove: notStubbed('tasks.remove'),
       findByFile: notStubbed('tasks.findByFile'),
       submitPrivate: notStubbed('tasks.submitPrivate'),
@@ -388,6 +349,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
         text: '',
         ended: true,
         missingBytes: 0,
+        droppedBytes: 0,
         source: 'none',
       }),
       findProject: notStubbed('tasks.findProject'),

@@ -30,7 +30,7 @@ describe('the router', () => {
   it('fills in the defaults of the contract before a service sees the input', async () => {
     let seen: unknown;
     const { client } = start({
-      tasks: { submit: async (input) => ((seen = input), { job: 1, taskCount: 1, inputBytes: 0 }) },
+      tasks: { submit: async (input) => ((seen = input), { job: 1, taskCount: 1, inputBytes: 0, warnings: [] }) },
     });
     await client.tasks.submit({ argv: ['true'], cwd: '/' });
     expect(seen).toMatchObject({ each: { type: 'once' }, retries: 0, slots: 1 });

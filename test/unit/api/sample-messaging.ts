@@ -8,7 +8,7 @@ export const sampleQueues: Queue[] = [
 ];
 
 export const sampleTopics: Topic[] = [
-  { name: 'builds', order: 'sender', kept: 12, perMinute: 3, lastAt: noon, lastBy: anna },
+  { name: 'builds', order: 'sender', kept: 12, received: 12, missed: 0, perMinute: 3, lastAt: noon, lastBy: anna },
 ];
 
 const callStats = { roundTripMs: 0.6, open: 0, done: 0, failed: 0, restsMs: 0 };

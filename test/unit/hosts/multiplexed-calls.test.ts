@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { WebSocketServer } from 'ws';
 import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
 import type { ServiceEndpoint } from '../../../src-main/api/service-interfaces.ts';
 import { CallSlots } from '../../../src-main/hosts/call-slots.ts';
@@ -298,16 +297,4 @@ it('reports a truncated response as an error', async () => {
   });
   await untilMultiplexed();
   await expect(answerTo('')).rejects.toMatchObject({ code: 'unknown-outcome' });
-});
-
-it('opens no multiplexed connection to an older node that accepts only WebSockets', async () => {
-  const sockets = new WebSocketServer({ noServer: true });
-  const earlier = createServer().on('upgrade', (request, socket, head) =>
-    sockets.handleUpgrade(request, socket, head, () => undefined),
-  );
-  earlier.listen(join(folder, 'earlier'));
-  await once(earlier, 'listening');
-  ends.push(() => earlier.close());
-  await writeFile(join(folder, 'control.json'), JSON.stringify({ path: join(folder, 'earlier') }));
-  expect(await openMuxClient(folder)).toBeNull();
 });

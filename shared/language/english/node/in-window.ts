@@ -59,9 +59,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'node.listJobs': 'The Tasks page shows all jobs.',
   'node.findJobOfPlan': 'The Tasks page shows all plans and their jobs.',
   'node.initOrJoin': 'Create one or join one.',
+  'node.replaceOutdated': 'Restart this computer to finish the update.',
   'node.restartDaemon': 'Restart this computer to finish the update.',
-  'restart.byHand':
-    'To update it, stop Skein on that machine and start it again. To only restart it, untick “Load the version that is installed there”.',
   'placement.held': 'is on hold',
   'placement.attemptStatus': 'Run {number} is {state} on {name}: <t>{reason}</t>.<t>{history}</t>',
   'placement.lostAttempts': 'Runs lost with their machines: {lost}.',

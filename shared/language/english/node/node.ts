@@ -50,5 +50,7 @@ export const node = {
   'node.retrySoon': 'Try again in a moment.',
   'node.writeInterrupted': 'Skein stopped on this machine before it answered. The request may have taken effect.',
   'node.outdatedProcess': 'The running node was started before the last update and does not support this.',
+  'node.unsupportedRelease': 'The running node is older than Skein {version}.',
+  'node.replaceOutdated': 'Update Skein on this machine if you have not yet, then run: skein daemon restart',
   'node.restartDaemon': 'Restart it: skein daemon stop, then skein daemon start',
 } as const;

@@ -54,5 +54,7 @@ export const node: Record<keyof typeof english, string> = {
   'node.writeInterrupted':
     'Skein wurde auf diesem Rechner beendet, bevor es antwortete. Die Anfrage kann gewirkt haben.',
   'node.outdatedProcess': 'Skein wurde hier vor der letzten Aktualisierung gestartet und kennt das nicht.',
+  'node.unsupportedRelease': 'Im Hintergrund läuft eine ältere Version als Skein {version}.',
+  'node.replaceOutdated': 'Starte diesen Rechner neu, um die Aktualisierung abzuschließen.',
   'node.restartDaemon': 'Starte diesen Rechner neu, um die Aktualisierung abzuschließen.',
 };

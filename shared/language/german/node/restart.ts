@@ -22,15 +22,12 @@ export const restart = {
   'restart.staysPausedBriefly': 'Er bleibt noch höchstens {minutes} Minuten pausiert.',
   'restart.pauseEnds':
     'Er konnte nicht fortgesetzt werden; die Pause für den Neustart endet innerhalb von {minutes} Minuten von selbst.',
-  'restart.tooOld': 'auf {name} läuft Skein {version}, das keine installierte Version laden kann',
   'restart.doesNotStart': 'die installierte Version startet nicht: <t>{reason}</t>',
   'restart.endedWith': '{program} endete mit {status}',
   'restart.startsTooSlowly': 'die installierte Version ist nicht innerhalb von {seconds} Sekunden gestartet',
   'restart.installedIsOlder':
     'die installierte Version ist älter und kann nicht alles lesen, was die laufende speichert',
   'restart.keepsRunning': 'Skein {version} läuft weiter. Installiere Skein auf diesem Rechner erneut.',
-  'restart.byHand':
-    'Zum Aktualisieren beende Skein dort und starte es wieder. Für einen bloßen Neustart wähle „Die dort installierte Version laden“ ab.',
   'restart.notLoaded': '{name} wurde mit Skein {version} statt mit der installierten Version neu gestartet',
   'restart.notBack': '{name} hat seit dem Neustart nicht geantwortet',
   'restart.notRejoined': '{name} wurde neu gestartet, ist aber nicht in den Schwarm zurückgekehrt',

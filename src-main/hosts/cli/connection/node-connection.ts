@@ -1,11 +1,9 @@
 import type { ClientContext, ClientLink } from '@orpc/client';
 import { createSkeinClient, failureOf, type SkeinClient } from '../../../../shared/contract/client.ts';
-import { contractVersion } from '../../../../shared/contract/version.ts';
 import { isWrite } from '../../../../shared/contract/writes.ts';
-import { failureError, type Failure } from '../../../../shared/domain/failure.ts';
+import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { OutputLocation } from '../task-streams/bulk-output.ts';
-import { controlPath, notRunning } from './control-socket-path.ts';
-import { openTextChannel, type NodeChannel } from './text-channel.ts';
+import { openNodeChannel } from './node-channel.ts';
 
 /** A connection to the local node. Closing it ends all of its calls and subscriptions. */
 export interface NodeConnection {
@@ -21,27 +19,16 @@ export interface NodeConnection {
   close(): void;
 }
 
-/**
- * Connects to the node running on `home`. Throws `not-running` if none responds and `unsupported-version` if its
- * contract version differs.
- */
+/** Connects to the node running on `home`. Throws what `openNodeChannel` throws. */
 export async function connectToNode(
   home: string,
   onWarning?: (warning: string) => void,
   signal?: AbortSignal,
   onWrite?: () => void,
 ): Promise<NodeConnection> {
-  const channel = await openChannel(home, onWarning, signal);
+  const channel = await openNodeChannel(home, { endTimeoutMs: 0, onWarning, signal });
   const lost = new AbortController();
   void channel.closed.then(() => lost.abort());
-  if (channel.contract !== contractVersion) {
-    channel.close();
-    throw failureError(
-      'unsupported-version',
-      `the node uses API version ${channel.contract}, but this command line uses version ${contractVersion}`,
-      'Update both to the same release, then restart the node: skein daemon stop, skein daemon start',
-    );
-  }
   const link: ClientLink<ClientContext> = {
     call(path, input, options) {
       if (isWrite(path, input)) onWrite?.();
@@ -66,20 +53,4 @@ export async function connectToNode(
     },
     close: channel.close,
   };
-}
-
-async function openChannel(
-  home: string,
-  onWarning?: (warning: string) => void,
-  signal?: AbortSignal,
-): Promise<NodeChannel> {
-  const path = await controlPath(home);
-  try {
-    return (
-      (await openTextChannel(path, { endTimeoutMs: 0, onWarning, signal })) ??
-      (await (await import('./web-socket-channel.ts')).openWebSocketChannel(path))
-    );
-  } catch (error) {
-    throw notRunning(home, error);
-  }
 }

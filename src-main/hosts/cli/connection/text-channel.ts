@@ -6,7 +6,7 @@ import { contractHeader, contractVersion } from '../../../../shared/contract/ver
 import { onLines } from '../../text-lines.ts';
 import { connectTimeoutMs, NoAnswerError } from './control-socket-path.ts';
 
-/** An open RPC channel to a node, whichever protocol it uses. */
+/** An open RPC channel to a node. */
 export interface NodeChannel {
   readonly link: ClientLink<ClientContext>;
   /** The node's API contract version. */
@@ -26,7 +26,7 @@ const upgradeRequest = [
   callTextProtocol,
 ];
 
-interface TextChannelOptions extends RpcLinkOptions {
+export interface TextChannelOptions extends RpcLinkOptions {
   /** If true, the channel keeps this process alive only while a call is pending. */
   readonly letsExit?: boolean;
   /** Gives up connecting. It does not close a channel that is open. */

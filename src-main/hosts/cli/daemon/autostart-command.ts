@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { OutdatedNodeError } from '../../../../shared/contract/supported-node.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -27,7 +28,7 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
   const replaced = await context
     .node()
     .then(({ client }) => client.host.process())
-    .catch(() => null);
+    .catch((error: unknown) => (error instanceof OutdatedNodeError ? error.process : null));
   const flags = extractNodeFlags(replaced?.args ?? []).filter((flag) => /^--(listen=|no-mdns)/.test(flag));
   const service = createAutostart(home, { ...replaced?.gpuVariables, ...context.world.env }, flags);
   await makeHome(home);

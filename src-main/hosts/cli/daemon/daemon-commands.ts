@@ -163,7 +163,6 @@ async function open(context: CliContext): Promise<number> {
 async function showWindow(context: CliContext): Promise<boolean> {
   const { env } = context.world;
   if (!hasDesktop(env)) return false;
-  // A node that was started by an older release has no such page.
   const { page } = await controlRequest(context.home, 'POST', '/control/ui-page');
   return typeof page === 'string' && openInBrowser(page, env);
 }

@@ -85,7 +85,11 @@ export interface StartedNode {
 }
 
 /** Starts the node as a detached process and waits until it responds. If it does not, throws with the tail of its log. */
-export async function startNodeInBackground(context: CliContext, args: readonly string[]): Promise<StartedNode> {
+export async function startNodeInBackground(
+  context: CliContext,
+  args: readonly string[],
+  env = context.world.env,
+): Promise<StartedNode> {
   const running = await runningNode(context.home);
   if (running !== null) {
     throw failureError(
@@ -111,7 +115,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
     detached: true,
     windowsHide: true,
     stdio: ['ignore', log.fd, log.fd],
-    env: context.world.env,
+    env,
   });
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(error.message));

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { OutdatedNodeError } from '../../../../shared/contract/supported-node.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -8,6 +9,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { machineFlag, machineOption } from '../arguments/machine-option.ts';
 import { MachineOutcomes } from '../arguments/machine-outcomes.ts';
 import { selectMachines } from '../arguments/select-machines.ts';
+import { replaceOutdatedNode } from './replace-outdated-node.ts';
 
 interface RestartFlags {
   readonly machine?: readonly string[];
@@ -37,6 +39,13 @@ async function targetsOf(context: CliContext, { machine }: RestartFlags) {
 }
 
 async function restart(context: CliContext, flags: RestartFlags): Promise<number> {
+  try {
+    await context.node();
+  } catch (error) {
+    // Such a node can neither be drained nor reach other machines for this command.
+    if (!(error instanceof OutdatedNodeError) || flags.drain === true || flags.machine !== undefined) throw error;
+    return replaceOutdatedNode(context, error);
+  }
   const { restartMachines } = await import('../../../../shared/contract/restart-machines.ts');
   const { machines, single } = await targetsOf(context, flags);
   const { installed = false, drain = single === null } = flags;

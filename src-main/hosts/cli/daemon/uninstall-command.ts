@@ -96,10 +96,13 @@ async function depart(
   { isRunning, force }: { isRunning: boolean; force: boolean },
 ): Promise<void> {
   const failure = isRunning
-    ? await (await context.node()).client.swarm.leave({ force }).then(
-        () => null,
-        (error: unknown) => context.failureOf(error),
-      )
+    ? await context
+        .node()
+        .then(({ client }) => client.swarm.leave({ force }))
+        .then(
+          () => null,
+          (error: unknown) => context.failureOf(error),
+        )
     : await actOnHome(context, 'checkDeparture');
   if (failure === null || failure.code === 'not-a-member') return;
   if (force) return context.note(`Could not leave the swarm: ${english(failure.message)}`);

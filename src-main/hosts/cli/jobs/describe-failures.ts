@@ -1,5 +1,4 @@
 import { failedTasksOf, failuresRead, groupFailures } from '../../../../shared/contract/failure-groups.ts';
-import { taskStatusOf } from '../../../../shared/contract/task-status.ts';
 import type { Job, Task } from '../../../../shared/contract/job-views.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -24,7 +23,7 @@ export async function describeFailures(
     .catch(() => ({ errors: [] }));
   const lineOf = ({ index, attempts }: Task): string | undefined =>
     attempts.at(-1)?.exitCode ? errors.find(({ task }) => task === index)?.text : undefined;
-  const groups = groupFailures(failed, (task) => lineOf(task) ?? taskStatusOf(task).text);
+  const groups = groupFailures(failed, (task) => lineOf(task) ?? task.status.text);
   const lines = groups.map(({ first, names, cause }) => {
     const code = lineOf(first) === undefined ? '' : ` (exit code ${first.attempts.at(-1)?.exitCode})`;
     return `${english(formatNameList(names))}: ${cause}${code}`;

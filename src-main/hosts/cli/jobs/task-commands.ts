@@ -1,6 +1,4 @@
 import type { Command } from 'commander';
-import { rereadTasksOf } from '../../../../shared/contract/submit-job.ts';
-import { jobStatusOf, taskStatusOf } from '../../../../shared/contract/task-status.ts';
 import type { Job, JobDetail } from '../../../../shared/contract/job-views.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
@@ -28,7 +26,7 @@ import { offerDownload } from '../submit/offer-download.ts';
 import { parseSizeArgument } from '../arguments/option-values.ts';
 import { reportSubmission, waitsForJob, type WaitFlags } from '../submit/report-submission.ts';
 import { resolveRequestedJobs } from '../submit/requested-jobs.ts';
-import { stdinUnsupportedMessage, withInputFile } from '../task-streams/standard-input.ts';
+import { withInputFile } from '../task-streams/standard-input.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submit/submission-flags.ts';
 import { warnOnce, submitNew } from '../submit/submit-job.ts';
 import { submitWorkflow } from '../submit/submit-workflow.ts';
@@ -153,11 +151,9 @@ async function submit(
   if (flags.keepOrder === true && submission.split !== undefined) submission.cutFirst = true;
   if (isFollowing) return submitWorkflow(context, requested, flags);
   const submitted = await (passesInput(flags)
-    ? withInputFile(context, async (stdin) => {
-        const done = await submitNew(context, { ...submission, ...(stdin === undefined ? {} : { stdin }) });
-        if (stdin !== undefined && done !== null && done.stdin !== true) context.note(stdinUnsupportedMessage);
-        return done;
-      })
+    ? withInputFile(context, (stdin) =>
+        submitNew(context, { ...submission, ...(stdin === undefined ? {} : { stdin }) }),
+      )
     : submitNew(context, submission));
   if (submission.port !== undefined) context.note(`To reach it from any machine: skein forward ${submission.name}`);
   return reportSubmission(context, submitted, flags);
@@ -171,9 +167,9 @@ async function again(
 ): Promise<number> {
   const memoryBytes = flags.memory === undefined ? undefined : parseSizeArgument(flags.memory);
   const { client } = await context.node();
-  const { submission, warnings } = await rereadTasksOf(client, await originalSubmission(context, selector), (error) =>
-    context.failureOf(error),
-  );
+  const { submission, warnings } = await client.jobFiles.reread({
+    submission: await originalSubmission(context, selector),
+  });
   warnOnce(context, english(warnings));
   const wanted = {
     ...submission,
@@ -223,12 +219,12 @@ async function printPendingSteps(context: CliContext): Promise<void> {
 
 const jobRow = (context: CliContext, job: Job): string[] => [
   String(job.id),
-  formatTaskState(jobStatusOf(job).kind, context.paint),
+  formatTaskState(job.status.kind, context.paint),
   `${job.counts.succeeded}/${job.taskCount}${job.counts.failed > 0 ? ` (${job.counts.failed} failed)` : ''}`,
   job.name === '' ? job.command : job.name,
   job.submitter.name,
   formatTimeSpan(context.world.wall() - job.submittedAt),
-  jobStatusOf(job).text,
+  job.status.text,
 ];
 
 async function show(context: CliContext, flags: ShowFlags, selector: string): Promise<number> {
@@ -264,7 +260,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
 async function printDetail(context: CliContext, detail: JobDetail, failures: readonly string[]): Promise<void> {
   const { job } = detail;
   const now = context.world.wall();
-  const status = jobStatusOf(job);
+  const status = job.status;
   const unfinished = Object.entries(status.counts)
     .filter(([name, count]) => count > 0 || name === 'running' || name === 'waiting')
     .map(([name, count]) => `${count} ${name}`);
@@ -324,7 +320,7 @@ async function printDetail(context: CliContext, detail: JobDetail, failures: rea
   const memory = (cell: string): readonly string[] => (hasMemory ? [cell] : []);
   const rows = detail.tasks.flatMap((task) => {
     const id = `${task.job}.${task.index}`;
-    const { kind, text } = taskStatusOf(task);
+    const { kind, text } = task.status;
     if (task.attempts.length === 0)
       return [[id, formatTaskState(kind, context.paint), '—', '—', ...memory('—'), task.label ?? '—', text]];
     return task.attempts.map((attempt, at) => [

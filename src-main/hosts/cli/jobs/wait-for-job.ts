@@ -1,4 +1,3 @@
-import { jobStatusOf } from '../../../../shared/contract/task-status.ts';
 import type { Job, JobDetail } from '../../../../shared/contract/job-views.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
@@ -36,7 +35,7 @@ export async function waitForJob(
       latest = frame.view;
       line.show(formatProgress(latest));
       const { job } = latest;
-      const { suspended, unreachable } = jobStatusOf(job).counts;
+      const { suspended, unreachable } = job.status.counts;
       const isStalled =
         job.counts.active <= suspended + unreachable || job.hint !== undefined || Boolean(job.delivery?.error);
       notice.update(isStalled || !(line.isVisible || notice.wasShown) ? formatJobWait(job) : '');
@@ -61,7 +60,7 @@ export async function waitForJob(
 
 function formatProgress({ job }: JobDetail): string {
   const { counts, transfer } = job;
-  const status = jobStatusOf(job);
+  const status = job.status;
   const finished = counts.succeeded + counts.failed + counts.cancelled;
   const failed = counts.failed === 0 ? '' : `, ${counts.failed} failed`;
   // Why a job waits is printed as a notice.

@@ -130,7 +130,7 @@ async function put(context: CliContext, flags: PutFlags, name: string, input: st
   return withEachLineHint(context, (ended) =>
     withStdinFile(context, async ({ path, bytes }) => {
       ended();
-      // Send short text inline, because older nodes accept that too.
+      // Short text goes inline, so that the node need not read the file.
       const text = bytes <= textBytesMax ? await readFile(path) : null;
       return putOne(text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { file: path });
     }),

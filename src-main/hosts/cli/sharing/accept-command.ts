@@ -15,8 +15,6 @@ import { resolveMachineId } from '../arguments/resolve-machine.ts';
 import { describeAllowedSavedJobs, launcherWarnings } from './allowed-saved-jobs.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { machineFlag, machineOption, onMachine } from '../arguments/machine-option.ts';
-import { failureError } from '../../../../shared/domain/failure.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import { formatPolicy } from './format-policy.ts';
 
 interface AcceptFlags extends AnswerFlags {
@@ -150,8 +148,6 @@ async function setManagement(context: CliContext, flags: object, management: boo
     throw usage('“management” takes no options', 'Set those with: skein accept commands');
   const { client } = await context.node();
   const policy = await client.policy.set({ management });
-  if (policy.management === undefined)
-    throw failureError('unsupported-version', msg('node.outdatedProcess'), msg('node.restartDaemon'));
   if (!context.outJson('Policy', policy))
     context.note(
       management

@@ -24,7 +24,7 @@ export async function formatPolicy(context: CliContext, policy: Policy): Promise
     ...(filesPerSecond === null ? [] : [`Files: ${toSizeOption(filesPerSecond)} a second.`]),
     `Slots: ${slots}.`,
     ...(policy.wakes === true ? ['Others may wake it.'] : []),
-    ...(policy.management === true ? ['Admins may manage it.'] : []),
+    ...(policy.management ? ['Admins may manage it.'] : []),
     ...(when === 'always' ? [] : [`When: ${when}.`]),
   ].join(' ');
 }

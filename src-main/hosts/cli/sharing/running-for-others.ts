@@ -1,4 +1,3 @@
-import { jobStatusOf } from '../../../../shared/contract/task-status.ts';
 import type { CliContext } from '../cli-context.ts';
 import { isTarget } from '../arguments/machine-option.ts';
 
@@ -9,7 +8,7 @@ export async function reportRunningForOthers(context: CliContext): Promise<void>
   const self = (await client.peers.list().catch(() => null))?.view.peers.find((peer) => isTarget(context, peer));
   if (self?.assigned === undefined || self.assigned.count === 0) return;
   const jobs = (await client.tasks.list()).view.jobs.filter(
-    (job) => job.submitter.id !== self.id && jobStatusOf(job).activeOn.includes(self.id),
+    (job) => job.submitter.id !== self.id && job.status.activeOn.includes(self.id),
   );
   for (const { id, name, submitter } of jobs)
     context.note(`Job ${id} of ${submitter.name} still runs ${context.machine ? 'there' : 'here'}: ${name}`);

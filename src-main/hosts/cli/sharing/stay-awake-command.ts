@@ -1,5 +1,4 @@
 import { Argument, type Command } from 'commander';
-import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -17,15 +16,9 @@ async function stayAwake(context: CliContext, setting: string | undefined): Prom
   const policy = await (setting === undefined
     ? client.policy.get()
     : client.policy.set({ staysAwake: setting === 'on' }));
-  if (setting === 'on' && policy.staysAwake !== true)
-    throw failureError(
-      'unsupported-version',
-      'the running node is too old to keep this machine awake',
-      'Restart it: skein daemon stop, skein daemon start',
-    );
   if (context.outJson('Policy', policy)) return exitCodes.done;
   context.out(
-    policy.staysAwake === true
+    policy.staysAwake
       ? 'On: while plugged in, this machine stays awake to run tasks and transfer files. Closing the lid still works.'
       : 'Off: this machine may go to sleep while it runs tasks or transfers files.',
   );

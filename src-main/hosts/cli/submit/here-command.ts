@@ -15,7 +15,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { groupJobFlags } from '../help/help-groups.ts';
 import { reportSubmission } from './report-submission.ts';
 import { addRunFlags, runSubmission, type RunFlags } from './run-submission.ts';
-import { commandArgv, parseSubmissionFlags, requireFilterSupport } from './submission-flags.ts';
+import { commandArgv, parseSubmissionFlags } from './submission-flags.ts';
 import { submitNew } from './submit-job.ts';
 import { readListFile } from '../../../os/read-list-file.ts';
 import { hintAtUnsentFiles } from './unsent-files-hint.ts';
@@ -33,9 +33,6 @@ Files that git ignores are sent only with --input, and are copied back only with
 build is incremental; --fresh deletes them there.
 
 Default options are read from skein.yaml in the project’s top folder.`;
-
-/** The feature level of `followedFiles`. */
-const freshLevel = 39;
 
 export function addHereCommand(program: Command, run: ActionFactory): void {
   const command = program
@@ -62,7 +59,6 @@ interface HereFlags extends RunFlags {
 async function here(context: CliContext, flags: HereFlags): Promise<number> {
   const shards = parseIntegerOption('--shards', flags.shards, 1, 1_000);
   const submission = await projectSubmission(context, flags);
-  if (flags.fresh === true) await requireFreshSupport(context);
   const isList = projectOf(submission)?.isFiltered === true;
   if (shards === undefined && !isList) return runSubmission(context, submission, flags);
   if (flags.tty === true || submission.port !== undefined)
@@ -73,20 +69,12 @@ async function here(context: CliContext, flags: HereFlags): Promise<number> {
   if (shards !== undefined && isList)
     throw usage('--shards cannot be used with a list of tasks', 'Leave out one of them.');
   const job = shards === undefined ? submission : inShards(submission, shards);
-  await requireFilterSupport(context, job);
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission: job, after: [] }]);
   const submitted = await submitNew(context, job);
   const code =
     submitted === null ? await reportSubmission(context, null, {}) : await followUntilInterrupted(context, submitted);
   if (code !== exitCodes.done && submitted !== null) await hintAtUnsentFiles(context, submitted, job);
   return code;
-}
-
-/** The node of release 0.7 would ignore the flag. */
-async function requireFreshSupport(context: CliContext): Promise<void> {
-  const { peers } = (await (await context.node()).client.peers.list()).view;
-  if ((peers.find(({ self }) => self)?.supports ?? Infinity) < freshLevel)
-    throw usage('the running node is older than this command, and has no --fresh', 'Restart it: skein daemon restart');
 }
 
 /** Like a local command, the job ends with Ctrl+C. */

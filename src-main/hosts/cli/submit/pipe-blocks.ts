@@ -117,7 +117,7 @@ class Pipe {
     const submitted = this.#submit(path);
     this.#unfinished.add(submitted);
     this.#written = Promise.all([submitted, this.#written])
-      .then(([{ job, warnings = [], isSearch }]) => {
+      .then(([{ job, warnings, isSearch }]) => {
         this.isSearch = isSearch === true;
         for (const warning of warnings) if (!this.#warned.has(warning)) this.#context.note(`skein: ${warning}`);
         for (const warning of warnings) this.#warned.add(warning);

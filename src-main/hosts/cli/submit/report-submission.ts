@@ -33,7 +33,7 @@ export async function reportSubmission(
     context.outJson('Submission', { id: null, taskCount: 0, inputBytes: 0, warnings: [] });
     return exitCodes.done;
   }
-  const { job, taskCount, inputBytes, warnings = [], unseen } = submitted;
+  const { job, taskCount, inputBytes, warnings, unseen } = submitted;
   const size = `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`;
   warnOnce(context, warnings);
   if (waitsForJob(flags)) {

@@ -13,7 +13,6 @@ import {
   cliDefaults,
   commandArgv,
   parseSubmissionFlags,
-  requireFilterSupport,
   type SubmissionFlags,
 } from './submission-flags.ts';
 
@@ -53,7 +52,6 @@ export async function resolveRequestedJobs(
   };
   const [first, ...others] = steps;
   if (first === undefined) throw usage('there is nothing to run', 'Add a command.');
-  for (const { submission } of steps) await requireFilterSupport(context, submission);
   const hasTime = (flags.every ?? flags.at ?? flags.watch) !== undefined;
   const isFollowing = isWorkflow(steps);
   // `--overlap` also applies to workflows, so it must not be parsed as a schedule flag here.

@@ -6,7 +6,7 @@ import type { CliContext } from '../cli-context.ts';
 import { dryRun } from './dry-run.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import { printFailure } from '../terminal/failure-output.ts';
-import { addTaskFlags, passesInput, requireFilterSupport, type SubmissionFlags } from './submission-flags.ts';
+import { addTaskFlags, passesInput, type SubmissionFlags } from './submission-flags.ts';
 
 export interface RunFlags extends SubmissionFlags {
   readonly tty?: boolean;
@@ -32,7 +32,6 @@ export async function runSubmission(context: CliContext, submission: Submission,
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
   const hasInput = context.world.stdinKind !== 'none' && passesInput(flags);
   try {
-    await requireFilterSupport(context, submission);
     return await runAttached(context, {
       ...submission,
       isFollowed: true,

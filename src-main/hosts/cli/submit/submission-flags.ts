@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import { type Submission, projectOf } from '../../../../shared/contract/submission.ts';
+import { type Submission } from '../../../../shared/contract/submission.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../../shared/contract/each-options.ts';
 import { hasRawBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import {
@@ -119,21 +119,3 @@ const commanderKey = (field: JobField): string =>
   flagName(field)
     .slice(2)
     .replace(/-./g, (dashed) => dashed.slice(1).toUpperCase());
-
-/**
- * Fails if the job uses file filters and the node is too old for them: it would ignore the unknown fields and send the
- * excluded files. Up to 0.6, it would ignore `apply` too. A dry run serves as the probe.
- */
-export async function requireFilterSupport(context: CliContext, submission: Submission): Promise<void> {
-  const { exclude, gitignore, cwd, apply, project } = submission;
-  const isNew = apply === true || project === true || projectOf(submission)?.isFiltered === true;
-  if (!isNew && (project !== undefined || (exclude === undefined && gitignore !== true))) return;
-  const { client } = await context.node();
-  await client.tasks.dryRun({ argv: ['true'], cwd, ...(isNew && { project: false }) }).catch((error: unknown) => {
-    if (!isNew || context.failureOf(error).code !== 'bad-input') throw error;
-    throw usage(
-      'the running node is older than this command, and has neither --apply nor --project',
-      'Restart it: skein daemon restart',
-    );
-  });
-}

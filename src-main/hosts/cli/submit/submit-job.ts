@@ -32,13 +32,7 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
 export async function withCallerVariables(context: CliContext, submission: Submission): Promise<Submission> {
   const program = projectProgramOf(submission);
   if (program === undefined) return submission;
-  const known = await (await context.node()).client.peers.knownPrograms().catch((error: unknown) => {
-    if (context.failureOf(error).code !== 'not-found') throw error;
-    warnOnce(context, [
-      `The node is older than this command, so ${program} gets none of this shell’s settings. Restart it.`,
-    ]);
-    return [];
-  });
+  const known = await (await context.node()).client.peers.knownPrograms();
   const names = known.find(({ name }) => name === program)?.callerVariables ?? [];
   const variables = names
     .map((name) => [name, context.world.env[name] ?? ''] as const)
@@ -51,8 +45,7 @@ export async function submitWithProgress(context: CliContext, asked: Submission)
   const submission = await withCallerVariables(context, asked);
   const { client } = await context.node();
   // The files that a project pulls in are listed before they are sent.
-  if (projectProgramOf(submission) !== undefined)
-    warnOnce(context, (await client.tasks.preview(submission)).warnings ?? []);
+  if (projectProgramOf(submission) !== undefined) warnOnce(context, (await client.tasks.preview(submission)).warnings);
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const { lock, atOnce, each } = submission;

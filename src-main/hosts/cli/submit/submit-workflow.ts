@@ -46,7 +46,7 @@ export function printSteps(
   const ids = plans.map(({ id }) => String(id));
   context.out(ids.join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${english(describePlanTrigger(plan.when))}`);
-  // A node of Skein 0.6 or earlier numbers its plans like jobs.
+  // Steps that were in progress already may have been stored with numbers like those of jobs.
   const next = ids.every(isPlanNumber) ? `skein wait ${ids.join(' ')}, skein plans` : 'skein plans';
   context.note(`Each step starts when it is ready, while Skein runs on this machine. Next: ${next}`);
   return exitCodes.done;

@@ -84,10 +84,6 @@ async function invite(context: CliContext, flags: InviteFlags): Promise<number> 
   context.note(`For ${whom}, as ${role}, for ${formatTimeSpan(ttlMs)}. There: skein join LINK`);
   if (isForMany(invitation))
     context.note(`To see its use: skein invitations. To revoke it: skein uninvite ${invitation.id}`);
-  else if (machines > 1)
-    context.note(
-      'The running node is an older version that invites one machine at a time. Stop it and try again: skein daemon stop',
-    );
   if (isLoopbackOnly(invitation.addresses))
     context.note('The link only works on this machine, which is offline or listens only on localhost.');
   if (flags.yes === true) return exitCodes.done;
@@ -96,7 +92,6 @@ async function invite(context: CliContext, flags: InviteFlags): Promise<number> 
   return exitCodes.done;
 }
 
-/** An older node omits `machines`; its invitations are for one machine. */
 const isForMany = ({ machines }: Invitation): boolean => machines > 1;
 
 /**

@@ -51,7 +51,7 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
     return context.note(
       `${await formatPolicy(context, policy)} You allowed this before joining. To withdraw it: skein accept nothing`,
     );
-  if (policy.management === true) context.note('Admins may manage this machine, as you allowed before joining.');
+  if (policy.management) context.note('Admins may manage this machine, as you allowed before joining.');
   if (!canPrompt(context)) {
     context.note(
       'It runs nothing for others yet. Next: skein accept commands --from everyone, or skein accept nothing',
@@ -61,7 +61,7 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
   const question = `Allow everyone in “${swarm}” to run commands on this machine with your permissions?`;
   const from = (await askYesOrNo(context, question)) ? 'everyone' : 'nobody';
   const management =
-    policy.management === true ||
+    policy.management ||
     (await askYesOrNo(
       context,
       'Let the swarm’s admins manage this machine from theirs? They can then run commands on it.',

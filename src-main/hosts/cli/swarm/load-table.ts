@@ -39,5 +39,4 @@ export async function showLoad(context: CliContext, { name, state, told: history
   const before = history === null ? '' : ` This data is from ${formatTimeAgo(history.lastAt, context.world.wall())}.`;
   if (state === 'away') context.note(`${name} is away.${before}`);
   if (state === 'silent') context.note(`${name} did not answer in time.${before}`);
-  if (state === 'older') context.note(`${name} runs an earlier version of Skein, which keeps no record of its load.`);
 }

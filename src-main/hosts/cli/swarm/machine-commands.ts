@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { taskStatusOf } from '../../../../shared/contract/task-status.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { Peer } from '../../../../shared/contract/peers.ts';
@@ -108,7 +107,7 @@ function peerRows(peer: Peer, now: number): string[][] {
 function taskRows({ assigned: { count, first } = { count: 0, first: [] } }: Peer): string[][] {
   const lines = first.map((task) => {
     const { job, index, name, submitter } = task;
-    return `${job}.${index} ${name}${submitter ? ` for ${submitter.name}` : ''}: ${taskStatusOf(task).kind}`;
+    return `${job}.${index} ${name}${submitter ? ` for ${submitter.name}` : ''}: ${task.status.kind}`;
   });
   if (count > first.length) lines.push(`and ${count - first.length} more`);
   return lines.map((line, at) => [at === 0 ? 'tasks' : '', line]);

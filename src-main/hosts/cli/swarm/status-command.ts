@@ -93,7 +93,7 @@ export async function statusLines(context: CliContext, view: Overview): Promise<
     ],
     ...(self.rests === undefined ? [] : [['for others', self.rests] as [string, string]]),
     ['locks', `${locks.held} held, ${formatCountOf(locks.waiting, 'waiter')}`],
-    ...inboxRows(view.inbox ?? []),
+    ...inboxRows(view.inbox),
     ['home', kept === null ? self.home : `${self.home}, files kept: ${formatDiskUsage(kept)}`],
   ];
   const painted = rows.map(([name, value]) => [context.paint('quiet', name), value]);

@@ -12,7 +12,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { isDelivering, isOver } from '../jobs/job-outcome.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
 import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
-import { feedInput, stdinUnsupportedMessage } from './standard-input.ts';
+import { feedInput } from './standard-input.ts';
 import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
 import { hintAtUnsentFiles } from '../submit/unsent-files-hint.ts';
 import { resultRemarks } from '../jobs/wait-for-job.ts';
@@ -28,7 +28,7 @@ const interruptMs = 10_000;
 export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
   const node = await context.node();
   const submitted = await submitWithProgress(context, submission);
-  const { job, stdin, warnings = [] } = submitted;
+  const { job, stdin, warnings } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const ignored = submitted.unsent?.filter((path) => !/(^|\/)\.git$/.test(path)) ?? [];
   if (ignored.length > 0 && context.world.stderr.isTTY === true)
@@ -78,7 +78,6 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const notice = new WaitNotice((text) => line.note(text));
   const printer = new AttemptPrinter(context, id, detach.signal, node.lost);
   if (stdin === true) feedInput(context, job, detach.signal).catch(onInputError);
-  else if (submission.stdin !== undefined) context.note(stdinUnsupportedMessage);
   if (port !== undefined)
     attachment()
       .then(({ forwardTaskPort }) => forwardTaskPort(context, id, port, detach.signal))

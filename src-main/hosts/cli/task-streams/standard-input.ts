@@ -186,7 +186,3 @@ export async function withInputToSend<Value>(
     return work({ type: 'files', cwd: folder, paths: ['stdin'], name: name ?? 'standard input' });
   });
 }
-
-/** Shown when there was input but the swarm's feature level does not support forwarding it. */
-export const stdinUnsupportedMessage =
-  'Standard input is not passed on until Skein is updated on all machines of the swarm: skein status names them.';

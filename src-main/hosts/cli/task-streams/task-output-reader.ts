@@ -33,7 +33,7 @@ export interface LogRequest {
 export type LogChunk = Awaited<ReturnType<SkeinClient['tasks']['readLog']>>;
 
 export interface LogPart {
-  /** The task's output, unchanged. An older node returns only decoded text. */
+  /** The task's output; unchanged with the encoding `base64`. */
   readonly bytes: Uint8Array;
   /** The node's response with metadata; null for bytes that were streamed in bulk. */
   readonly chunk: LogChunk | null;

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failureOf, type SkeinClient } from '../../../../shared/contract/client.ts';
+import { OutdatedNodeError, type NodeProcess } from '../../../../shared/contract/supported-node.ts';
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import type { Failure } from '../../../../shared/domain/failure.ts';
 import { t } from '../../../../shared/language/i18n.ts';
@@ -20,12 +21,10 @@ const stableMs = 60_000;
 /** How many starts may fail because another node is just starting or stopping on the home. */
 const contestedStartsMax = 10;
 
-/** Null for a released version, which cannot describe its process. */
-export type NodeProcessInfo = Awaited<ReturnType<SkeinClient['host']['process']>> | null;
-
 export type NodeState =
-  | { readonly kind: 'starting' | 'restarting' | 'stopped' }
-  | { readonly kind: 'running'; readonly client: SkeinClient; readonly process: NodeProcessInfo }
+  /** `outdated`: a node runs, but is too old for this app. */
+  | { readonly kind: 'starting' | 'restarting' | 'stopped' | 'outdated' }
+  | { readonly kind: 'running'; readonly client: SkeinClient; readonly process: NodeProcess }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
 export interface NodeSupervisorOptions {
@@ -75,9 +74,9 @@ export class NodeSupervisor {
     }
   }
 
-  /** Starts a node that was stopped or has failed. */
+  /** Starts a node that was stopped or has failed. An outdated one that still runs is reported again. */
   start(): void {
-    if (this.#state.kind !== 'stopped' && this.#state.kind !== 'failed') return;
+    if (!['stopped', 'failed', 'outdated'].includes(this.#state.kind)) return;
     this.#shouldStart = true;
     this.#crashes = 0;
     this.#contestedStarts = 0;
@@ -103,8 +102,10 @@ export class NodeSupervisor {
     try {
       return await connectToNode(home);
     } catch (error) {
+      if (error instanceof OutdatedNodeError) return this.#reportOutdated(error);
       if (failureOf(error).code !== 'not-running') throw error;
     }
+    if (this.#state.kind === 'outdated') this.#setState({ kind: 'stopped' });
     if (!this.#shouldStart) return null;
     try {
       await commandLine.run('daemon', 'start', ...this.#flags);
@@ -123,9 +124,9 @@ export class NodeSupervisor {
     this.#shouldStart = false;
     this.#contestedStarts = 0;
     try {
-      const process = await processInfo(client);
+      const process = await client.host.process();
       // A restart keeps the flags of the node that it replaces.
-      if (process !== null) this.#flags = extractNodeFlags(process.args);
+      this.#flags = extractNodeFlags(process.args);
       this.#setState({ kind: 'running', client, process });
     } catch (error) {
       console.warn('the node did not answer:', error);
@@ -150,6 +151,13 @@ export class NodeSupervisor {
     await sleep(backoffMs(restartBackoff, this.#crashes));
   }
 
+  #reportOutdated({ process }: OutdatedNodeError): null {
+    this.#shouldStart = false;
+    if (process !== null) this.#flags = extractNodeFlags(process.args);
+    if (this.#state.kind !== 'outdated') this.#setState({ kind: 'outdated' });
+    return null;
+  }
+
   #fail(failure: Failure): null {
     this.#shouldStart = false;
     if (this.#state.kind !== 'failed') this.#setState({ kind: 'failed', failure });
@@ -161,13 +169,6 @@ export class NodeSupervisor {
     if (!this.#isDetached) this.#options.onState(state);
   }
 }
-
-const processInfo = (client: SkeinClient): Promise<NodeProcessInfo> =>
-  client.host.process().catch((error: unknown) => {
-    // Released versions return one of these codes for an unknown procedure, depending on the transport.
-    if (['not-found', 'unsupported-version'].includes(failureOf(error).code)) return null;
-    throw error;
-  });
 
 function isHomeLocked(home: string): boolean {
   try {

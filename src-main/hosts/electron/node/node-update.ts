@@ -15,19 +15,33 @@ export async function updateNode(
   commandLine: BundledCli,
   { isDefaultHome, idle }: { readonly isDefaultHome: boolean; readonly idle: Promise<void> },
 ): Promise<void> {
-  const order = process?.version.localeCompare(app.getVersion(), 'en', { numeric: true }) ?? -1;
-  const isOlder = order < 0 || process?.executable === undefined;
-  const isMoved = order <= 0 && (await isOfAnotherCopy(process?.executable ?? ''));
-  const isReplaced = process?.isReplaced === true || isMoved;
-  if (!isReplaced && !isOlder) return;
+  const order = process.version.localeCompare(app.getVersion(), 'en', { numeric: true });
+  const isMoved = order <= 0 && (await isOfAnotherCopy(process.executable));
+  const isReplaced = process.isReplaced || isMoved;
+  if (!isReplaced && order >= 0) return;
   const running = (await client.swarm.overview()).view.self.status.tasks;
   if ((running > 0 || !isReplaced) && (await askBeforeRestart(running)) === 'later') {
     if (!isReplaced) return;
     await idle;
   }
   await supervisor.restart();
-  // Re-register the login service, or the next login would start the old installation again.
-  if ((isMoved || !isReplaced) && isDefaultHome && (await commandLine.run('service', 'status'))['on'] === true)
+  if ((isMoved || !isReplaced) && isDefaultHome) await renewLoginService(commandLine);
+}
+
+/** Replaces a node that is too old for the app. That needs consent, because the app cannot see its tasks. */
+export async function replaceOutdatedNode(
+  supervisor: NodeSupervisor,
+  commandLine: BundledCli,
+  { isDefaultHome }: { readonly isDefaultHome: boolean },
+): Promise<void> {
+  if ((await askBeforeRestart(0)) === 'later') return;
+  await supervisor.restart();
+  if (isDefaultHome) await renewLoginService(commandLine);
+}
+
+/** Otherwise the next login would start the old installation again. */
+async function renewLoginService(commandLine: BundledCli): Promise<void> {
+  if ((await commandLine.run('service', 'status'))['on'] === true)
     await commandLine.run('service', 'on', '--next-login');
 }
 

@@ -39,6 +39,7 @@ export function trayMenu(
   return [
     { label: toMenuLabel(trayStatus(model, detail), statusCharsMax), enabled: false },
     ...(model.node.kind === 'failed' ? [{ label: t('common.tryAgain'), click: actions.start }] : []),
+    ...(model.node.kind === 'outdated' ? [{ label: t('desktop.restart'), click: actions.start }] : []),
     ...(model.node.kind === 'stopped' ? [{ label: t('desktop.startSkein'), click: actions.start }] : []),
     { type: 'separator' },
     ...(awaitsUser(summary) ? [{ label: t('desktop.showRequest'), click: () => actions.open('') }] : []),

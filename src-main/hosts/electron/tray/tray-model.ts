@@ -29,7 +29,7 @@ export const awaitsUser = (summary: Summary | null): boolean =>
 
 /** Chooses the icon's shape. States differ by shape, never by colour alone. */
 export function trayShape({ node, summary }: TrayModel): TrayShape {
-  if (node.kind === 'failed' || node.kind === 'restarting' || awaitsUser(summary)) return 'attention';
+  if (['failed', 'restarting', 'outdated'].includes(node.kind) || awaitsUser(summary)) return 'attention';
   if (summary === null || summary.swarm === null) return 'offline';
   const { kind, tasks } = summary.self;
   if (kind === 'disk-full' || kind === 'faulty' || kind === 'too-old') return 'attention';
@@ -45,6 +45,7 @@ export function trayShape({ node, summary }: TrayModel): TrayShape {
 export function trayStatus({ node, summary }: TrayModel, { hasCounts }: { readonly hasCounts: boolean }): string {
   if (node.kind === 'failed') return t('desktop.trayFailed');
   if (node.kind === 'restarting') return t('desktop.trayRestarting');
+  if (node.kind === 'outdated') return t('desktop.olderVersionRunning');
   if (node.kind === 'stopped') return t('desktop.skeinIsStopped');
   if (summary === null) return t('desktop.skeinIsStarting');
   const { swarm, state, self } = summary;

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
+import { connect, type createConnection } from 'node:net';
 import { MessageChannelMain, type MessagePortMain } from 'electron';
-import { controlPath } from '../../cli/connection/control-socket-path.ts';
-import { dialWebSocket } from '../../cli/connection/web-socket-channel.ts';
+import { WebSocket } from 'ws';
+import { connectTimeoutMs, controlPath } from '../../cli/connection/control-socket-path.ts';
 
 /** Connects the page to the node. */
 export class PagePorts {
@@ -32,7 +33,12 @@ export class PagePorts {
  * either end closes the other.
  */
 async function openPort(home: string): Promise<MessagePortMain> {
-  const socket = dialWebSocket(await controlPath(home));
+  const path = await controlPath(home);
+  const socket = new WebSocket('ws://localhost/api/ws', {
+    createConnection: (() => connect({ path })) as typeof createConnection,
+    handshakeTimeout: connectTimeoutMs,
+    perMessageDeflate: false,
+  });
   await once(socket, 'open');
   const { port1: port, port2: pagePort } = new MessageChannelMain();
   socket.on('error', () => socket.terminate());

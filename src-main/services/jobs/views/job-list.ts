@@ -3,7 +3,7 @@
  * deleting that job. So whatever a view of several jobs computes for one of them goes through `isolated`.
  */
 import { jobSchema, type Job as JobView } from '../../../../shared/contract/job-views.ts';
-import { taskStatusOf } from '../../../../shared/contract/task-status.ts';
+import { kindOfState } from '../../../../shared/contract/task-status.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { english, type Unrendered } from '../../../../shared/language/message.ts';
@@ -51,13 +51,13 @@ export function jobRow(peer: JobListDependencies, job: Job): Unrendered<JobView>
 function rowFromLog(peer: JobListDependencies, job: Job): Unrendered<JobView> {
   const reason = msg('status.unavailable');
   const hasResults = job.submitter === peer.self && returnsFiles(job.spec);
-  const kind = hasResults && job.state === 'succeeded' ? 'undelivered' : taskStatusOf({ state: job.state }).kind;
+  const kind = hasResults && job.state === 'succeeded' ? 'undelivered' : kindOfState(job.state);
   return {
     ...loggedFields(peer, job),
     state: job.state,
     status: { kind, text: reason, counts: countUnfinished([job], []), runningOn: [], activeOn: [] },
     reason,
     hint: msg('input.reportLog'),
-    delivery: hasResults ? { delivered: 0, pending: 0, folder: '', error: reason } : null,
+    delivery: hasResults ? { delivered: 0, pending: 0, folder: '', error: reason, remarks: [] } : null,
   };
 }

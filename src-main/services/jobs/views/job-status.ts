@@ -1,5 +1,5 @@
 /** Derives the status of a job, which every view shows, from the phases of its tasks. `status-facts.ts` supplies the input. */
-import { taskStatusOf, type JobStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
+import { kindOfState, type JobStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
 import type { PendingResults } from '../../../../shared/domain/task-activity.ts';
 import type { TaskState } from '../../../../shared/domain/task.ts';
 import {
@@ -79,7 +79,7 @@ export function jobStatus(job: Job, facts: JobFacts): Unrendered<JobStatus> {
       activeOn,
     };
   const pendingResults = facts.state === 'succeeded' ? facts.results : null;
-  const kind = pendingResults ?? taskStatusOf(facts).kind;
+  const kind = pendingResults ?? kindOfState(facts.state);
   return { kind, text: facts.obstacle || describeEnded(job, facts), counts, runningOn, activeOn };
 }
 

@@ -106,7 +106,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
 export function loggedFields(
   { membership }: JobViewDependencies,
   job: Job,
-): Omit<Unrendered<JobView>, 'state' | 'reason' | 'delivery'> {
+): Omit<Unrendered<JobView>, 'state' | 'status' | 'reason' | 'delivery'> {
   const { counts } = job;
   return {
     id: job.id,

@@ -1,6 +1,6 @@
 /** Derives the status of a task, which every view shows. `status-facts.ts` supplies the input. */
 import { assertNever } from '../../../../shared/assert.ts';
-import { taskStatusOf, type TaskStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
+import { kindOfState, type TaskStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Absence } from '../../../../shared/domain/member.ts';
 import type { PendingResults, TaskActivity } from '../../../../shared/domain/task-activity.ts';
@@ -73,7 +73,7 @@ export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, fact
 
   const loggedReason = describeDoubt(task, nameOf) ?? currentWording(task.reason);
   if (task.state !== 'waiting')
-    return { kind: taskStatusOf(task).kind, text: loggedReason || formatAttemptOutcome(latest?.outcome ?? null) };
+    return { kind: kindOfState(task.state), text: loggedReason || formatAttemptOutcome(latest?.outcome ?? null) };
   return {
     kind: job.arranged?.held === true ? 'held' : 'waiting',
     text: waitReason || loggedReason || msg('task.notStarted'),

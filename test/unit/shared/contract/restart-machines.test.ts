@@ -9,7 +9,6 @@ import { english } from '../../../../shared/language/message.ts';
 beforeEach(() => void vi.useFakeTimers({ now: 0 }));
 afterEach(() => void vi.useRealTimers());
 
-/** A machine with Skein 0.4. */
 class Machine {
   readonly id: string;
   paused: { until: number | null } | null = null;
@@ -24,21 +23,21 @@ class Machine {
 
   answer(procedure: string, input?: { forMs: number }): object {
     if (this.startedAt > 0 && !this.returns) throw failureError('peer-unreachable', 'off');
-    if (procedure === 'policy.pause') this.paused = { until: Date.now() + (input?.forMs ?? 0) };
-    else if (input !== undefined) throw failureError('bad-input', 'takes no input');
+    const until = Date.now() + (input?.forMs ?? 0);
+    if (procedure === 'policy.pause') this.paused = { until };
     if (procedure === 'policy.resume' || (this.paused?.until ?? Infinity) <= Date.now()) this.paused = null;
     if (procedure === 'host.restart') this.startedAt += 1;
     if (procedure === 'swarm.handOver') return { neededFor: [] };
     if (procedure !== 'policy.drain')
-      return { paused: this.paused, startedAt: this.startedAt, version: '0.4.0', awaitedJobs: this.awaitedJobs };
-    this.paused = { until: null };
-    return { moving: 0 };
+      return { paused: this.paused, startedAt: this.startedAt, version: '0.8.0', awaitedJobs: this.awaitedJobs };
+    if (this.paused?.until !== null) this.paused = { until: Math.max(until, this.paused?.until ?? 0) };
+    return { moving: 0, paused: this.paused };
   }
 }
 
 async function restart(
   first: Partial<Machine>,
-  { installed = false, holder = '', waiters = [] as object[], meanwhile = (_: Machine): unknown => null } = {},
+  { holder = '', waiters = [] as object[], meanwhile = (_: Machine): unknown => null } = {},
 ) {
   const a = Object.assign(new Machine('a'), first);
   const b = new Machine('b');
@@ -71,7 +70,7 @@ async function restart(
   } as unknown as SkeinClient;
   const texts: string[] = [];
   for await (const outcome of restartMachines(peers(), {
-    installed,
+    installed: false,
     drain: true,
     signal: new AbortController().signal,
     connect: async () => client,
@@ -86,11 +85,6 @@ it('stops at a machine that does not return, whose pause ends by itself', async 
   const { a, b, texts } = await restart({ returns: false });
   expect(texts).toEqual(['a has not answered since its restart', 'not restarted, because the restart of a failed']);
   expect([a.paused, b]).toEqual([{ until: 300_000 }, new Machine('b')]);
-});
-
-it('reports a release that cannot load an installed version, and leaves it alone', async () => {
-  const { a, texts } = await restart({}, { installed: true });
-  expect([a, texts[0]]).toEqual([new Machine('a'), 'a runs Skein 0.4.0, which cannot load an installed version']);
 });
 
 it.for([null, { until: null }, { until: 7_200_000 }])(

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { jobStatusOf, taskTotalsOf } from '../../../../shared/contract/task-status.ts';
+import { taskTotalsOf } from '../../../../shared/contract/task-status.ts';
 import { jobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { Absence } from '../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
@@ -262,20 +262,7 @@ it.each([
   expect(scene.job().text).toBe(`results are still on boris, which ${text}`);
 });
 
-it('sums up the swarm by status if the node sends that', () => {
-  const released = { running: 4, waiting: 0 };
-  expect(taskTotalsOf(released)).toMatchObject(released);
+it('counts starting tasks as waiting in the swarm’s totals', () => {
   scene.logged('fetching');
-  expect(taskTotalsOf({ ...released, byStatus: scene.job().counts })).toMatchObject({ running: 0, waiting: 4 });
-});
-
-it('derives a status for a node that sends none', () => {
-  const job = {
-    state: 'running',
-    reason: 'why',
-    counts: { waiting: 1, active: 2 },
-    where: [],
-    unconfirmed: 2,
-  } as const;
-  expect(jobStatusOf(job)).toMatchObject({ kind: 'unreachable', text: 'why', counts: { running: 0 } });
+  expect(taskTotalsOf({ byStatus: scene.job().counts })).toMatchObject({ running: 0, waiting: 4 });
 });

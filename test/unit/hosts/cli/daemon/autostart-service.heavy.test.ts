@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { findSystemTool } from '../../../../../scripts/tools/system-tools.ts';
 import { launchAgent } from '../../../../../src-main/hosts/cli/daemon/autostart.ts';
 import { nodeEntryPoint } from '../../../../../src-main/hosts/cli/daemon/node-process.ts';
+import { nodeProcess } from '../../../api/sample-settings.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
 
 let folder: string;
@@ -14,7 +15,7 @@ let cli: CliHarness;
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'skein-login-'));
   const args = ['--listen', '127.0.0.1', '--no-mdns'];
-  cli = await cliHarness({ host: { process: async () => ({ version: '0.5.0', isReplaced: false, args }) } });
+  cli = await cliHarness({ host: { process: async () => ({ ...nodeProcess, args }) } });
 });
 afterAll(async () => {
   await cli.stop();

@@ -2,13 +2,14 @@ import { afterEach, expect, it, vi } from 'vitest';
 import type { SkeinClient } from '../../../../../shared/contract/client.ts';
 import { exitCodes } from '../../../../../src-main/hosts/cli/exit-codes.ts';
 import { framed, overview } from '../../../api/fake-services.ts';
+import { ownerPolicy } from '../../../api/sample-settings.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
 
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
 type PolicyChange = Parameters<SkeinClient['policy']['set']>[0];
-const policy = { accepts: { from: 'everyone' as const }, slots: 2 };
+const policy = { ...ownerPolicy, accepts: { from: 'everyone' as const }, slots: 2 };
 const question = {
   id: 81,
   jobs: [81, 83],

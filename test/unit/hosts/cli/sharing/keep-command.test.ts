@@ -2,6 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { exitCodes } from '../../../../../src-main/hosts/cli/exit-codes.ts';
 import { parseSizeArgument } from '../../../../../src-main/hosts/cli/arguments/option-values.ts';
 import { framed, overview } from '../../../api/fake-services.ts';
+import { ownerPolicy } from '../../../api/sample-settings.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
 
 let cli: CliHarness;
@@ -9,7 +10,6 @@ afterEach(() => cli.stop());
 
 const gibibyte = 1_024 ** 3;
 const kept = { folder: '/kept', bytes: 3.2 * gibibyte, limitBytes: 20 * gibibyte, stays: [] };
-const policy = { accepts: { from: 'nobody' }, slots: 1, paused: null } as const;
 
 it('parses sizes in common notations', async () => {
   cli = await cliHarness({});
@@ -21,7 +21,7 @@ it('parses sizes in common notations', async () => {
 
 it('skein keep sets the storage limit, resets it to automatic, and shows the usage', async () => {
   const set = vi.fn(async ({ keepBytes = null }: { keepBytes?: number | null | undefined }) => ({
-    ...policy,
+    ...ownerPolicy,
     keepBytes,
   }));
   cli = await cliHarness({

@@ -33,12 +33,21 @@ function jobWith(over: Partial<Job>, attempts: readonly AttemptView[]): JobDetai
 function once(ending: JobDetail, output: { stdout?: string; stderr?: string } = {}): Fakes {
   return {
     tasks: {
-      submit: async () => ({ job: 81, taskCount: 1, inputBytes: 0 }),
+      submit: async () => ({ job: 81, taskCount: 1, inputBytes: 0, warnings: [] }),
       watchOne: (_input, call) => stayOpen([framed(jobWith({}, [attempt({})])), framed(ending, 2)], call),
       readLog: async ({ stream, offset }) => {
         const text = (output[stream] ?? '').slice(offset);
         const totalBytes = (output[stream] ?? '').length;
-        return { offset, nextOffset: totalBytes, totalBytes, text, ended: true, missingBytes: 0, source: 'worker' };
+        return {
+          offset,
+          nextOffset: totalBytes,
+          totalBytes,
+          text,
+          ended: true,
+          missingBytes: 0,
+          droppedBytes: 0,
+          source: 'worker',
+        };
       },
     },
   };
@@ -85,7 +94,7 @@ describe('skein run', () => {
 
   it('reports how much output exceeded the retention limit', async () => {
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
-    const end = { offset: 0, nextOffset: 0, totalBytes: 0, text: '', ended: true, missingBytes: 0 };
+    const end = { offset: 0, nextOffset: 0, totalBytes: 0, text: '', ended: true, missingBytes: 0, droppedBytes: 0 };
     cli = await cliHarness({
       tasks: {
         ...fakes.tasks,
@@ -113,6 +122,7 @@ describe('skein run', () => {
             ...(encoding === 'base64' ? { base64: bytes.toString('base64') } : {}),
             ended: true,
             missingBytes: 0,
+            droppedBytes: 0,
             source: 'worker',
           };
         },
@@ -138,7 +148,7 @@ describe('skein run', () => {
         ...fakes.tasks,
         submit: async ({ stdin }) => {
           if (stdin === undefined) ended.resolve();
-          return { job: 81, taskCount: 1, inputBytes: 0, stdin: stdin !== undefined };
+          return { job: 81, taskCount: 1, inputBytes: 0, warnings: [], stdin: stdin !== undefined };
         },
         inputWanted: async function* () {
           for (;;) yield { offset: given.length };
@@ -217,6 +227,7 @@ describe('skein run', () => {
           text: stream === 'stdout' && offset === 0 ? `${number ?? 0}\n` : '',
           ended: true,
           missingBytes: 0,
+          droppedBytes: 0,
           source: 'worker',
         }),
       },
@@ -225,7 +236,7 @@ describe('skein run', () => {
   });
 
   it('waits until the output files are delivered', async () => {
-    const delivery = { delivered: 0, pending: 1, folder: '/out', error: '' };
+    const delivery = { delivered: 0, pending: 1, folder: '/out', error: '', remarks: [] };
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
     const delivered = Promise.withResolvers<void>();
     cli = await cliHarness({
@@ -261,7 +272,7 @@ describe('skein run', () => {
     const cancelled: string[] = [];
     cli = await cliHarness({
       tasks: {
-        submit: async () => ({ job: 81, taskCount: 1, inputBytes: 0 }),
+        submit: async () => ({ job: 81, taskCount: 1, inputBytes: 0, warnings: [] }),
         watchOne: (_input, call) => stayOpen([framed(jobWith({}, []))], call),
         cancel: async ({ selector }) => {
           cancelled.push(selector);
@@ -304,7 +315,7 @@ describe('skein submit', () => {
       tasks: {
         submit: async ({ stdin }) => {
           if (stdin?.type === 'file') found = await readFile(stdin.path, 'utf8');
-          return { job: 81, taskCount: 2, inputBytes: 6, stdin: true };
+          return { job: 81, taskCount: 2, inputBytes: 6, warnings: [], stdin: true };
         },
       },
     });
@@ -328,6 +339,7 @@ describe('skein logs', () => {
             text,
             ended: false,
             missingBytes: 0,
+            droppedBytes: 0,
             source: 'worker',
           };
         },
@@ -339,7 +351,7 @@ describe('skein logs', () => {
 
   it('points to --stderr for a task that failed without standard output', async () => {
     const tasks = [{ ...task, state: 'failed' as const, attempts: [attempt({ state: 'failed' })] }];
-    const empty = { offset: 0, nextOffset: 0, totalBytes: 0, text: '', ended: true, missingBytes: 0 };
+    const empty = { offset: 0, nextOffset: 0, totalBytes: 0, text: '', ended: true, missingBytes: 0, droppedBytes: 0 };
     cli = await cliHarness({
       tasks: { show: async () => framed({ ...detail, tasks }), readLog: async () => ({ ...empty, source: 'worker' }) },
     });
@@ -361,7 +373,13 @@ describe('skein logs', () => {
         readLog: async ({ selector, offset, attempt: number }) => {
           const text = `${selector}#${number ?? 0}\nsecond`.slice(offset);
           const nextOffset = offset + text.length;
-          const end = { totalBytes: nextOffset, ended: true, missingBytes: 0, source: 'worker' } as const;
+          const end = {
+            totalBytes: nextOffset,
+            ended: true,
+            missingBytes: 0,
+            droppedBytes: 0,
+            source: 'worker',
+          } as const;
           return { offset, nextOffset, text, ...end };
         },
       },

@@ -15,7 +15,7 @@ beforeAll(async () => {
     tasks: {
       submit: async (input) => {
         submitted = input;
-        return { job: 81, taskCount: 3, inputBytes: 2_048 };
+        return { job: 81, taskCount: 3, inputBytes: 2_048, warnings: [] };
       },
       retry: async () => ({ retried: 0 }),
       dryRun: async () => ({

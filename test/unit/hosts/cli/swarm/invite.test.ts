@@ -20,7 +20,7 @@ const invitation: Invitation = {
 
 const inviting = (...addresses: string[]) => ({
   swarm: {
-    invite: async () => ({ link: 'skein://join/a', expiresAt: noon + 600_000, role: 'worker' as const, addresses }),
+    invite: async () => ({ ...invitation, machines: 1, used: 0, addresses }),
   },
 });
 const warning = 'The link only works on this machine';
@@ -62,13 +62,6 @@ it('skein invite --machines requests one link for all machines and explains how 
   expect(out.trim()).toBe('skein://join/a');
   expect(err).toContain('For 30 machines, as worker, for 1 h.');
   expect(err).toContain('skein uninvite a1b2');
-});
-
-it('skein invite --machines warns when an older node can invite only one machine at a time', async () => {
-  cli = await cliHarness(inviting(outside));
-  const { err } = await cli.skein(['invite', '--machines', '30', '--yes']);
-  expect(err).toContain('For one machine');
-  expect(err).toContain('older version');
 });
 
 it('skein invitations shows how often each was used, and skein uninvite revokes one', async () => {

@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { exitCodes } from '../../../../../src-main/hosts/cli/exit-codes.ts';
 import { anna } from '../../../api/fake-services.ts';
+import { ownerPolicy } from '../../../api/sample-settings.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
 
 let cli: CliHarness;
@@ -23,11 +24,7 @@ it('skein peer show lists the attributes of a machine and the versions of the re
 
 it('skein tag adds and removes tags, and rejects a tag that is not a single word', async () => {
   let tags: string[] = ['desk'];
-  const answer = (): { accepts: { from: 'nobody' }; slots: number; tags: string[] } => ({
-    accepts: { from: 'nobody' },
-    slots: 4,
-    tags,
-  });
+  const answer = () => ({ ...ownerPolicy, tags });
   const set = vi.fn(async (change: { tags?: string[] | undefined }) => {
     tags = change.tags ?? tags;
     return answer();
@@ -54,12 +51,12 @@ it('skein peer show --load shows the load history of a machine, or why it is una
   });
   expect((await cli.skein(['peer', 'show', 'anna', '--load', '3d'])).code).toBe(exitCodes.usage);
   await cli.stop();
-  cli = await cliHarness({ peers: { loads: async () => ({ machines: [{ ...anna, state: 'older', told: null }] }) } });
-  expect((await cli.skein(['peer', 'show', 'anna', '--load'])).err).toContain('earlier version');
+  cli = await cliHarness({ peers: { loads: async () => ({ machines: [{ ...anna, state: 'silent', told: null }] }) } });
+  expect((await cli.skein(['peer', 'show', 'anna', '--load'])).err).toContain('did not answer');
 });
 
 it('skein pause also accepts a time of day', async () => {
-  const pause = vi.fn(async () => ({ accepts: { from: 'nobody' } as const, slots: 4 }));
+  const pause = vi.fn(async () => ownerPolicy);
   cli = await cliHarness({ policy: { pause } });
   const from = Date.now();
   const hour = (new Date().getHours() + 3) % 24;

@@ -35,7 +35,7 @@ it('skein submit accepts the known priorities and rejects others', async () => {
     tasks: {
       submit: async ({ priority }) => {
         asked.push(priority);
-        return { job: 81, taskCount: 1, inputBytes: 0 };
+        return { job: 81, taskCount: 1, inputBytes: 0, warnings: [] };
       },
     },
   });

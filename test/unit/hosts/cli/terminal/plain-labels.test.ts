@@ -7,7 +7,7 @@ afterEach(() => cli.stop());
 
 it('skein peer list shows no fraction for a machine that uses more slots than it offers', async () => {
   const peers = [0, 1, 4].map((slots) => ({ ...peer, slots, running: 2 }));
-  cli = await cliHarness({ peers: { list: async () => framed({ peers }) } });
+  cli = await cliHarness({ peers: { list: async () => framed({ versions: null, peers }) } });
   expect((await cli.skein(['peer', 'list'])).out).toMatch(/2 in use.*\n.*2 in use.*\n.*2\/4/);
 });
 

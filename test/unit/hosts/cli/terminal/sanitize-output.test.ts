@@ -72,7 +72,10 @@ describe('text from other machines', () => {
       },
       peers: {
         list: async () =>
-          framed({ peers: [{ ...withHostileText(peer), name: 'anna' }, withHostileText({ ...peer, id: 'y' })] }),
+          framed({
+            versions: null,
+            peers: [{ ...withHostileText(peer), name: 'anna' }, withHostileText({ ...peer, id: 'y' })],
+          }),
         ping: () =>
           Promise.reject(new FailureError({ ...failure, message: `gone${hostileText}`, hint: `Wait${hostileText}` })),
       },

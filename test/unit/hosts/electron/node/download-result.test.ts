@@ -7,16 +7,15 @@ import { expect, it, onTestFinished } from 'vitest';
 import { controlPath } from '../../../../../src-main/hosts/cli/connection/control-socket-path.ts';
 import { downloadResult } from '../../../../../src-main/hosts/electron/node/download-result.ts';
 
-it.skipIf(process.platform === 'win32').for([
-  ['there is no GET /api/result/ticket', 'An older version of Skein is still running'],
-  ['this download is too old, or none', 'could not be fetched'],
-])('explains the answer “%s” when a result is saved', async ([message, shown]) => {
+it.skipIf(process.platform === 'win32')('explains an expired ticket when a result is saved', async () => {
   const home = await mkdtemp(join(tmpdir(), 'skein-'));
-  const node = createServer((_, response) => response.writeHead(404).end(JSON.stringify({ error: { message } })));
+  const node = createServer((_, response) =>
+    response.writeHead(404).end(JSON.stringify({ error: { message: 'too old' } })),
+  );
   onTestFinished(async () => {
     node.close();
     await rm(home, { recursive: true, force: true });
   });
   await once(node.listen(await controlPath(home)), 'listening');
-  await expect(downloadResult(home, 'ticket').next()).rejects.toThrow(shown);
+  await expect(downloadResult(home, 'ticket').next()).rejects.toThrow('could not be fetched');
 });

@@ -22,7 +22,6 @@ it.each([
   };
   const tasks: Procedures = {
     submit,
-    submitPrivate: submit,
     watchSubmission: async ({ ticket }, { signal }) => watchers.watch(ticket, signal),
   };
   const { code, hint } = await submitJob(tasks, submission).then(() => expect.unreachable(), failureOf);
@@ -34,10 +33,4 @@ it('a plan’s run that is cut off says how to find its job', async () => {
     (await Promise.reject(error).catch(namingPlanRun('backup')).catch(failureOf)).hint;
   expect(String(await hintOf(lost))).toMatch(/may exist.*skein plan show backup/);
   expect(await hintOf(refused)).toBeUndefined();
-});
-
-it('a node that cannot announce numbers still takes jobs', async () => {
-  const submit = async () => ({ job: 81, taskCount: 1, inputBytes: 0 });
-  const watchSubmission = () => Promise.reject(failureError('not-found', 'no such procedure'));
-  expect(await submitJob({ submit, submitPrivate: submit, watchSubmission }, submission)).toMatchObject({ job: 81 });
 });

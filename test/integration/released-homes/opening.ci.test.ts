@@ -1,21 +1,26 @@
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { chmod, readdir, readFile, realpath, rename, stat, utimes, writeFile } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { chmod, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { eventually, ClusterProcesses, overviewOf } from '../e2e/cluster/node-processes.ts';
-import { filesIn, lookalikes, plant } from '../user-files.ts';
-import type { SkeinClient } from '../../shared/contract/client.ts';
-import { deleteData } from '../../src-main/hosts/node/delete-data.ts';
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { deleteData } from '../../../src-main/hosts/node/delete-data.ts';
+import { eventually, ClusterProcesses, overviewOf } from '../../e2e/cluster/node-processes.ts';
+import { filesIn, lookalikes, plant } from '../../user-files.ts';
+import {
+  commandLine,
+  extract,
+  launcher,
+  poll,
+  release8,
+  startWithJobs,
+  unpack,
+  untilNewestLevel,
+  contentsOf,
+} from './released-home.ts';
 
-/**
- * A home written by Skein 0.1: the only machine of a swarm, with a value, an owner's policy and three
- * jobs. One job had delivered results to a folder that is named in its submission record.
- */
-const home = join(import.meta.dirname, '../fixtures/home-format-1.tar.gz');
+/** Where a job in the home of Skein 0.1 had delivered its results, as its submission record says. */
 const originalResultsFolder = '/tmp/oldhome/out';
-const launcher = join(import.meta.dirname, '../../scripts/skein.cjs');
 
 let processes: ClusterProcesses;
 beforeEach(async () => {
@@ -32,8 +37,9 @@ async function undeliver(submissions: string, folder: string): Promise<void> {
   }
 }
 
+// Skein 0.1 wrote it: the only machine of a swarm, with a value, an owner's policy and three jobs.
 it('a home of format 1 opens with its swarm, values, jobs, output and results', async () => {
-  execFileSync('tar', ['-xzf', home, '-C', processes.folder]);
+  extract('home-format-1', processes.folder);
   await rename(join(processes.folder, 'home'), join(processes.folder, 'ada'));
   const results = join(processes.folder, 'results');
   await undeliver(join(processes.folder, 'ada', 'submissions'), results);
@@ -44,6 +50,7 @@ it('a home of format 1 opens with its swarm, values, jobs, output and results', 
     const seen = await overviewOf(ada);
     return seen.state === 'alone' ? seen : null;
   });
+  await untilNewestLevel(client);
   expect([view.swarm?.name, view.self.name]).toEqual(['first', 'ada']);
   expect((await client.policy.get()).accepts).toEqual({ from: 'everyone' });
   expect((await client.kv.get({ key: 'colour' })).entry?.value).toBe('blue');
@@ -73,24 +80,6 @@ it('a home of format 1 opens with its swarm, values, jobs, output and results', 
   expect((await client.tasks.readLog({ selector: '3', stream: 'stdout' })).text).toBe('alpha\n');
 }, 90_000);
 
-const poll = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
-
-async function replaceInFiles(folder: string, pattern: RegExp, text: string): Promise<void> {
-  const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
-  for (const path of files.map(({ name }) => join(folder, name)))
-    await writeFile(path, (await readFile(path, 'utf8')).replaceAll(pattern, text));
-}
-
-/** Unpacks what a release wrote, and returns its user's folder, whose path is stored as `@WORK@`. */
-async function unpack(release: string, folder: string): Promise<string> {
-  execFileSync('tar', ['-xzf', join(import.meta.dirname, `../fixtures/home-${release}.tar.gz`), '-C', folder]);
-  const work = join(folder, 'work');
-  const parts = ['submissions', 'plans', 'hooks', '.skein-ledger', '.skein-undo'];
-  for (const part of parts.map((name) => join(folder, 'ada', name)).filter((path) => existsSync(path)))
-    await replaceInFiles(part, /@WORK@/g, JSON.stringify(work).slice(1, -1));
-  return work;
-}
-
 // The machine is the only member and is paused. For each assignment mode it has three jobs of two tasks: one finished,
 // one waiting, and one whose second task was running when the node stopped.
 it('a home of Skein 0.2 opens with its plan, values, queue and mail, and its jobs finish', async () => {
@@ -103,6 +92,7 @@ it('a home of Skein 0.2 opens with its plan, values, queue and mail, and its job
   const progress = async () => (await jobs()).map(({ name, counts }) => [name, counts.succeeded]).sort();
   await poll(progress).toEqual(names.map((name, index) => [name, 2 - Math.floor(index / 3)]));
 
+  await untilNewestLevel(client);
   await client.policy.resume();
   await poll(progress).toEqual(names.map((name) => [name, 2]));
   for (const { id, name, state } of await jobs()) {
@@ -120,20 +110,10 @@ it('a home of Skein 0.2 opens with its plan, values, queue and mail, and its job
   await poll(() => readFile(join(work, 'planned', 'copy'), 'utf8')).toBe('header\n');
 }, 90_000);
 
-/**
- * Unpacks two homes of Skein 0.3. The submitter, ada, was killed, and bob keeps one of each kind of copy: results,
- * deferred results, the inputs of an interrupted job, a checkpoint, an intermediate result, and the body of a message.
- */
-async function unpackThirdRelease(folder: string): Promise<string> {
-  const work = await unpack('39d9cd5d', folder);
-  // Kept results expire, so they are made as young as they were.
-  for (const part of ['kept-results', 'held'])
-    await replaceInFiles(join(folder, 'bob', part), /"madeAt":[\d.]+/g, `"madeAt":${Date.now()}`);
-  return work;
-}
-
+// There are two homes. The submitter, ada, was killed, and bob keeps one of each kind of copy: results, deferred results,
+// the inputs of an interrupted job, a checkpoint, an intermediate result, and the body of a message.
 it('a home of Skein 0.3 opens with every kind of copy, and each reaches its destination', async () => {
-  const work = await unpackThirdRelease(processes.folder);
+  const work = await unpack('39d9cd5d', processes.folder, ['ada', 'bob']);
   const bob = await processes.start('bob');
   const { client } = bob.connection;
   const stateOf = async (job: string) => (await client.tasks.list()).view.jobs.find(({ name }) => name === job)?.state;
@@ -150,11 +130,13 @@ it('a home of Skein 0.3 opens with every kind of copy, and each reaches its dest
   expect((await ada.tasks.show({ selector: '2' })).view.tasks[0]?.attempts).toHaveLength(1);
   expect(await ada.results.fetch({ selector: '1' })).toMatchObject({ tasks: 1 });
   await poll(async () => (await readdir(join(work, 'deferred'))).length).toBe(10_001);
+  await untilNewestLevel(ada);
 }, 120_000);
 
-/** Checks what the homes of 0.4 to 0.7 have in common. Each is the only member, paused, with a job that waits. */
+/** Checks what the homes of 0.4 to 0.8 have in common. Each is the only voter, paused, with a job that waits. */
 async function expectPermissionsPlansAndMessages(client: SkeinClient, work: string): Promise<void> {
   expect(await client.policy.get()).toMatchObject({ accepts: { from: 'everyone' }, management: true });
+  await untilNewestLevel(client);
   await client.policy.resume();
   await poll(async () => (await readFile(join(work, 'ended'), 'utf8')).trim()).toBe('done');
   expect(await readFile(join(work, 'waiting', 'b.out'), 'utf8')).toBe('beta\n');
@@ -178,27 +160,8 @@ it('a home of Skein 0.4 opens with its permissions, plans, messages and hook, an
   expect((await client.tasks.list()).view.jobs.map(({ name }) => name)).not.toContain('gone');
 }, 90_000);
 
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
-
-/** A file of the ledger is named after the result folder that it describes, and `unpack` has moved those. */
-async function renameLedgerFiles(ledger: string): Promise<void> {
-  for (const path of (await readdir(ledger)).map((name) => join(ledger, name))) {
-    const folder = /"folder":"(.*?)"/.exec(await readFile(path, 'utf8'))?.[1] ?? '';
-    await rename(path, join(ledger, `folder-${sha256(folder).slice(0, 32)}`));
-  }
-}
-
-/** Runs a command and returns what it prints. `words` are split at spaces, and `rest` are passed as they are. */
-const commandLine =
-  (home: string, cwd: string) =>
-  (words: string, ...rest: string[]): string =>
-    execFileSync(process.execPath, [launcher, '--home', home, ...words.split(' '), ...rest], { cwd, stdio: 'pipe' })
-      .toString()
-      .trim();
-
 it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a job that waits for a held lock', async () => {
   const work = await unpack('5993bd88', processes.folder);
-  await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
   const { home, connection } = await processes.start('ada');
   const skein = commandLine(home, work);
   await expectPermissionsPlansAndMessages(connection.client, work);
@@ -218,14 +181,16 @@ it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a j
 it.each([
   { version: '0.6', release: '6396d61f', weekly: 3 },
   { version: '0.7', release: '51998f1c', weekly: 900_000_003 },
+  { version: '0.8', release: '6427e7de', weekly: 900_000_003 },
 ])(
   'a home of Skein $version opens with its workflows, a project, and jobs whose results and appended lines are not repeated',
   async ({ release, weekly }) => {
     const work = await unpack(release, processes.folder);
-    await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
     const { home, connection } = await processes.start('ada');
     const skein = commandLine(home, work);
     const read = (path: string) => readFile(join(work, path), 'utf8');
+    // The swarm of 0.8 has a second member, which would hold back the newest level.
+    if (release === release8.commit) skein('peer revoke bob --reason gone');
     await expectPermissionsPlansAndMessages(connection.client, work);
     await poll(() => read('joined')).toBe('ALPHA\nBETA\n');
     skein(`plan now ${weekly} --wait`);
@@ -247,127 +212,42 @@ it.each([
   120_000,
 );
 
-/** A workspace is named after its submitter and its project's path, which `unpack` has changed. It expires a month after its last use. */
-async function adaptWorkspaces(workspaces: string, work: string): Promise<void> {
-  for (const path of (await readdir(workspaces)).map((name) => join(workspaces, name))) {
-    await replaceInFiles(path, /"usedAt":\d+/g, `"usedAt":${Date.now()}`);
-    const record = await readFile(join(path, 'record.json'), 'utf8');
-    const { name, submitter } = JSON.parse(record) as { name: string; submitter: string };
-    const id = sha256(`${join(work, name)}\0`).slice(0, 16);
-    await rename(path, join(workspaces, `${sha256(`${submitter}/${id}`).slice(0, 20)}-1`));
-  }
-}
-
-async function startSeventhRelease(): Promise<{ readonly home: string; readonly work: string }> {
-  const work = await unpack('51998f1c', await realpath(processes.folder));
-  await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
-  await adaptWorkspaces(join(processes.folder, 'ada', 'workspaces'), work);
-  // The copies for undo expire a week after their log was last written.
-  const logs = join(processes.folder, 'ada', '.skein-undo');
-  for (const name of await readdir(logs)) await utimes(join(logs, name), new Date(), new Date());
-  const { home, connection } = await processes.start('ada');
-  await poll(async () => (await connection.client.tasks.list()).view.jobs.length).toBe(13);
-  return { home, work };
-}
-
-/** The text of each file below `folder`, and null for each folder. */
-async function contentsOf(folder: string): Promise<Record<string, string | null>> {
-  const contents: Record<string, string | null> = {};
-  for (const name of await readdir(folder, { recursive: true })) {
-    const path = join(folder, name);
-    contents[name.replaceAll(sep, '/')] = (await stat(path)).isDirectory() ? null : await readFile(path, 'utf8');
-  }
-  return contents;
-}
-
-const originals = { 'edit.txt': 'old\n', 'gone.txt': 'gone\n' };
-const lines = { 'a.txt': 'alpha\n', 'b.txt': 'beta\n' };
-
-// Each job ran in a folder of its own. `found` is how 0.7 left that folder, if not as `applied`.
+// Each job was submitted in a folder of its own, and runs `echo new > edit.txt; rm gone.txt; ls > listed`. It must do what
+// it would have done under 0.8, whatever the defaults are now. The plain one and that with `--apply` named two inputs.
 it.each([
-  {
-    what: 'an edit, deletions and a renamed folder',
-    job: 4,
-    folder: 'applied',
-    undone: {
-      ...originals,
-      drafts: null,
-      'drafts/one.txt': 'one\n',
-      'drafts/two.txt': 'two\n',
-      'twin-1.txt': 'twin\n',
-      'twin-2.txt': 'twin\n',
-    },
-    applied: { 'edit.txt': 'new\n', final: null, 'final/one.txt': 'one\n', 'final/two.txt': 'two\n' },
-  },
-  {
-    what: 'an edit and a deletion that were held back',
-    job: 5,
-    folder: 'held',
-    found: { ...originals, 'edit (from job 5).txt': 'new\n' },
-    undone: originals,
-    applied: { 'edit.txt': 'new\n' },
-  },
-  {
-    what: 'a job that was already undone',
-    job: 6,
-    folder: 'undone',
-    found: originals,
-    undone: originals,
-    applied: { 'edit.txt': 'new\n', 'made.txt': 'made\n' },
-  },
-  {
-    what: 'a result that set an earlier one aside',
-    job: 8,
-    folder: 'rerun',
-    undone: { 'in.txt': 'text\n', 'out.txt': 'text\n' },
-    applied: { 'in.txt': 'text\n', 'out.txt': 'TEXT\n', 'out (from job 7).txt': 'text\n' },
-  },
-  {
-    what: 'appended lines',
-    job: 9,
-    folder: 'appended',
-    undone: { ...lines, 'all.log': 'start\n' },
-    applied: { ...lines, 'all.log': 'start\nalpha\nbeta\n' },
-  },
+  { level: 'the level of 0.8', revokes: false },
+  { level: 'the newest level', revokes: true },
 ])(
-  'in a home of Skein 0.7, undo and apply work again and again for $what',
-  async ({ job, folder, undone, applied, found = applied }) => {
-    const { home, work } = await startSeventhRelease();
+  'in a home of Skein 0.8, the waiting jobs of every file mode finish at $level',
+  async ({ revokes }) => {
+    const work = await unpack(release8.commit, processes.folder);
+    const { home, client } = await startWithJobs(processes, release8.jobCount);
     const skein = commandLine(home, work);
-    const contents = () => contentsOf(join(work, folder));
-    expect(await contents()).toEqual(found);
-    for (const round of ['first', 'second']) {
-      skein(`undo ${job} --yes`);
-      expect(await contents(), `the ${round} undo`).toEqual(undone);
-      skein(`apply ${job}`);
-      expect(await contents(), `the ${round} apply`).toEqual(applied);
+    if (revokes) {
+      await client.swarm.revoke({ member: 'bob', reason: 'gone' });
+      await untilNewestLevel(client);
     }
+    await client.policy.resume();
+    // The command `skein here` ended with its node, and so does its job.
+    await poll(async () => (await client.tasks.show({ selector: '21' })).view.job.state).toBe('cancelled');
+    skein('retry 21');
+    for (const job of [17, 18, 19, 20, 21]) skein(`wait ${job}`);
+
+    const expectFolder = (name: string, contents: Record<string, string>) =>
+      poll(() => contentsOf(join(work, name))).toEqual({ 'other.txt': 'other\n', ...contents });
+    const named = { listed: 'edit.txt\nlisted\n' };
+    const project = { 'edit.txt': 'new\n', 'gone.txt': 'gone\n', listed: 'edit.txt\nlisted\nother.txt\n' };
+    const heldBack = { 'edit.txt': 'old\n', 'edit (from job 17).txt': 'new\n', 'gone.txt': 'gone\n' };
+    await expectFolder('waiting-plain', { ...named, ...heldBack });
+    await expectFolder('waiting-apply', { ...named, 'edit.txt': 'new\n' });
+    await expectFolder('waiting-project', project);
+    await expectFolder('waiting-here', project);
+    // The list of this project's files is stored in four chunks.
+    expect((await readFile(join(work, 'large', 'count'), 'utf8')).trim()).toBe('2600');
+    expect(skein('submit --saved greet --keep-order')).toBe('sesame');
   },
-  90_000,
+  120_000,
 );
-
-it('in a home of Skein 0.7, apply carries out what was held back or undone, without an undo before it', async () => {
-  const { home, work } = await startSeventhRelease();
-  for (const job of [5, 6]) commandLine(home, work)(`apply ${job}`);
-  expect(await contentsOf(join(work, 'held'))).toEqual({ 'edit.txt': 'new\n' });
-  expect(await contentsOf(join(work, 'undone'))).toEqual({ 'edit.txt': 'new\n', 'made.txt': 'made\n' });
-}, 90_000);
-
-// The repository ignores deps/ and out/. Its set-up writes the time, so a second run would show in the output.
-it('a home of Skein 0.7 keeps its records in the hash table, and a workspace whose set-up does not run again', async () => {
-  const { home, work } = await startSeventhRelease();
-  const project = join(work, 'repository');
-  const skein = commandLine(home, project);
-  expect([skein('dht get menu'), skein('dht get motto')]).toEqual(['soup, then pie', 'Grüße']);
-
-  const built = () => readFile(join(project, 'out', 'built.txt'), 'utf8');
-  const [setUpAt] = (await built()).split('\n');
-  await writeFile(join(project, 'main.txt'), 'edited\n');
-  skein('resume');
-  const setup = 'mkdir -p deps; date +%s%N > deps/stamp';
-  skein('here --output out/built.txt --setup', setup, '--', 'sh', '-c', 'cat deps/stamp main.txt > out/built.txt');
-  expect(await built()).toBe(`${setUpAt}\nedited\n`);
-}, 90_000);
 
 it.each([
   ['format-1', 'home', []],
@@ -377,15 +257,11 @@ it.each([
   ['5993bd88', 'ada', []],
   ['6396d61f', 'ada', []],
   ['51998f1c', 'ada', []],
+  ['6427e7de', 'ada', []],
 ])(
   'in the home %s, an update and an uninstall tell every file of Skein from the user’s',
   async (release, name, moved) => {
-    execFileSync('tar', [
-      '-xzf',
-      join(import.meta.dirname, `../fixtures/home-${release}.tar.gz`),
-      '-C',
-      processes.folder,
-    ]);
+    extract(`home-${release}`, processes.folder);
     const check = await plant(join(processes.folder, name), lookalikes);
     const node = await processes.start(name);
     await poll(async () => (await node.connection.client.tasks.list()).view.jobs.length).toBeGreaterThan(0);

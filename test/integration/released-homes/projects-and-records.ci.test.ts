@@ -1,0 +1,67 @@
+import { readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parseHashedFiles } from '../../../src-main/adapters/disk/blobs/hashed-files.ts';
+import { ClusterProcesses } from '../../e2e/cluster/node-processes.ts';
+import { commandLine, release7, release8, startWithJobs, unpack } from './released-home.ts';
+
+let processes: ClusterProcesses;
+beforeEach(async () => {
+  processes = await ClusterProcesses.create();
+});
+afterEach(() => processes.dispose());
+
+// The repository ignores deps/ and out/. Its set-up writes the time, so a second run would show in the output.
+it.each([release7, release8])(
+  'a home of Skein $version keeps its records in the hash table, and a workspace whose set-up does not run again',
+  async ({ commit, jobCount }) => {
+    const work = await unpack(commit, processes.folder);
+    const { home } = await startWithJobs(processes, jobCount);
+    const project = join(work, 'repository');
+    const skein = commandLine(home, project);
+    expect([skein('dht get menu'), skein('dht get motto')]).toEqual(['soup, then pie', 'Grüße']);
+
+    const built = () => readFile(join(project, 'out', 'built.txt'), 'utf8');
+    const [setUpAt] = (await built()).split('\n');
+    await writeFile(join(project, 'main.txt'), 'edited\n');
+    skein('resume');
+    const setup = 'mkdir -p deps; date +%s%N > deps/stamp';
+    skein('here --output out/built.txt --setup', setup, '--', 'sh', '-c', 'cat deps/stamp main.txt > out/built.txt');
+    expect(await built()).toBe(`${setUpAt}\nedited\n`);
+  },
+  90_000,
+);
+
+it('a home of Skein 0.8 still holds the record of a member that is away', async () => {
+  const work = await unpack(release8.commit, processes.folder);
+  const { home } = await startWithJobs(processes, release8.jobCount);
+  expect(commandLine(home, work)('dht get bobs-note --of bob')).toBe('back on Monday');
+}, 90_000);
+
+// A command has returned three ignored files, and its workspace still has them.
+it('in a home of Skein 0.8, a workspace drops the ignored files that the user has since changed or deleted', async () => {
+  const work = await unpack(release8.commit, processes.folder);
+  // The ledger lists those files too, and would stand in for a log that cannot be read.
+  await rm(join(processes.folder, 'ada', '.skein-ledger'), { recursive: true });
+  const { home, client } = await startWithJobs(processes, release8.jobCount);
+  const project = join(work, 'followed');
+  await writeFile(join(project, 'out', 'changed'), 'mine\n');
+  await rm(join(project, 'out', 'deleted'));
+  await client.policy.resume();
+  expect(commandLine(home, project)('here -- ls out')).toBe('kept');
+}, 90_000);
+
+it('in a home of Skein 0.8, the stored hashes can be read, and hide no edit that keeps a file’s size and date', async () => {
+  const work = await unpack(release8.commit, processes.folder);
+  const edited = join(work, 'large', '2000');
+  const hashes = await readFile(join(processes.folder, 'ada', '.skein-hashes'), 'utf8');
+  const known = hashes.split('\n').flatMap(parseHashedFiles);
+  expect(known.filter(({ absolute }) => dirname(absolute) === dirname(edited))).toHaveLength(2_600);
+
+  const { home, client } = await startWithJobs(processes, release8.jobCount);
+  const { atime, mtime } = await stat(edited);
+  await writeFile(edited, 'y\n');
+  await utimes(edited, atime, mtime);
+  await client.policy.resume();
+  expect(commandLine(home, dirname(edited))('here -- cat 1999 2000')).toBe('x\ny');
+}, 90_000);

@@ -41,10 +41,11 @@ const modules = {
   'core-delivery': ['^src-main/core/delivery/', [...domain, '^src-main/core/machine/']],
   'core-levels': ['^src-main/core/levels/', [...domain, '^src-main/core/machine/']],
   'core-inventory': ['^src-main/core/inventory/', [...domain, '^src-main/core/machine/']],
-  'core-tasks': ['^src-main/core/tasks/', [...domain, '^src-main/core/machine/']],
+  'core-tasks': ['^src-main/core/tasks/', [...domain, '^src-main/core/(machine/|frozen/suspect-workers\\.ts$)']],
+  'core-frozen': ['^src-main/core/frozen/', [...domain, '^src-main/core/(machine|queues|tasks)/']],
   'core-state-machine': [
     '^src-main/core/state-machine/',
-    [...domain, '^src-main/core/(machine|levels|inventory|locks|kv|queues|ranks|tasks)/'],
+    [...domain, '^src-main/core/(machine|levels|inventory|locks|kv|queues|ranks|tasks|frozen)/'],
   ],
   'core-job-log': ['^src-main/core/job-log/', [...domain, '^src-main/core/(machine|levels|tasks|state-machine)/']],
   'core-node': ['^src-main/core/node/', [...domain, '^src-main/core/']],
@@ -393,6 +394,13 @@ export default {
       comment: 'its phases are safe only in the order in which FolderWriter runs them',
       from: { path: '^src-main/', pathNot: '^src-main/services/files/writer/' },
       to: { path: '^src-main/services/files/writer/', pathNot: '/(folder-writer|steps|create-folder)\\.ts$' },
+    },
+    {
+      name: 'frozen-rules-only-in-core',
+      severity: 'error',
+      comment: 'the rules of earlier releases only replay stored entries; everything else works at the base level',
+      from: { pathNot: '^(src-main/core|test)/' },
+      to: { path: '^src-main/core/(frozen/|state-machine/rules-in-force\\.ts$)' },
     },
     {
       name: 'nothing-imports-tests',

@@ -6,6 +6,7 @@ export const level35 = 35;
 export const level36 = 36;
 export const level37 = 37;
 export const level38 = 38;
+export const level39 = 39;
 export const level40 = 40;
 
 /** A job log starts at this level. */

@@ -22,8 +22,7 @@ import { divergenceFailure } from '../services/consensus/divergence-format.ts';
 import { openUptimeEvidence, type UptimeEvidenceFile } from '../services/consensus/uptime-evidence-file.ts';
 import type { DiskState } from '../services/disk/disk-monitor.ts';
 import { DiskTiming, timedJournal } from '../services/disk/sync-latency.ts';
-import { blobServices } from '../services/files/transfer/blob-exchange.ts';
-import { transferTopic } from '../services/files/transfer/transfer-progress.ts';
+import { blobService } from '../services/files/transfer/blob-exchange.ts';
 import type { PeerOpening } from '../services/peer-lifecycle.ts';
 import { NodeReplica } from '../services/replica/node-replica.ts';
 import { ActivityFeed } from '../services/swarm/activity-feed.ts';
@@ -110,8 +109,8 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
     membership,
     logger,
     cable: machine.cable,
-    topics: [loadTopic, transferTopic, postsTopic],
-    resumableServices: Object.values(blobServices),
+    topics: [loadTopic, postsTopic],
+    resumableServices: [blobService],
     ...omitUndefined({ listenHost: options.listenHost, port: options.port, mdns: options.mdns }),
   });
   const node = createNode({
@@ -132,7 +131,18 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
   const reads: ReadIndex = new ReadIndex(createBatcher((ids) => driver.input({ type: 'read-requested', ids })));
   const refusal = () => machine.disk.refusal();
   const role = () => roleOf(self);
-  const replica = new NodeReplica({ self, node, requests, reads, clock: systemClock, logger, refusal, role });
+  const memberIds = () => new Set(membership.members().map(({ id }) => id));
+  const replica = new NodeReplica({
+    self,
+    node,
+    requests,
+    reads,
+    clock: systemClock,
+    logger,
+    refusal,
+    role,
+    members: memberIds,
+  });
   const activity = new ActivityFeed(systemClock, nameOf, (id) => replica.state().tasks.job(id));
   const coordinationHistory = new CoordinationHistory(systemClock, nameOf, recovered.snapshot?.slot ?? null);
   const diskTiming = new DiskTiming();

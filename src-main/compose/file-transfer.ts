@@ -7,7 +7,6 @@ import { loadMeter } from '../adapters/system/load-meter.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { whyIneligible } from '../core/tasks/placement.ts';
 import { records } from '../formats/records.ts';
-import { reportBroadcast } from '../services/common/report-broadcast.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
 import type { EnvironmentParts } from '../services/environments/environment-parts.ts';
 import { withDownloadedTools } from '../services/environments/own-tools.ts';
@@ -88,20 +87,15 @@ export async function openFileParts(
   const exchange: BlobExchange = new BlobExchange({
     ...common,
     link,
-    supportsPacing: (node) => {
-      const { levels } = replica.state();
-      return (levels.canOn(node) ?? levels.can).pacedTransfers;
-    },
     bulk: rateLimitedConnections(traffic.watch(stayAwake.watchTransfers(bulk)), limits),
     dht: network.dht,
     ping: (id) => network.ping(id),
-    level: () => replica.state().levels.level,
     jobs: () => replica.state().tasks.jobs(),
     sharesList: (...access) => replicator.shares(...access),
   });
   const reporting = {
     clock: systemClock,
-    broadcast: reportBroadcast(broadcast, network.reports, () => replica.state().levels.level),
+    broadcast: network.reports,
     isMember: (id: NodeId) => membership.isMember(id),
     changed: () => changes.changed(),
   };

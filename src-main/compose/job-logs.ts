@@ -64,8 +64,8 @@ export function createJobs(
       owners: async () =>
         (await listOwn(home.jobLogs)).filter((owner) => /^\w+$/.test(owner)).map((owner) => nodeId(owner)),
       of: (owner) => folderAt(join(home.jobLogs, owner)),
-      legacy: folderAt(home.legacyJobLog),
-      hasLegacy: async () => (await listOwn(home.legacyJobLog)).length > 0,
+      balancedLog: folderAt(home.balancedJobLog),
+      hasBalancedLog: async () => (await listOwn(home.balancedJobLog)).length > 0,
     },
     rpc,
     clock: systemClock,

@@ -7,7 +7,6 @@ import { ServiceConnector } from '../services/calls/service-connector.ts';
 import { ServiceDirectory } from '../services/calls/service-directory.ts';
 import { ServiceRegistrar } from '../services/calls/service-registrar.ts';
 import { ServiceRouter } from '../services/calls/service-router.ts';
-import { levelViewOf } from '../services/common/feature-level-view.ts';
 import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { RecordHandover } from '../services/dht/record-handover.ts';
 import { IncomingMail } from '../services/mail/incoming-mail.ts';
@@ -55,7 +54,6 @@ export async function openMessagingParts(
       logger: machine.logger,
       put: (name, value, sequence) => stack.network.dht.put(name, value, sequence),
       mayPublish: () => (stack.roleOf(stack.self) ?? 'observer') !== 'observer',
-      levelView: () => levelViewOf(stack),
     }),
   };
 }

@@ -6,7 +6,12 @@ import { LocalFaultBreaker } from '../services/jobs/run/supervise/fault-breaker.
 import type { Replica } from '../services/replica/replica.ts';
 import { SessionManager } from '../services/replica/session-manager.ts';
 import type { RunningPeer, SchedulingParts } from '../services/running-peer.ts';
-import { advertisedCapacity, ownReport, type CapacityContext } from '../services/swarm/advertised-capacity.ts';
+import {
+  advertisedCapacity,
+  ownReport,
+  withoutSlots,
+  type CapacityContext,
+} from '../services/swarm/advertised-capacity.ts';
 import { MachineReports } from '../services/swarm/machine-reports.ts';
 import type { ConsensusStack } from './consensus.ts';
 import { createJobs, type StackWithJobs } from './job-logs.ts';
@@ -51,7 +56,7 @@ export function createSchedulingParts(
   };
   const sessionManager: SessionManager = new SessionManager({
     self,
-    capacity,
+    capacity: () => (stack.replica.state().levels.isBelowBase ? withoutSlots(capacity()) : capacity()),
     replica: stack.replica,
     clock: systemClock,
     logger: machine.logger,
@@ -79,8 +84,7 @@ export function createSchedulingParts(
   return { sessionManager, faultBreaker, jobs, replica, reports, memoryReports, announceCapacity };
 }
 
-export const capacityContextOf = ({ self, membership, replica }: StackWithJobs): CapacityContext => ({
+export const capacityContextOf = ({ self, membership }: StackWithJobs): CapacityContext => ({
   role: membership.member(self)?.role,
-  level: replica.state().levels.level,
   at: systemClock.wall(),
 });

@@ -38,7 +38,6 @@ export async function createSendingParts(
     outbox: new TransferOutbox({
       ...common,
       hasSpaceFor: (bytes) => disk.canAccept(bytes),
-      level: () => replica.state().levels.level,
       isConnected: (id) => network.transport.connected().includes(id),
     }),
     inbox: new TransferInbox({

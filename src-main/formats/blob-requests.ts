@@ -1,11 +1,10 @@
 /** Requests for blobs, and about their copies on other machines; see docs/protocols/files.md. */
 import * as z from 'zod/mini';
-import { canAt } from '../core/levels/feature-levels.ts';
 import { pieceBytes } from '../core/machine/limits.ts';
-import { keptSetSchema, type KeptSet } from './kept-set.ts';
+import { keptSetSchema } from './kept-set.ts';
 import { message, anyMember, defineRequest } from './request-type.ts';
-import { count, KiB, flag, jobIdField, MiB, orElse, hashField, ifValid, validElements, nodeIdField } from './fields.ts';
-import { transferPriorities, type TransferPriority } from './transfer-priority.ts';
+import { count, KiB, flag, jobIdField, MiB, hashField, ifValid, validElements, nodeIdField } from './fields.ts';
+import { transferPriorities } from './transfer-priority.ts';
 
 /** The most pieces, or blobs, that one request may list. */
 export const blobsPerRequestMax = 256;
@@ -39,7 +38,7 @@ export const blobRequests = {
     response: message(32 * MiB, z.object({ versions: z.array(z.tuple([z.string(), z.number()])) })),
   }),
   hurryCopies: defineRequest({ ...query, request: asking('hurry', {}), response: done }),
-  /** From level 38. The submitter answers when the job's inputs may be copied. */
+  /** The submitter answers when the job's inputs may be copied. */
   awaitCopying: defineRequest({
     ...aboutCopies,
     request: asking('await', { job: jobIdField }),
@@ -57,47 +56,6 @@ export const blobRequests = {
     response: done,
   }),
 };
-
-/** Skein 0.2 and 0.3 had a service for each of these, and the fields of the set were the request. */
-function legacyHold(service: string, implied: object, priority: TransferPriority): typeof blobRequests.holdCopy {
-  const { holdCopy } = blobRequests;
-  const toCurrent = z.transform((set): unknown => ({
-    priority,
-    ...(set as object),
-    ask: 'hold',
-    set: { ...(set as object), ...implied },
-  }));
-  const request = message(64 * KiB, z.pipe(toCurrent, holdCopy.request.schema), ({ set, ...rest }) => ({
-    ...rest,
-    ...set,
-  }));
-  return { ...holdCopy, service, request };
-}
-
-export const legacyBlobRequests = {
-  legacyHoldResults: legacyHold('keep-results', { kind: 'results' }, 'result'),
-  legacyHoldMessage: legacyHold('keep-copy', { kind: 'message' }, 'awaited'),
-  legacySendResults: defineRequest({
-    ...blobRequests.sendDeferredResults,
-    service: 'send-results',
-    request: message(KiB, z.object({ ask: orElse(z.literal('send'), 'send'), job: jobIdField })),
-  }),
-  /** Skein 0.1 sends whole blobs, each after a response with its length. */
-  legacyFetchBlobs: defineRequest({
-    service: 'content',
-    who: anyMember,
-    request: message(64 * KiB, z.object({ hashes: z.array(hashField).check(z.maxLength(blobsPerRequestMax)) })),
-    response: message(KiB, z.object({ bytes: blobLength })),
-  }),
-};
-
-export function holdRequestFor({ kind }: KeptSet, level: number): typeof blobRequests.holdCopy {
-  if (canAt(level).unifiedCopies || kind === 'checkpoint' || kind === 'intermediate') return blobRequests.holdCopy;
-  return kind === 'results' ? legacyBlobRequests.legacyHoldResults : legacyBlobRequests.legacyHoldMessage;
-}
-
-export const sendRequestFor = (level: number): typeof blobRequests.sendDeferredResults =>
-  canAt(level).unifiedCopies ? blobRequests.sendDeferredResults : legacyBlobRequests.legacySendResults;
 
 /** On a bulk connection, requests are pipelined and answered in order. A response is followed by the bytes it announces. */
 export const blobMessages = {

@@ -30,9 +30,9 @@ const followLog = defineRequest({
       known: slotField,
       /** The position of the follower's copy, if that copy comes from another epoch. */
       branch: z.nullish(z.object({ edition: z.string(), slot: slotField })),
-      /** The follower's job digests; empty below feature level 34. */
+      /** The digests of the follower's jobs. */
       digests: z.optional(z.array(z.tuple([jobIdField, z.string()]))),
-      /** The follower declines, because it follows a writer that outranks this one. */
+      /** The follower declines, because it follows a writer that outranks this one, or the log's level is too low. */
       elsewhere: z.optional(z.boolean()),
     }),
   ),
@@ -41,7 +41,7 @@ const followLog = defineRequest({
 export const jobLogRequests = {
   followLog,
   /** Skein 0.2 kept balanced jobs in a second log, which has no deputies. */
-  legacyFollowLog: { ...followLog, service: 'book' },
+  followBalancedLog: { ...followLog, service: 'book' },
 };
 
 export const jobLogMessages = {

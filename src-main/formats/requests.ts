@@ -2,7 +2,7 @@
 import * as z from 'zod/mini';
 import { absences } from '../../shared/domain/member.ts';
 import { taskActivities } from '../../shared/domain/task-activity.ts';
-import { blobRequests, legacyBlobRequests, blobMessages } from './blob-requests.ts';
+import { blobRequests, blobMessages } from './blob-requests.ts';
 import { environmentRequests } from './environments.ts';
 import { jobLogRequests, jobLogMessages } from './job-log-requests.ts';
 import { jobRequests, jobMessages } from './job-requests.ts';
@@ -30,7 +30,6 @@ export const requests = {
   ...jobRequests,
   ...jobLogRequests,
   ...blobRequests,
-  ...legacyBlobRequests,
   ...environmentRequests,
 };
 
@@ -92,7 +91,7 @@ const gossipMessages = {
     8 * KiB,
     validElements(z.tuple([jobIdField, count, amount, amount], z.unknown()), progressRowsMax),
   ),
-  /** One post, or from feature level 34 on several with consecutive numbers. */
+  /** One post, or several with consecutive numbers. */
   posts: message(
     64 * KiB,
     z.object({

@@ -189,15 +189,20 @@ export class LockClaims {
     claim.state = 'asked';
     if (!queue.claims.includes(claim)) queue.claims.push(claim);
     const wishes = [{ name, mode: { type: 'exclusive' } }] as const;
-    const plain = { type: 'locks-requested', session, owner, label, wait, wishes, delayMs, keeps: false } as const;
-    const command = this.#hasTickets() ? { ...plain, ticketed: true } : plain;
+    const command = {
+      type: 'locks-requested',
+      session,
+      owner,
+      label,
+      wait,
+      wishes,
+      delayMs,
+      keeps: false,
+      ticketed: true,
+    } as const;
     this.#options.ask(command, (result) => {
       if (queue.claims.includes(claim) && claim.owner === owner) this.#onRequestResult(queue, claim, wait, result);
     });
-  }
-
-  #hasTickets(): boolean {
-    return this.#options.state().levels.can.ticketedLocks;
   }
 
   #onRequestResult(queue: LocalLockQueue, claim: LockClaim, waits: boolean, result: Result<CommandResult>): void {
@@ -265,7 +270,7 @@ export class LockClaims {
   #addStandbys(queue: LocalLockQueue, like: LockClaim): void {
     const { waiters = [], history = [] } = this.#lockOf(queue) ?? {};
     const isOthers = ({ session }: { readonly session: SessionId }): boolean => session !== like.session;
-    if (waiters.some(isOthers) || history.slice(0, recentHoldersChecked).some(isOthers) || !this.#hasTickets()) return;
+    if (waiters.some(isOthers) || history.slice(0, recentHoldersChecked).some(isOthers)) return;
     for (let ready = queue.claims.filter(isStandby).length; ready < queue.returns; ready++)
       this.#request(queue, newClaim(queue.name, like.session, like, standbyOwner(this.#options.unique())), true);
   }

@@ -155,7 +155,7 @@ export class RequestTracker {
   }
 }
 
-const noCoordinator = ({ type }: Command, seconds: number): Failure =>
+export const noCoordinator = ({ type }: Command, seconds: number): Failure =>
   makeFailure('no-coordinator', msg('log.requestWithoutCoordinator', { seconds, type }), msg('log.waitForMajority'));
 
 const noAnswer = ({ type }: Command, seconds: number): Failure =>

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until, sourceProgram } from '../../scripts/swarm/node-process.ts';
@@ -8,6 +8,7 @@ import { english } from '../../shared/language/message.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import { decodeJournal, encodeDurableRecord, encodeSnapshot } from '../../src-main/wire/journal-records.ts';
+import { level38, level39 } from '../released-levels.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm | null = null;
@@ -81,97 +82,60 @@ it('a journal of a lower feature level is opened and upgraded, and one from a ne
   expect((await ada.api.kv.get({ key: 'k' })).entry?.value).toBe('kept');
 }, 120_000);
 
-/**
- * Runs a job submitted by `from` on the machine `on`, and returns the verdict that `tasks.explain` gives for that
- * machine.
- */
-async function verdictOnRun(from: NodeProcess, on: string): Promise<string> {
+/** Runs a job of `from` on the machine `on`. */
+async function runJob(from: NodeProcess, on: string): Promise<void> {
   const { job } = await from.api.tasks.submit({ argv: ['true'], env: {}, cwd: from.home, on });
-  const selector = String(job);
-  await until('the job to be done', waitMs, async () =>
-    (await from.api.tasks.show({ selector })).view.job.state === 'succeeded' ? true : null,
-  );
-  const { machines } = await from.api.tasks.explain({ selector });
-  return machines.find(({ node }) => node.name === on)?.verdict ?? '';
+  const state = async () => (await from.api.tasks.show({ selector: String(job) })).view.job.state;
+  await expect.poll(state, { timeout: waitMs }).toBe('succeeded');
 }
 
 /** The same flags that `LocalSwarm` passes by default. */
 const flags = ['--slots', '2'];
-const older = {
-  program: sourceProgram,
-  environment: { NODE_OPTIONS: `--import=${new URL('preload-level-1.ts', import.meta.url).href}` },
-};
 
-it('machines of two versions work together, and new features wait until the last machine is updated', async () => {
+/** Founds a swarm on ada, which reports an older level. The part `update` does this with real releases. */
+async function foundAt(level: number) {
+  const preload = new URL('preload-level.ts', import.meta.url).href;
+  const environment = { NODE_OPTIONS: `--import=${preload}`, SUPPORTED_LEVEL: String(level) };
   swarm = await LocalSwarm.found({
     name: 'workshop',
     machines: ['ada', 'bob', 'cyd'],
-    build: (name, home) => new NodeProcess({ name, home, flags, ...(name === 'ada' ? older : {}) }),
+    build: (name, home) =>
+      new NodeProcess({ name, home, flags, ...(name === 'ada' && { program: sourceProgram, environment }) }),
   });
-  const [ada, bob, cyd] = swarm.nodes;
-  if (ada === undefined || bob === undefined || cyd === undefined) throw new Error('three machines were asked for');
-  const urgent = { argv: ['true'], env: {}, cwd: bob.home, priority: 'high' as const };
+  const [ada, bob, cyd] = swarm.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const versions = async () => (await bob.api.peers.list()).view.versions;
+  await expect.poll(versions, { timeout: waitMs }).toMatchObject({ level, waitsFor: ['ada'] });
+  return { ada, bob, cyd, versions };
+}
 
-  await until('bob to know who is waited for', waitMs, async () => {
-    const { versions } = (await bob.api.peers.list()).view;
-    return versions?.waitsFor.join() === 'ada' ? versions : null;
-  });
-  const refused = failureOf(await bob.api.tasks.submit(urgent).catch((error: unknown) => error));
-  expect(refused).toMatchObject({ code: 'unsupported-version' });
-  expect(english(refused.message)).toContain('ada');
+it('machines of the last release and of this one work together, and the level rises with the last update', async () => {
+  const { ada, bob, cyd, versions } = await foundAt(level39);
+  await runJob(bob, 'ada');
+  await runJob(ada, 'cyd');
   await ada.api.kv.put({ key: 'from ada', value: '1' });
-  await cyd.api.kv.put({ key: 'from cyd', value: '2' });
   expect((await cyd.api.kv.get({ key: 'from ada' })).entry?.value).toBe('1');
-  expect((await ada.api.kv.get({ key: 'from cyd' })).entry?.value).toBe('2');
-
-  expect(await bob.api.mail.send({ to: 'ada', box: 'news', body: 'for later' })).toMatchObject({
-    arrived: false,
-    reason: 'ada runs a version of Skein without mailboxes.',
-  });
-
-  const { self } = (await bob.api.swarm.overview()).view;
-  await cyd.api.policy.set({ accepts: { from: 'listed', members: [self.id] } });
-  expect(await verdictOnRun(bob, 'cyd')).toContain('no signature of bob');
 
   await ada.stop();
   const updated = new NodeProcess({ name: 'ada', home: ada.home, flags });
-  try {
-    await updated.start();
-    await until('the level to be reached', waitMs, async () =>
-      (await bob.api.peers.list()).view.versions === null ? true : null,
-    );
-    await until('the message to arrive', waitMs, async () =>
-      (await updated.api.mail.show({ box: 'news' })).messages.length === 1 ? true : null,
-    );
-    const { job } = await bob.api.tasks.submit(urgent);
-    await until('the job to reach the updated machine', waitMs, async () => {
-      const shown = await updated.api.tasks.show({ selector: String(job) }).catch(() => null);
-      return shown?.view.job.priority === 'high' ? true : null;
-    });
-    expect(await verdictOnRun(bob, 'cyd')).not.toContain('no signature');
-    await updated.stop();
-    // Starting the older version again by mistake must fail, because the home now uses features that it does not
-    // support.
-    await expect(ada.start()).rejects.toThrow('It was written by a newer Skein');
-    await updated.start();
-    await until('the machine to be back', waitMs, async () =>
-      (await overview(updated)).state === 'healthy' ? true : null,
-    );
-  } finally {
-    await updated.stop();
-  }
+  onTestFinished(() => updated.stop());
+  await updated.start();
+  await expect.poll(versions, { timeout: waitMs }).toBeNull();
+  await runJob(bob, 'ada');
 }, 180_000);
 
-it('a job log gets no entry that an older follower could not read', async () => {
-  const environment = { NODE_OPTIONS: `--import=${new URL('preload-level-34.ts', import.meta.url).href}` };
-  swarm = await LocalSwarm.found({
-    name: 'workshop',
-    machines: ['ada', 'bob'],
-    build: (name, home) => new NodeProcess({ name, home, flags, ...(name === 'ada' && { ...older, environment }) }),
-  });
-  const { api, home } = swarm.nodes[1]!;
-  await api.tasks.submit({ argv: ['true'], cwd: home });
-  await expect.poll(async () => (await api.tasks.show({ selector: 'last' })).view.job.state).toBe('succeeded');
-  const refused = failureOf(await api.tasks.remove({ selector: 'last' }).catch((error: unknown) => error));
-  expect(english(refused)).toMatchObject({ code: 'unsupported-version', message: expect.stringContaining('ada') });
-});
+it('beside a running machine below the base level, jobs and values work, and queues wait until it has gone', async () => {
+  const { ada, bob, cyd, versions } = await foundAt(level38);
+  expect((await versions())?.words).toContain('Skein on ada is older than 0.8');
+  await runJob(bob, 'cyd');
+  await bob.api.kv.put({ key: 'from bob', value: '1' });
+  expect((await ada.api.kv.get({ key: 'from bob' })).entry?.value).toBe('1');
+
+  const put = () => bob.api.queues.put({ queue: 'chores', messages: [{ body: 'dishes' }] });
+  const refused = english(failureOf(await put().catch((error: unknown) => error)));
+  expect(refused).toMatchObject({ code: 'unsupported-version', message: 'This needs an update of Skein on ada.' });
+
+  await ada.stop();
+  await expect.poll(versions, { timeout: 2 * waitMs }).toMatchObject({ level: level39, waitsFor: ['ada'] });
+  await put();
+  expect((await cyd.api.queues.show({ queue: 'chores' })).messages).toMatchObject([{ body: 'dishes' }]);
+}, 180_000);

@@ -7,7 +7,6 @@ import { unwrapResult } from '../../shared/domain/failure.ts';
 import { nodeId, sessionId } from '../../shared/domain/ids.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../src-main/ports/content-store.ts';
 import { removeTree, makeTemporaryFolder } from '../../src-main/os/own-folders.ts';
 import { attemptFolder, storeOutputs } from '../../src-main/services/files/task-folders/attempt-folder.ts';
@@ -41,7 +40,6 @@ import { describeTree, growTree, randomTree } from './random-trees.ts';
 const worker = nodeId('worker');
 const session = sessionId('worker#aa.1');
 const never = new AbortController().signal;
-const level = supportedLevel;
 
 let root: string;
 let runs = 0;
@@ -62,7 +60,7 @@ beforeAll(async () => {
   records = new SubmissionRecords(join(root, 'submissions'));
   const network = new StreamSwitch();
   const jobs = () => replica.state().tasks.jobs();
-  const common = { records, replica, clock: systemClock, logger: silentLogger, level: () => level, jobs };
+  const common = { records, replica, clock: systemClock, logger: silentLogger, jobs };
   const at = (self: typeof worker, store: ContentStore) => {
     const ends = {
       ...common,
@@ -124,7 +122,7 @@ async function roundTrip(cwd: string): Promise<void> {
   const manifest = await storePlan(
     plan,
     { store: own, manifests, clock: systemClock },
-    { hold: own.hold(), signal: never, level, submitter: replica.self },
+    { hold: own.hold(), signal: never, submitter: replica.self },
   );
   await records.write(manifest, { folder: cwd, perTask: false });
   const accepted = replica.apply({
@@ -157,7 +155,7 @@ async function roundTrip(cwd: string): Promise<void> {
   await rename(join(folder.work, 'in'), join(folder.work, 'out'));
   const hold = theirs.hold();
   const outputs = unwrapResult(
-    await storeOutputs(folder, ['out'], { store: theirs, hold, level, inputs, needsEveryPattern: true }),
+    await storeOutputs(folder, ['out'], { store: theirs, hold, inputs, needsEveryPattern: true }),
   );
   const work = { key, session, submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
   const brought = await uploader.deliver(work, outputs, hold, never);

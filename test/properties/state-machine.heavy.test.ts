@@ -1,5 +1,5 @@
 import { english } from '../../shared/language/message.ts';
-import { taskRulesOf } from '../../src-main/core/state-machine/legacy-task-rules.ts';
+import { taskRulesOf } from '../../src-main/core/state-machine/rules-in-force.ts';
 import fc from '../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
 import { fencingToken } from '../../shared/domain/ids.ts';

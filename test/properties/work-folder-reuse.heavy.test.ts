@@ -7,7 +7,6 @@ import type { StagedEntry } from '../../shared/domain/task.ts';
 import { hasReliableCtime } from '../../src-main/adapters/disk/blobs/change-marks.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore, FileFingerprints, UnpackOptions } from '../../src-main/ports/content-store.ts';
 import { walkFolder } from '../../src-main/services/common/folder-entries.ts';
 import { removeTree, makeTemporaryFolder } from '../../src-main/os/own-folders.ts';
@@ -96,7 +95,7 @@ async function sharedOf(cwd: string): Promise<readonly StagedEntry[]> {
     },
   );
   const signal = new AbortController().signal;
-  const staging = { hold: store.hold(), signal, level: supportedLevel, submitter: ada };
+  const staging = { hold: store.hold(), signal, submitter: ada };
   return (
     await readManifest(
       store,

@@ -5,7 +5,6 @@ import type { LockMode } from '../../src-main/core/locks/commands.ts';
 import type { LockHolder } from '../../src-main/core/locks/records.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import { rankPerBand, topBand } from '../../src-main/core/ranks/rank-table.ts';
-import { level38 } from '../released-levels.ts';
 import { mixedLockPrefix } from './checkers/histories.ts';
 import type { MembershipFaults } from './membership-faults.ts';
 import { between, chance, pick } from './random-streams.ts';
@@ -104,7 +103,7 @@ export class LivenessScenarios {
     this.#until(() => this.#machine?.state.sessions.ofNode(gone.id) === null);
     this.#wait(10_000);
     if (heldBy(gone) !== 2) return world.reportViolation('kept locks', `${gone.id} is only off, but lost a lock`);
-    const left = (this.#machine?.state.levels.level ?? 0) >= level38 ? 0 : 1;
+    const left = this.#machine?.state.levels.isBelowBase === false ? 0 : 1;
     this.#membership.revoke(gone, this.#random);
     if (!this.#until(() => heldBy(gone) <= left && this.#machine?.state.locks.isFree(scanner) === true))
       return world.reportViolation('kept locks', `${gone.id} was removed, but its locks are not free`);
@@ -140,12 +139,8 @@ export class LivenessScenarios {
       world.log(`${node.id} is about to ${sleeps ? 'sleep' : 'stop'}`);
       node.dispatch({ type: 'departing', departure: sleeps ? 'suspend' : 'shutdown' });
     }
-    // An older version is not told that it keeps its seat, and goes when it gives up waiting.
-    const olderGoAt = world.queue.now + departureMs / 2;
-    const shouldGiveUp = ({ id }: SimNode): boolean =>
-      world.versions.supportedBy(id) < level38 && world.queue.now >= olderGoAt;
     const areGone = this.#until(() => {
-      for (const node of [...waiting].filter((each) => mayGo(each) || shouldGiveUp(each))) {
+      for (const node of [...waiting].filter(mayGo)) {
         waiting.delete(node);
         if (sleeps) {
           node.clock.sleep(100 * patienceMs);

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
-import { lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { level3, level32, level34, level35, level36, level37, level38 } from '../released-levels.ts';
+import { level38, level39 } from '../released-levels.ts';
 import { chance, pick } from './random-streams.ts';
 import type { SimNode } from './sim-node.ts';
 import type { World } from './world.ts';
@@ -16,7 +16,7 @@ const updateWhenTooOldShare = 0.5;
 export class MixedVersions {
   readonly #world: World;
   readonly #random: Random;
-  /** The level of the older version: the first, or that of any release. */
+  /** The level of the older version: that of the last release, or one below the base level, from which the swarm must be raised. */
   readonly #olderLevel: number;
   readonly #older = new Set<NodeId>();
   /** Machines that have reported being too old. */
@@ -26,9 +26,7 @@ export class MixedVersions {
   constructor(world: World) {
     this.#world = world;
     this.#random = world.forks.named('versions');
-    const early = pick(world.forks.named('early release'), [lowestLevel, level3, level32, level34]);
-    const recent = pick(world.forks.named('older release'), [level35, level36, level37, level38]);
-    this.#olderLevel = pick(world.forks.named('older version'), [early, recent]);
+    this.#olderLevel = pick(world.forks.named('older release'), [level38, level39]);
   }
 
   get isMixed(): boolean {

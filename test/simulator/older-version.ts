@@ -3,42 +3,24 @@ import type { NodeDurableRecord, NodeMessage } from '../../src-main/core/node/me
 import type { Entry } from '../../src-main/core/paxos/messages.ts';
 import type { Command, LoggedRequest } from '../../src-main/core/state-machine/command.ts';
 import { decodeFrame, encodeFrames } from '../../src-main/wire/frame.ts';
+import { level39 } from '../released-levels.ts';
+
+/** The commands that are the same in every release. */
+const universal =
+  /^(session-|capacity-changed|level-raised|rank|kv-|locks?-(requested|abandoned|released|downgraded)|tasks-assigned)/;
 
 /**
- * Returns the feature level that introduced a command. Written independently of the product's rule, since that is what
- * is being checked.
+ * Returns the feature level that a command needs. Written independently of the product's rule, since that is what is being checked.
+ * The coordinator ends delays and releases the locks of former members by itself, in a form that every release understands.
  */
 export function expectedFeatureLevel(command: Command): number {
-  if ('capacity' in command && command.capacity.limits !== undefined) return 32;
-  if (command.type === 'locks-requested' && command.ticketed === true) return 3;
-  if (command.type === 'job-lock-queued' || command.type === 'results-rejected') return 36;
-  if (command.type === 'lock-force-released' && command.node !== undefined) return 38;
-  if (command.type === 'job-deleted') return 35;
-  if (command.type === 'tasks-taken') return 19;
-  if (/^(message|queue|rest|sessions-renewed|job-arranged)/.test(command.type)) return 32;
-  if (command.type === 'machine-described') return command.facts.wake === undefined ? 19 : 32;
-  if (/^(job-numbered|job-unblocked|inputs-copied)$/.test(command.type)) return 34;
-  if (command.type === 'attempts-finished')
-    return command.results.some(({ outcome }) => /^(lost|returned)$/.test(outcome.type)) ? 34 : lowestLevel;
-  if (command.type !== 'job-submitted') return lowestLevel;
-  const has = (...values: unknown[]): boolean => values.some((value) => value !== undefined);
-  const { spec } = command;
-  if (has(command.number, command.attended, command.blocked)) return 34;
-  if (command.taskCount > 100_000 || spec.policy === 'fastest') return 32;
-  if (has(spec.messages, spec.cores, spec.memoryBytes, spec.files, spec.atOnce, spec.once, spec.timeoutUsual))
-    return 32;
-  if (has(spec.eachMachine, spec.after, spec.stopAfter, spec.needs, spec.notOn, spec.prefer, spec.among)) return 19;
-  if (has(spec.assign, command.lacking, command.signature)) return 19;
-  return spec.priority === undefined ? lowestLevel : 3;
+  if (command.type === 'lock-force-released') return command.node === undefined ? lowestLevel : level39;
+  if ('capacity' in command && command.capacity.limits !== undefined) return level39;
+  return universal.test(command.type) || command.type === 'lock-delay-ended' ? lowestLevel : level39;
 }
 
-/** From this level on, a renewal may be acknowledged without a log entry. */
-export const unloggedRenewalsLevel = 36;
-
 const entryLevel = (entry: Entry<LoggedRequest>): number =>
-  entry.type === 'payload'
-    ? Math.max(entry.payload.role === undefined ? lowestLevel : 32, expectedFeatureLevel(entry.payload.request.command))
-    : lowestLevel;
+  entry.type === 'payload' ? expectedFeatureLevel(entry.payload.request.command) : lowestLevel;
 
 function isNewer(message: NodeMessage, level: number): boolean {
   switch (message.type) {
@@ -51,7 +33,7 @@ function isNewer(message: NodeMessage, level: number): boolean {
     case 'propose':
       return message.requests.some(({ command }) => expectedFeatureLevel(command) > level);
     case 'leases-extended':
-      return unloggedRenewalsLevel > level;
+      return level39 > level;
     default:
       return false;
   }

@@ -1,18 +1,15 @@
 import { queueName, type SessionId } from '../../shared/domain/ids.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { NodeEvent } from '../../src-main/core/node/messages.ts';
-import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import type { MessageOutcome } from '../../src-main/core/queues/commands.ts';
 import type { QueueDelivery } from '../../src-main/core/queues/records.ts';
 import type { Command } from '../../src-main/core/state-machine/command.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
-import { level32 } from '../released-levels.ts';
 import { chance, exponential, pick } from './random-streams.ts';
 
 export interface QueueClientOptions {
   readonly node: NodeId;
   readonly random: Random;
-  readonly machine: NodeMachine;
   readonly session: () => SessionId;
   readonly ask: (command: Command) => void;
   readonly later: (delayMs: number, act: () => void) => void;
@@ -31,8 +28,7 @@ export class QueueClient {
   }
 
   act(): void {
-    const { node, random, machine, session, ask } = this.#options;
-    if (machine.state.levels.level < level32) return;
+    const { node, random, session, ask } = this.#options;
     const queue = pick(random, queues);
     if (chance(random, 0.03)) return ask({ type: 'messages-retried', queue, messages: null });
     if (chance(random, 0.02)) return ask({ type: 'queue-purged', queue, failedOnly: true, by: node });

@@ -15,13 +15,12 @@ import type { Random } from '../../src-main/core/machine/random.ts';
 import { rankPins } from '../../src-main/core/ranks/rank-table.ts';
 import type { Command, CommandResult } from '../../src-main/core/state-machine/command.ts';
 import type { StateEvent } from '../../src-main/core/state-machine/events.ts';
-import { taskRulesOf } from '../../src-main/core/state-machine/legacy-task-rules.ts';
+import { taskRulesOf } from '../../src-main/core/state-machine/rules-in-force.ts';
 import type { AttemptKey } from '../../src-main/core/tasks/commands.ts';
 import { attemptOwner } from '../../src-main/core/tasks/job.ts';
 import type { Clock } from '../../src-main/ports/clock.ts';
 import type { ReadIndex } from '../../src-main/runtime/read-index.ts';
 import type { RequestTracker } from '../../src-main/runtime/request-tracker.ts';
-import { level32 } from '../released-levels.ts';
 import { jobLock } from './checkers/histories.ts';
 import { ReturningLockClients } from './returning-lock-clients.ts';
 import { between, chance, exponential, pick } from './random-streams.ts';
@@ -114,7 +113,6 @@ export class SimClient {
     this.#queues = new QueueClient({
       node: options.node.id,
       random: this.#queueRandom,
-      machine: options.machine,
       session: () => this.#session,
       ask: (command) => this.#request(command),
       later: (delayMs, act) => this.#later(delayMs, act),
@@ -438,8 +436,7 @@ export class SimClient {
       ...this.#drawEnd(),
     };
     const taskCount = 1 + this.#random.below(4);
-    const signed = this.#options.machine.state.levels.level >= level32 ? { signature } : {};
-    this.#request({ type: 'job-submitted', submitter: this.#node, spec, taskCount, manifest, ...signed }, (result) => {
+    this.#request({ type: 'job-submitted', submitter: this.#node, spec, taskCount, manifest, signature }, (result) => {
       if (!result.ok || result.value.type !== 'job-accepted' || !chance(this.#random, work.cancelShare)) return;
       const { job } = result.value;
       this.#later(exponential(this.#random, 2_000), () => {
@@ -454,34 +451,32 @@ export class SimClient {
     });
   }
 
-  /** Every second job uses the `fastest` policy, once the feature level allows it. */
+  /** Every second job uses the `fastest` policy. */
   #drawPolicy(): PlacementPolicy {
-    const { levels, tasks } = this.#options.machine.state;
-    const older = pick(this.#random, ['least-loaded', 'round-robin'] as const);
-    return levels.level >= level32 && tasks.nextJob % 2 === 0 ? 'fastest' : older;
+    const { tasks } = this.#options.machine.state;
+    const other = pick(this.#random, ['least-loaded', 'round-robin'] as const);
+    return tasks.nextJob % 2 === 0 ? 'fastest' : other;
   }
 
-  /** Some jobs stop early and some depend on an earlier job, once the feature level allows it. */
+  /** Some jobs stop early and some depend on an earlier job. */
   #drawEnd(): Pick<JobSpec, 'stopAfter' | 'after'> {
     const { state } = this.#options.machine;
-    if (state.levels.level < level32 || !chance(this.#priorities, 0.3)) return {};
+    if (!chance(this.#priorities, 0.3)) return {};
     const earlier = state.tasks.jobs()[0];
     if (earlier === undefined || chance(this.#priorities, 0.5))
       return { stopAfter: pick(this.#priorities, ['first failure', 'first success', '50%']) };
     return { after: [`${earlier.id}:${pick(this.#priorities, dependencyConditions)}`] };
   }
 
-  /** Draws a priority only if this node's version supports priorities. Otherwise no random number is consumed. */
   #drawPriority(): Pick<JobSpec, 'priority'> {
-    const { world, supports } = this.#options;
+    const { world } = this.#options;
     const { priorityShare } = world.options.versions;
-    if (supports < 2 || priorityShare === 0 || !chance(this.#priorities, priorityShare)) return {};
+    if (priorityShare === 0 || !chance(this.#priorities, priorityShare)) return {};
     return { priority: pick(this.#priorities, jobPriorities) };
   }
 
   #drawAssigner(): Pick<JobSpec, 'assign'> {
-    const isKnown = this.#options.machine.state.levels.level >= level32;
-    return isKnown && chance(this.#assigners, 0.3) ? { assign: 'decentralized' } : {};
+    return chance(this.#assigners, 0.3) ? { assign: 'decentralized' } : {};
   }
 
   #startAttempt(key: AttemptKey): void {

@@ -224,7 +224,7 @@ export class World {
           this.#requests,
           this.#histories,
           this.levels,
-          new PermissionChecker(reportIfLogIsFinal, versions.foundedLevel, (node) =>
+          new PermissionChecker(reportIfLogIsFinal, (node) =>
             this.#membershipFaults.settledMembers.includes(node) ? this.memberRole(node).role : null,
           ),
         ];

@@ -1,7 +1,5 @@
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { hashDistance, hashOfNode } from '../tasks/hash-distance.ts';
-import { logRulesOf } from './legacy-log-rules.ts';
-import type { LogCopy } from './log-copy.ts';
 
 /** The order in which machines may write a job log: its owner, then the others by their hash distance from it. */
 export function outranks(owner: NodeId, left: NodeId, right: NodeId): boolean {
@@ -11,7 +9,8 @@ export function outranks(owner: NodeId, left: NodeId, right: NodeId): boolean {
 }
 
 /** How long a log must have had no writer before `self` takes over. Machines that outrank it get their chance first. */
-export function takeoverDelayMs({ owner, state }: LogCopy, self: NodeId, connected: readonly NodeId[]): number {
+export function takeoverDelayMs(owner: NodeId, self: NodeId, connected: readonly NodeId[]): number {
   const ahead = connected.filter((node) => node !== owner && outranks(owner, node, self)).length;
-  return logRulesOf(state).takeoverDelayMs(ahead, connected.includes(owner));
+  // A connected owner gets longer, because it is probably about to reopen its stream.
+  return (connected.includes(owner) ? 5_000 : 1_000) + ahead * 1_000;
 }

@@ -1,7 +1,7 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { slot, type JobId, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../levels/feature-levels.ts';
+import { baseLevel } from '../levels/feature-levels.ts';
 import { firstLocalJob } from '../machine/limits.ts';
 import type { ApplyResult } from '../state-machine/apply-result.ts';
 import { apply } from '../state-machine/apply.ts';
@@ -11,7 +11,6 @@ import { restoreSnapshot, serializeSnapshotParts } from '../state-machine/snapsh
 import { createState, type SwarmState } from '../state-machine/state.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { TaskTable } from '../tasks/task-table.ts';
-import { logRulesOf } from './legacy-log-rules.ts';
 
 export interface LogSnapshot {
   readonly slot: Slot;
@@ -52,7 +51,7 @@ export class LogCopy {
   static empty(owner: NodeId, random: number): LogCopy {
     const nextJob = firstLocalJob + Math.floor(random * 9 * firstLocalJob);
     const state = { ...createState(), tasks: TaskTable.restore({ nextJob, jobs: [] }) };
-    state.levels.initialize(levelOf.jobLogs);
+    state.levels.initialize(baseLevel);
     // Start at slot 1, because slot 0 denotes a follower without a copy.
     return new LogCopy(owner, state, slot(1));
   }
@@ -77,13 +76,10 @@ export class LogCopy {
     return this.#slot;
   }
 
-  /**
-   * Takes a snapshot, which is incremental if `isChanged` is given and all readers of this log support incremental
-   * snapshots.
-   */
+  /** Takes a snapshot, which is incremental if `isChanged` is given. */
   snapshot(isChanged?: (job: MutableJob) => boolean): LogSnapshot {
     const all = [...this.state.tasks.records()];
-    const changed = isChanged !== undefined && logRulesOf(this.state).isIncremental ? all.filter(isChanged) : all;
+    const changed = isChanged === undefined ? all : all.filter(isChanged);
     const jobs = changed.length < all.length ? all.map(({ id }) => id) : undefined;
     return { slot: this.#slot, state: serializeSnapshotParts(this.state, changed).join(''), jobs };
   }

@@ -22,17 +22,12 @@ export function mergeTables(own: TaskTable, other: TaskTable, context: MergeCont
 }
 
 /** Finished tasks and their snapshot rows are shared until they change, because they make up most of a large job. */
-export function cloneJob(job: MutableJob): MutableJob {
+function cloneJob(job: MutableJob): MutableJob {
   const tasks = [...job.touched.values()].map((task) => (finalTaskStates.has(task.state) ? task : cloneTask(task)));
   return { ...recreateJob({ ...jobToSnapshot(job), packed: job.packed.clone(), tasks }), rows: [...job.rows] };
 }
 
-export function mergeJobs(
-  own: MutableJob,
-  other: MutableJob,
-  context: MergeContext,
-  mergeTask = mergeTasks,
-): MutableJob {
+function mergeJobs(own: MutableJob, other: MutableJob, context: MergeContext): MutableJob {
   const job = cloneJob(own);
   const indices = new Set([
     ...own.touched.keys(),
@@ -43,7 +38,7 @@ export function mergeJobs(
     const local = taskOf(own, index);
     const remote = taskOf(other, index);
     if (local === null || remote === null) continue;
-    const merged = mergeTask(local, remote, context);
+    const merged = mergeTasks(local, remote, context);
     const { state } = merged;
     if (merged === local) continue;
     // Skip packed tasks that succeeded on both sides: unpacking a block only to extend their history costs too much.

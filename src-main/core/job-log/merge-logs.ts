@@ -2,25 +2,24 @@ import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { slot, type WallTime } from '../../../shared/domain/ids.ts';
 import { clientsMax } from '../machine/limits.ts';
 import { ClientTable } from '../state-machine/client-table.ts';
-import { taskRulesOf } from '../state-machine/legacy-task-rules.ts';
 import { restoreSnapshot, serializeSnapshotParts } from '../state-machine/snapshot.ts';
 import { type SwarmState } from '../state-machine/state.ts';
-import { logRulesOf } from './legacy-log-rules.ts';
+import { taskRules } from '../tasks/task-rules.ts';
 import type { LogCopy } from './log-copy.ts';
+import { mergeTables } from './merge-jobs.ts';
 
 /**
  * Merges what another writer of the same log has recorded into this machine's copy. `other` may leave out jobs that are the same
- * on both sides. `own` is not changed, but shares such jobs with the result.
+ * on both sides, and may be below the base level. `own` is not changed, but shares such jobs with the result.
  */
 export function mergeLogs(own: LogCopy, other: LogCopy, at: WallTime, isOwner: boolean): SwarmState {
   const state = unwrapResult(restoreSnapshot(serializeSnapshotParts(own.state, []).join('')));
   state.levels.initialize(Math.max(state.levels.level, other.state.levels.level));
-  const rules = logRulesOf(state);
-  const tasks = rules.merge(state, own.state.tasks, other.state, { at, isOwner });
-  for (const node of new Set(tasks.jobs().flatMap(({ where }) => [...where])))
+  const tasks = mergeTables(own.state.tasks, other.state.tasks, { at, isOwner });
+  const nodes = new Set(tasks.jobs().flatMap(({ where }) => [...where]));
+  for (const node of [...nodes].filter((node) => state.sessions.ofNode(node) === null))
     for (const id of new Set(tasks.runningOn(node).map(({ session }) => session)))
-      if (!rules.isReachable(id, state.sessions.ofNode(node)?.id))
-        tasks.endSession({ id, node }, 'expired', taskRulesOf(state), at);
+      tasks.endSession({ id, node }, 'expired', taskRules, at);
   return { ...state, tasks, clients: mergeClients(state.clients, other.state.clients) };
 }
 

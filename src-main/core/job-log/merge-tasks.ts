@@ -40,9 +40,9 @@ export function mergeTasks(local: Task, remote: Task, { at, isOwner }: MergeCont
   return task;
 }
 
-export const isFinal = ({ state }: Task): boolean => finalTaskStates.has(state);
+const isFinal = ({ state }: Task): boolean => finalTaskStates.has(state);
 
-export const findSameAttempt = ({ attempts }: Task, attempt: Attempt | undefined): Attempt | undefined =>
+const findSameAttempt = ({ attempts }: Task, attempt: Attempt | undefined): Attempt | undefined =>
   attempts.find(({ token, node }) => token === attempt?.token && node === attempt.node);
 
 const hasEndedIdentically = (attempt: Attempt, twin: Attempt | undefined): boolean =>

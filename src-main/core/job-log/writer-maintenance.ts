@@ -1,9 +1,26 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { baseLevel } from '../levels/feature-levels.ts';
 import type { Instant } from '../machine/time.ts';
 import type { Command } from '../state-machine/command.ts';
-import { logRulesOf } from './legacy-log-rules.ts';
 import type { LogCopy } from './log-copy.ts';
-import type { FollowerContact } from './log-rules.ts';
+
+export type FollowerContact = 'following' | 'connected' | 'unreachable';
+
+/** Expiry is harmless, so only a machine that is still connected gets time to reopen its stream. */
+const connectedGraceMs = 3_000;
+
+/**
+ * The first entries of a writer whose log is below the base level. They raise it whatever the swarm's level is, so that jobs need
+ * neither a majority nor the update of other machines. The sessions that stand in the way expire.
+ */
+export function commandsToReachBase({ state: { levels, sessions } }: LogCopy): readonly Command[] {
+  if (!levels.isBelowBase) return [];
+  const outdated = sessions.list().filter(({ node }) => (levels.versionOf(node)?.supports ?? 0) < baseLevel);
+  return [
+    ...outdated.map(({ id, renewal }): Command => ({ type: 'session-expired', session: id, renewal })),
+    { type: 'level-raised', level: baseLevel },
+  ];
+}
 
 /** Produces the entries that the writer of a job log adds on its own: raising the feature level and expiring sessions. */
 export class WriterMaintenance {
@@ -31,8 +48,7 @@ export class WriterMaintenance {
       const since = this.#silentSince.get(node) ?? now;
       this.#silentSince.delete(node);
       if (contact === 'following') continue;
-      if (now - since < logRulesOf(copy.state).graceMs(contact, node === copy.owner))
-        this.#silentSince.set(node, since);
+      if (contact === 'connected' && now - since < connectedGraceMs) this.#silentSince.set(node, since);
       else commands.push({ type: 'session-expired', session: id, renewal });
     }
     return commands;

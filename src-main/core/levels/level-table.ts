@@ -1,7 +1,7 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { membersMax } from '../machine/limits.ts';
-import { canAt, lowestLevel, type Capabilities } from './feature-levels.ts';
+import { baseLevel, lowestLevel } from './feature-levels.ts';
 
 /** The Skein version that a machine reports when its session opens. */
 export interface SoftwareVersion {
@@ -38,15 +38,9 @@ export class LevelTable {
     return this.#level;
   }
 
-  /** What every member can do. */
-  get can(): Capabilities {
-    return canAt(this.level);
-  }
-
-  /** What one machine can do; null if it never opened a session in this log. */
-  canOn(node: NodeId): Capabilities | null {
-    const version = this.versionOf(node);
-    return version && canAt(version.supports);
+  /** Whether machines of a release before the base level may still be taking part. Also true before the first snapshot has arrived. */
+  get isBelowBase(): boolean {
+    return this.#level < baseLevel;
   }
 
   /** Returns the version that the machine last reported; null if it never opened a session in this log. */

@@ -17,7 +17,6 @@ import { supportedLevel } from '../levels/feature-levels.ts';
 import { Leadership } from './leadership.ts';
 import { ExtendedLeases } from './extended-leases.ts';
 import { LeaseExtender } from './lease-extender.ts';
-import { checkCommandLevel } from './level-gate.ts';
 import type { NodeEvent, NodeMessage } from './messages.ts';
 import { CoordinatorLoop } from './coordinator-loop.ts';
 import { estimateRequestBytes, type NodeOptions } from './options.ts';
@@ -80,7 +79,7 @@ export function createNodeComponents(
     timing,
     connected,
     config: () => replica.config,
-    level,
+    isBelowBase: () => replicated.state.levels.isBelowBase,
     isIdle: () => work.isIdle,
   });
   const bully = new BullyElection(self.node, timing, random);
@@ -132,7 +131,7 @@ export function createNodeComponents(
     locks: () => replicated.state.locks,
     leading: () => replica.phase === 'leading',
     renewalMs: () => audience.renewalMs(bully.pauseMs),
-    tooEarly: (request) => checkCommandLevel(request, { state: replicated.state, members: members() }),
+    levels: () => ({ state: replicated.state, members: members() }),
   });
   const linearizableReads = new LinearizableReads({ ...common, firstAttempt: random.below(2 ** 30) * 2 ** 20 });
   const consistencyChecker = new ConsistencyChecker({

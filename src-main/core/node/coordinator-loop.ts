@@ -2,6 +2,7 @@ import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.t
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { logsRoles } from '../frozen/levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { Departure } from '../membership/voter-selection-input.ts';
@@ -9,7 +10,7 @@ import type { Replica } from '../paxos/replica.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
 import type { UptimeTracker } from '../ranks/uptime-tracker.ts';
 import { withLoggedRanks } from '../ranks/rank-table.ts';
-import { isEssential } from '../state-machine/command-table.ts';
+import { isEssential, requiredLevelOf } from '../state-machine/command-table.ts';
 import type { LoggedRequest, Request } from '../state-machine/command.ts';
 import type { SwarmState } from '../state-machine/state.ts';
 import type { SchedulerCommand } from '../tasks/commands.ts';
@@ -140,7 +141,7 @@ export class CoordinatorLoop {
    * coordination.
    */
   onDeparting(now: Instant, node: NodeId, departure: Departure | null): void {
-    const { self, duties, replica, proposals, state, send } = this.#options;
+    const { self, duties, replica, proposals, send } = this.#options;
     duties.recordDeparture(node, departure);
     if (departure === null || !replica.serving || replica.config === null) return;
     this.reviewVoters(now);
@@ -149,8 +150,7 @@ export class CoordinatorLoop {
     if (departure === 'leave' || this.successor !== null) return;
     if (!duties.keepsSeats(now, this.#voterView(replica.config))) return;
     if (node === self) return this.onSeatKept();
-    const { levels } = state();
-    if ((levels.canOn(node) ?? levels.can).keptSeats) send(node, { type: 'seat-kept' });
+    send(node, { type: 'seat-kept' });
   }
 
   onSeatKept(): void {
@@ -205,8 +205,10 @@ export class CoordinatorLoop {
   }
 
   #reviewLevel(now: Instant): void {
-    const { proposals, state, members } = this.#options;
-    const raise = this.#levels.due(now, { state: state(), members: members() });
+    const { replica, proposals, state, members, connected } = this.#options;
+    const { config } = replica;
+    if (config === null) return;
+    const raise = this.#levels.due(now, { state: state(), members: members(), config, connected });
     if (raise !== null) proposals.addOwn(raise);
   }
 
@@ -234,7 +236,8 @@ export class CoordinatorLoop {
   }
 
   assign(command: SchedulerCommand): void {
-    const { replica, proposals } = this.#options;
+    const { replica, proposals, state } = this.#options;
+    if (requiredLevelOf(command).level > state().levels.level) return;
     if (replica.serving && (!proposals.essentialOnly || isEssential(command))) proposals.addOwn(command);
   }
 
@@ -345,7 +348,7 @@ export class CoordinatorLoop {
   #batchedRenewals(): readonly Request[] {
     const { replica, proposals, audience, state } = this.#options;
     const { levels, sessions } = state();
-    if (replica.inFlight > 0 || replica.freeSlots <= 0 || !levels.can.batchedRenewals) return [];
+    if (replica.inFlight > 0 || replica.freeSlots <= 0 || levels.isBelowBase) return [];
     return audience.isLarge ? proposals.takeRenewals(sessions) : [];
   }
 
@@ -366,7 +369,7 @@ export class CoordinatorLoop {
   /** The requester's role. A member that has been removed in the meantime may still release what it holds. */
   #roleOf({ client, sequence }: Request): { readonly role?: Role } {
     const { state, roleOf } = this.#options;
-    if (sequence === 0 || !state().levels.can.roles) return {};
+    if (sequence === 0 || !logsRoles(state().levels.level)) return {};
     return { role: roleOf(nodeId(client.slice(0, client.indexOf('#')))) ?? 'observer' };
   }
 }

@@ -1,5 +1,4 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { canAt } from '../levels/feature-levels.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
 
@@ -17,7 +16,8 @@ export interface HeartbeatAudienceOptions {
   readonly timing: Pick<NodeTiming, 'heartbeatMs' | 'largeSwarmFrom'>;
   readonly connected: ReadonlySet<NodeId>;
   readonly config: () => VoterConfig | null;
-  readonly level: () => number;
+  /** Whether the swarm is below the base level. */
+  readonly isBelowBase: () => boolean;
   /** Whether no client is waiting for the latest entries. */
   readonly isIdle: () => boolean;
 }
@@ -103,12 +103,9 @@ export class HeartbeatAudience {
     return pauseMs > 0 && this.#pacesVotersWithLearners ? beatsForLearners * this.#options.timing.heartbeatMs : pauseMs;
   }
 
-  /**
-   * Whether idle voters follow the learners' pace. Gated by feature level, because some older versions do not wait that
-   * long.
-   */
+  /** Whether idle voters follow the learners' pace. */
   get #pacesVotersWithLearners(): boolean {
-    return this.isLarge && this.#hasSeveralVoters && canAt(this.#options.level()).slowHeartbeats;
+    return this.isLarge && this.#hasSeveralVoters && this.#mayExtendInterval;
   }
 
   /** Sends the next heartbeat to these learners too, because they are about to be needed. */
@@ -127,9 +124,9 @@ export class HeartbeatAudience {
     this.#informed = noNodes;
   }
 
-  /** Gated by feature level, because older versions treat a longer interval as a failed coordinator. */
+  /** A machine that has yet to be updated may take a longer interval for a failed coordinator. */
   get #mayExtendInterval(): boolean {
-    return canAt(this.#options.level()).slowHeartbeats;
+    return !this.#options.isBelowBase();
   }
 }
 

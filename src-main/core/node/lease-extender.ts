@@ -33,7 +33,7 @@ export class LeaseExtender {
   }
 
   get isEnabled(): boolean {
-    return this.#options.state().levels.can.unloggedRenewals;
+    return !this.#options.state().levels.isBelowBase;
   }
 
   /** Heartbeats are numbered within a term, so nothing carries over. */

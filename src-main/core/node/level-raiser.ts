@@ -1,6 +1,6 @@
 import type { Instant } from '../machine/time.ts';
 import type { LevelCommand } from '../levels/commands.ts';
-import { levelToRaiseTo, type LevelView } from './level-gate.ts';
+import { levelToRaiseTo, type CoordinatorView } from './level-gate.ts';
 
 /**
  * A raise that has not been applied after this long is proposed again: it was lost, or refused because of an older
@@ -8,7 +8,7 @@ import { levelToRaiseTo, type LevelView } from './level-gate.ts';
  */
 const repeatMs = 2_000;
 
-/** The coordinator raises the feature level as soon as every member supports a higher one. */
+/** The coordinator raises the feature level as soon as `levelToRaiseTo` allows it. */
 export class LevelRaiser {
   readonly #supports: number;
   #proposedAt: Instant | null = null;
@@ -17,7 +17,7 @@ export class LevelRaiser {
     this.#supports = supports;
   }
 
-  due(now: Instant, view: LevelView): LevelCommand | null {
+  due(now: Instant, view: CoordinatorView): LevelCommand | null {
     const level = levelToRaiseTo(view, this.#supports);
     if (level === null || (this.#proposedAt !== null && now - this.#proposedAt < repeatMs)) return null;
     this.#proposedAt = now;

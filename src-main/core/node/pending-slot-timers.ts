@@ -43,8 +43,8 @@ function formerMembersLocks(
       holders.flatMap(({ node, token }): SlotTimer[] => {
         if (!isGone(node)) return [];
         const isShared = holders.some((other) => other.token === token && !isGone(other.node));
-        // Older versions release every holder of a token, so until they are updated the others must finish first.
-        if (isShared && !levels.can.releaseOneHolder) return [];
+        // A machine that has yet to be updated may release every holder of the token, so the others must finish first.
+        if (isShared && levels.isBelowBase) return [];
         const release = { name, expectedToken: token, by: 'Skein', reason: msgToStore('stored.formerMember') };
         const end = { type: 'lock-force-released', ...release, ...(isShared ? { node } : {}) } as const;
         return [{ key: `former-member/${node}/${token}/${name}`, delayMs: membershipSyncMs, end }];

@@ -8,6 +8,7 @@ import type { SwarmState } from '../state-machine/state.ts';
 import type { ClientTable } from '../state-machine/client-table.ts';
 import { mayPropose } from '../state-machine/command-table.ts';
 import { isRenewed } from './batched-renewals.ts';
+import { checkAdmission, checkCommandLevel, type LevelView } from './level-gate.ts';
 import type { NodeEvent, NodeMessage, ProposalMessage } from './messages.ts';
 import { estimateCommandBytes } from './options.ts';
 import { OutstandingRequests, tooManyOutstanding } from './outstanding-requests.ts';
@@ -27,8 +28,7 @@ export interface RequestForwarderOptions {
   readonly renewalMs: () => number;
   readonly send: (to: NodeId, message: NodeMessage) => void;
   readonly emit: (event: NodeEvent) => void;
-  /** Returns a failure if the request needs a feature level that the swarm has not reached, otherwise null. */
-  readonly tooEarly: (request: Request) => Failure | null;
+  readonly levels: () => LevelView;
 }
 
 /**
@@ -52,7 +52,9 @@ export class RequestForwarder {
   onRequested(now: Instant, requests: readonly Request[]): void {
     const taken = requests.filter((request) => {
       // Refuse before sending, because only then is it certain that the request never takes effect.
-      const failure = this.#options.tooEarly(request) ?? (this.#outstanding.add(request) ? null : tooManyOutstanding);
+      const failure =
+        checkCommandLevel(request, this.#options.levels()) ??
+        (this.#outstanding.add(request) ? null : tooManyOutstanding);
       if (failure !== null) this.#options.emit({ type: 'request-refused', sequence: request.sequence, failure });
       return failure === null;
     });
@@ -134,12 +136,12 @@ export class RequestForwarder {
   }
 
   #admit(from: NodeId, received: readonly Request[]): void {
-    const { proposals, applied, leading, tooEarly } = this.#options;
+    const { proposals, applied, leading, levels } = this.#options;
     const requests = received.filter((request) => {
       // A node that resends an applied request is lagging. It will find the result in the log or a snapshot, so no new
       // entry is needed.
       if (applied().resultOf(request.client, request.sequence) !== null) return false;
-      const levelFailure = tooEarly(request);
+      const levelFailure = checkAdmission(request, levels());
       if (levelFailure !== null) this.#refuse(from, [request], levelFailure);
       return levelFailure === null;
     });

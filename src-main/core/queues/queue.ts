@@ -300,7 +300,7 @@ export class Queue {
   #lose(message: QueueMessage, loss: SessionLoss, moment: LogMoment): void {
     const { tries, reason } = message;
     if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
-    const delayMs = loss === 'legacy' ? 0 : backoffMs(redelivery, tries);
+    const delayMs = loss === 'failed' ? 0 : backoffMs(redelivery, tries);
     if (loss === 'expired' && (tries === 1 || codeOf(reason) !== 'stored.consumerMachineLost'))
       this.#move({ ...message, reason: machineLostReason }, { type: 'resting', since: moment.slot, delayMs });
     else this.#fail(message, machineLostReason, delayMs, moment);

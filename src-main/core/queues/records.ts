@@ -67,9 +67,9 @@ export const consumerDiedReason = msgToStore('stored.consumerExited');
  * - `closed`: the node stopped cleanly; the try does not count.
  * - `replaced`: the node crashed and started again; the try has failed.
  * - `expired`: the machine crashed, or merely sleeps; the try has failed, but one such loss never sets a message aside.
- * - `legacy`: any of them below feature level 34; the try has failed, and the next one follows without a back-off.
+ * - `failed`: only in the entries of earlier releases; the try has failed, and the next one follows without a back-off.
  */
-export type SessionLoss = 'closed' | 'replaced' | 'expired' | 'legacy';
+export type SessionLoss = 'closed' | 'replaced' | 'expired' | 'failed';
 
 /** A client that waits for or holds a message. */
 export interface QueueConsumer {

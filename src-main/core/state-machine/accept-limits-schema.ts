@@ -15,8 +15,6 @@ import {
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
 import { argvLengthMax } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import type { Capacity } from './command.ts';
 import {
@@ -25,7 +23,6 @@ import {
   count,
   flag,
   list,
-  requiredLevelIn,
   record,
   required,
   text,
@@ -33,7 +30,6 @@ import {
   union,
   number,
   type FieldsOf,
-  type LevelRequirement,
 } from './schema.ts';
 
 const placeholdersMax = 50;
@@ -62,9 +58,9 @@ export const acceptLimitsFields: FieldsOf<AcceptLimits> = {
   only: list(1, text(programCharsMax), allowlistEntriesMax),
   asks: required(2, flag),
   answers: list(3, answer, consentsMax),
-  cores: added(4, count, null),
-  memoryBytes: added(5, count, null),
-  saved: added(6, allowedCommands, null),
+  cores: added(4, count),
+  memoryBytes: added(5, count),
+  saved: added(6, allowedCommands),
 };
 
 export const acceptLimits = record<AcceptLimits>('AcceptLimits', acceptLimitsFields);
@@ -81,13 +77,5 @@ export const capacity = record<Capacity>('Capacity', {
   arch: required(3, text(nameCharsMax)),
   memoryBytes: required(4, number),
   accepts: required(5, acceptPolicy),
-  limits: added(6, acceptLimits, null),
+  limits: added(6, acceptLimits),
 });
-
-export const acceptLimitsRequiredLevel = (command: { readonly capacity: Capacity }): LevelRequirement | null =>
-  command.capacity.limits === undefined
-    ? null
-    : (requiredLevelIn(acceptLimitsFields, command.capacity.limits) ?? {
-        level: levelOf.acceptLimits,
-        what: msg('feature.restrictedPrograms'),
-      });

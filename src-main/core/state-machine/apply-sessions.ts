@@ -1,5 +1,6 @@
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
+import { sessionLossAt } from '../frozen/queue-rules.ts';
 import { lowestLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive, type Session } from '../locks/sessions.ts';
 import type { SessionEnd } from '../tasks/task-rules.ts';
@@ -10,7 +11,7 @@ import type { Capacity, CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { isHeldByOpenTask } from './job-messages.ts';
 import { toCanonicalJson } from './canonical-json.ts';
-import { taskRulesOf } from './legacy-task-rules.ts';
+import { taskRulesOf } from './rules-in-force.ts';
 
 export function openSession(context: ApplyContext, command: CommandOf<'session-opened'>): ApplyResult {
   const { sessions, levels } = context.state;
@@ -94,7 +95,7 @@ function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity
   const attempts = state.tasks.endSession(session, how, taskRulesOf(state), at);
   const locks = state.locks.endSession(session.id, how !== 'closed', { slot, at });
   const keys = state.kv.endSession(session.id, session.node, { slot, at });
-  const loss = state.levels.can.resilientJobs ? how : 'legacy';
+  const loss = sessionLossAt(state.levels.level, how);
   const queues = state.queues.endSession(session.id, loss, { slot, at }, (owner) =>
     isHeldByOpenTask(state, session.id, owner),
   );

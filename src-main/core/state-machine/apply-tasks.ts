@@ -14,7 +14,7 @@ import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { bindMessages, checkClaimedMessages } from './job-messages.ts';
-import { taskRulesOf } from './legacy-task-rules.ts';
+import { taskRulesOf } from './rules-in-force.ts';
 import { lockBlockerIn, workersIn } from './state.ts';
 
 export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-submitted'>): ApplyResult {

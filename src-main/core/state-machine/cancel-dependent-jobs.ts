@@ -3,7 +3,7 @@ import { findFailedDependency, describeFailedDependency } from '../tasks/job-dep
 import { endAttemptLocks, endedEvents, type ApplyContext } from './apply-result.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
-import { taskRulesOf } from './legacy-task-rules.ts';
+import { taskRulesOf } from './rules-in-force.ts';
 
 /** Runs after each entry: cancels, transitively, the jobs whose prerequisite job ended in a way other than required. */
 export function cancelDependentJobs(

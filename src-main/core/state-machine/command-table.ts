@@ -1,11 +1,9 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import { lowestLevel, unreachableLevel, levelOf } from '../levels/feature-levels.ts';
+import { baseLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
-import { tasksPerJobMax } from '../machine/limits.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
-import { isLongJob } from '../tasks/long-jobs.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import { transact } from './apply-kv.ts';
 import { describeMachine } from './apply-inventory.ts';
@@ -17,10 +15,7 @@ import * as sessions from './apply-sessions.ts';
 import * as tasks from './apply-tasks.ts';
 import type { Command, CommandOf, Request } from './command.ts';
 import { machineAttributeFields } from './inventory-schema.ts';
-import { acceptLimitsRequiredLevel } from './accept-limits-schema.ts';
-import { lockModeRequirements } from './lock-schema.ts';
-import { newMessageFields } from './queue-schema.ts';
-import { highestRequirement, requiredLevelIn, type LevelRequirement } from './schema.ts';
+import { requiredLevelIn, type LevelRequirement } from './schema.ts';
 import { adminsMay, onlyCoordinatorMay, anyRoleMay, workersMay, type CommandPermission } from './permissions.ts';
 import { jobSpecFields } from './job-schema.ts';
 
@@ -48,9 +43,12 @@ interface CommandRule<Cmd extends Command> {
   readonly whenFull: boolean;
   /** Whether job logs hold the command, as well as the consensus log. */
   readonly inJobLog?: true;
-  /** The feature level that introduced the command. */
+  /**
+   * The feature level that the log must have reached; by default the base level. Sessions, locks and values are the same in every
+   * release, so they also work while a swarm waits for that level.
+   */
   readonly since?: number;
-  /** Overrides `since`, for a level that depends on the command's fields or has its own error message. */
+  /** Overrides `since` for a command whose fields need a higher level. */
   readonly requiredLevel?: (command: Cmd) => LevelRequirement | null;
   readonly apply: (context: ApplyContext, command: Cmd) => ApplyResult;
 }
@@ -68,19 +66,10 @@ const lockOfTask = {
   is: ({ owner }: CommandOf<'lock-requested' | 'locks-requested'>) => isAttemptOwner(owner),
 };
 
-const queuesRequirement: LevelRequirement = { level: levelOf.queues, what: msg('feature.queue') };
 const balancedJobInLog: LevelRequirement = {
   level: unreachableLevel,
   what: msg('feature.balancedJobInLog'),
 };
-const longJobs: LevelRequirement = { level: levelOf.longJobs, what: msg('feature.longJob', { max: tasksPerJobMax }) };
-const missingExecutables: LevelRequirement = {
-  level: levelOf.missingExecutables,
-  what: msg('feature.missingProgram'),
-};
-const signedJobs: LevelRequirement = { level: levelOf.signedJobs, what: msg('feature.signedJob') };
-
-const resilientJobs: LevelRequirement = { level: levelOf.resilientJobs, what: msg('feature.resilientJob') };
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
@@ -89,20 +78,20 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, command) => command.node === from && isOwnSession(from, command),
     whenFull: true,
     inJobLog: true,
-    requiredLevel: acceptLimitsRequiredLevel,
+    since: lowestLevel,
     apply: sessions.openSession,
   },
   'session-renewed': {
     right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
+    since: lowestLevel,
     apply: sessions.renewSession,
   },
   'sessions-renewed': {
     right: onlyCoordinatorMay(msgToStore('stored.renewOtherSessions')),
     isOwn: nobody,
     whenFull: true,
-    requiredLevel: () => ({ level: levelOf.batchedRenewals, what: msg('feature.batchedRenewal') }),
     apply: sessions.renewSessions,
   },
   'session-closed': {
@@ -110,6 +99,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
+    since: lowestLevel,
     apply: sessions.closeSession,
   },
   'session-expired': {
@@ -117,6 +107,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: nobody,
     whenFull: true,
     inJobLog: true,
+    since: lowestLevel,
     apply: sessions.expireSession,
   },
   'capacity-changed': {
@@ -124,7 +115,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: acceptLimitsRequiredLevel,
+    since: lowestLevel,
     apply: sessions.changeCapacity,
   },
   'machine-described': {
@@ -132,11 +123,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
-    requiredLevel: ({ facts }) =>
-      requiredLevelIn(machineAttributeFields, facts) ?? {
-        level: levelOf.describedMachines,
-        what: msg('feature.machineAttributes'),
-      },
+    requiredLevel: ({ facts }) => requiredLevelIn(machineAttributeFields, facts),
     apply: describeMachine,
   },
   'level-raised': {
@@ -144,18 +131,21 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
+    since: lowestLevel,
     apply: raiseLevel,
   },
   'ranks-changed': {
     right: onlyCoordinatorMay(msgToStore('stored.rankMachines')),
     isOwn: nobody,
     whenFull: false,
+    since: lowestLevel,
     apply: changeRanks,
   },
   'rank-pinned': {
     right: adminsMay(msgToStore('stored.pinCoordinator')),
     isOwn: anybody,
     whenFull: false,
+    since: lowestLevel,
     apply: pinRank,
   },
   'lock-requested': {
@@ -163,6 +153,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
+    since: lowestLevel,
     apply: locks.requestLock,
   },
   'locks-requested': {
@@ -170,43 +161,41 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: ({ ticketed, wishes }) =>
-      highestRequirement([
-        ticketed === true ? { level: levelOf.ticketedLocks, what: msg('feature.ticketedLock') } : null,
-        ...wishes.map(({ mode }) => lockModeRequirements[mode.type]),
-      ]),
+    since: lowestLevel,
     apply: locks.requestLocks,
   },
   'lock-abandoned': {
     right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
+    since: lowestLevel,
     apply: locks.abandonLock,
   },
   'lock-released': {
     right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
+    since: lowestLevel,
     apply: locks.releaseLock,
   },
   'locks-released': {
     right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
+    since: lowestLevel,
     apply: locks.releaseLocks,
   },
   'lock-downgraded': {
     right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
+    since: lowestLevel,
     apply: locks.downgradeLock,
   },
   'lock-force-released': {
     right: workersMay(msgToStore('stored.forceRelease')),
     isOwn: anybody,
     whenFull: true,
-    requiredLevel: ({ type, node }) =>
-      node === undefined ? null : { level: levelOf.releaseOneHolder, what: msg('feature.command', { type }) },
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
@@ -231,63 +220,55 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
         (operation) => operation.type !== 'put' || operation.session === null || isSessionOf(from, operation.session),
       ),
     whenFull: false,
+    since: lowestLevel,
     apply: transact,
   },
   'messages-put': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: (from, { by }) => by === from,
     whenFull: false,
-    requiredLevel: ({ messages }) =>
-      highestRequirement([queuesRequirement, ...messages.map((each) => requiredLevelIn(newMessageFields, each))]),
     apply: queues.putMessages,
   },
   'message-wanted': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: () => queuesRequirement,
     apply: queues.wantMessage,
   },
   'messages-claimed': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: () => ({ level: levelOf.queues, what: msg('feature.messageJob') }),
     apply: queues.claimMessages,
   },
   'message-unwanted': {
     right: anyRoleMay(msgToStore('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
-    requiredLevel: () => queuesRequirement,
     apply: queues.leaveQueue,
   },
   'message-settled': {
     right: anyRoleMay(msgToStore('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
-    requiredLevel: () => queuesRequirement,
     apply: queues.settleMessage,
   },
   'queue-purged': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: anybody,
     whenFull: true,
-    requiredLevel: () => queuesRequirement,
     apply: queues.purgeQueue,
   },
   'messages-retried': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: anybody,
     whenFull: false,
-    requiredLevel: () => queuesRequirement,
     apply: queues.retryMessages,
   },
   'rest-ended': {
     right: onlyCoordinatorMay(msgToStore('stored.endMessageDelay')),
     isOwn: nobody,
     whenFull: true,
-    requiredLevel: () => queuesRequirement,
     apply: queues.endMessageDelay,
   },
   'job-submitted': {
@@ -296,23 +277,13 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
       submitter === from && (messages === undefined || isSessionOf(from, messages.session)),
     whenFull: false,
     inJobLog: true,
-    requiredLevel: (job) =>
-      highestRequirement([
-        job.spec.assign === 'balanced' ? balancedJobInLog : null,
-        isLongJob(job) ? longJobs : null,
-        (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
-        job.undelivered === undefined ? null : { ...resilientJobs, level: levelOf.rejectedResults },
-        job.lacking === undefined ? null : missingExecutables,
-        job.signature === undefined ? null : signedJobs,
-        requiredLevelIn(jobSpecFields, job.spec),
-      ]),
+    requiredLevel: ({ spec }) => (spec.assign === 'balanced' ? balancedJobInLog : requiredLevelIn(jobSpecFields, spec)),
     apply: tasks.submitJob,
   },
   'job-numbered': {
     right: workersMay(msgToStore('stored.submitWork')),
     isOwn: anybody,
     whenFull: false,
-    requiredLevel: () => resilientJobs,
     apply: tasks.numberJob,
   },
   'job-unblocked': {
@@ -320,7 +291,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => resilientJobs,
     apply: tasks.unblockJob,
   },
   'inputs-copied': {
@@ -328,7 +298,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => resilientJobs,
     apply: tasks.recordInputCopy,
   },
   'tasks-assigned': {
@@ -336,13 +305,13 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
+    since: lowestLevel,
     apply: tasks.assignTasks,
   },
   'job-lock-queued': {
     right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: true,
-    since: levelOf.lockQueues,
     apply: locks.setJobQueued,
   },
   'tasks-taken': {
@@ -350,7 +319,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
-    requiredLevel: () => ({ level: levelOf.decentralizedJobs, what: msg('feature.takingTasks') }),
     apply: tasks.takeTasks,
   },
   'attempts-progressed': {
@@ -365,16 +333,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: ({ results }) =>
-      results.some(({ ranMs }) => ranMs !== undefined)
-        ? { level: levelOf.runTimes, what: msg('feature.runTimes') }
-        : results.some(({ outcome }) =>
-              outcome.type === 'broken'
-                ? outcome.unstarted !== undefined
-                : outcome.type === 'returned' || outcome.type === 'lost',
-            )
-          ? resilientJobs
-          : null,
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {
@@ -396,7 +354,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({ ...resilientJobs, level: levelOf.rejectedResults }),
     apply: tasks.rejectResults,
   },
   'job-deleted': {
@@ -404,7 +361,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({ level: levelOf.deletedJobs, what: msg('feature.removingJobs') }),
     apply: tasks.deleteJob,
   },
   'job-arranged': {
@@ -412,10 +368,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({
-      level: levelOf.arrangedJobs,
-      what: msg('feature.arrangingJobs'),
-    }),
     apply: tasks.arrangeJob,
   },
 };
@@ -447,8 +399,8 @@ export function permissionFor(command: Command): CommandPermission {
 /** Returns the feature level that the log must have reached to hold this command. */
 export const requiredLevelOf = (command: Command): LevelRequirement =>
   ruleOf(command).requiredLevel?.(command) ?? {
-    level: ruleOf(command).since ?? lowestLevel,
-    what: msg('feature.command', { type: command.type }),
+    level: ruleOf(command).since ?? baseLevel,
+    what: msg('feature.thisRequest'),
   };
 
 /** Whether a member may propose this request, which it may do only in its own name. */

@@ -6,7 +6,6 @@ import {
   type MachineAttributes,
 } from '../../../shared/domain/machine-attributes.ts';
 import { wakeInterfacesMax, type WakeOnLanInfo, type WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
-import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
 import { added, count, list, record, required, text, boxedList, type FieldsOf } from './schema.ts';
@@ -23,7 +22,7 @@ const wakeable = record<WakeOnLanInfo>('Wakeable', {
   cards: list(1, card, wakeInterfacesMax),
   slots: required(2, count),
   members: list(3, text<NodeId>(idCharsMax), membersMax),
-  limits: added(4, acceptLimits, null),
+  limits: added(4, acceptLimits),
   hours: required(5, text(hoursCharsMax)),
 });
 
@@ -36,8 +35,8 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   diskBytes: required(6, count),
   graphics: list(7, text(nameCharsMax), graphicsMax),
   tags: list(8, text(tagCharsMax), tagsMax),
-  vram: added(10, boxedList('Vram', count, graphicsMax), levelOf.gpus),
-  wake: added(9, wakeable, levelOf.wakeOnLan),
+  vram: added(10, boxedList('Vram', count, graphicsMax)),
+  wake: added(9, wakeable),
 };
 
 export const machineAttributes = record('MachineFacts', machineAttributeFields);

@@ -20,8 +20,6 @@ import {
   type PlannedPlace,
   type TaskSize,
 } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -67,9 +65,9 @@ const jobFiles = record<JobFiles>('JobFiles', {
   id: required(1, text(nameCharsMax)),
   sharedBytes: required(2, count),
   ownBytes: required(3, count),
-  gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax), null),
-  sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax), levelOf.taskSizes),
-  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), levelOf.plannedPieces),
+  gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax)),
+  sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax)),
+  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax)),
 });
 
 const jobEnvironment = record<JobEnvironment>('JobEnvironment', {
@@ -77,7 +75,7 @@ const jobEnvironment = record<JobEnvironment>('JobEnvironment', {
   platforms: list(2, text(nameCharsMax), platforms.length),
   bytes: required(3, count),
   readyOn: list(4, node, membersMax),
-  ownProgramsOn: added(5, boxedList('Nodes', node, membersMax), null),
+  ownProgramsOn: added(5, boxedList('Nodes', node, membersMax)),
 });
 
 export const jobSpecFields: FieldsOf<JobSpec> = {
@@ -89,70 +87,48 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   retries: required(6, count),
   timeoutMs: nullable(7, count),
   on: nullable(8, node),
-  policy: required(
-    9,
-    enumeration(placementPolicies, {
-      fastest: { level: levelOf.placementPolicies, what: msg('feature.fastestPolicy') },
-      pack: { level: levelOf.placementPolicies, what: msg('feature.packPolicy') },
-      spread: { level: levelOf.placementPolicies, what: msg('feature.spreadPolicy') },
-    }),
-  ),
+  policy: required(9, enumeration(placementPolicies)),
   slots: required(10, count),
-  priority: added(11, enumeration(jobPriorities), { level: levelOf.priorities, what: msg('feature.priority') }),
-  among: added(12, boxedList('Nodes', node, membersMax), {
-    level: levelOf.machineChoice,
-    what: msg('feature.machineList'),
-  }),
-  private: added(13, flag, { level: levelOf.privateJobs, what: msg('feature.privateJob') }),
-  needs: added(16, boxedList('Needs', text(requirementCharsMax), requirementsMax), {
-    level: levelOf.machineChoice,
-    what: msg('feature.requirements'),
-  }),
-  notOn: added(17, boxedList('Nodes', node, membersMax), {
-    level: levelOf.machineChoice,
-    what: msg('feature.excludedMachines'),
-  }),
-  prefer: added(18, boxedList('Wishes', text(idCharsMax), requirementsMax), {
-    level: levelOf.machineChoice,
-    what: msg('feature.preferredMachines'),
-  }),
-  stopAfter: added(19, text(nameCharsMax), { level: levelOf.stopConditions, what: msg('feature.stopCondition') }),
-  after: added(20, boxedList('After', text(nameCharsMax), jobDependenciesMax), {
-    level: levelOf.jobDependencies,
-    what: msg('feature.dependency'),
-  }),
-  eachMachine: added(21, flag, { level: levelOf.machineChoice, what: msg('feature.eachMachine') }),
-  atOnce: added(22, count, { level: levelOf.jobLimits, what: msg('feature.atOnce') }),
-  timeoutUsual: added(24, count, { level: levelOf.jobLimits, what: msg('feature.automaticTimeout') }),
-  cores: added(25, count, { level: levelOf.jobLimits, what: msg('feature.cores') }),
-  memoryBytes: added(26, count, { level: levelOf.jobLimits, what: msg('feature.memory') }),
-  files: added(27, jobFiles, { level: levelOf.fileSizes, what: msg('feature.fileSizes') }),
-  createdFiles: added(28, flag, { level: levelOf.createdFiles, what: msg('feature.createdFiles') }),
-  gpus: added(29, count, { level: levelOf.gpus, what: '--gpus' }),
-  state: added(30, anyText, { level: levelOf.checkpoints, what: '--state' }),
-  keepRunning: added(31, flag, { level: levelOf.residentJobs, what: '--keep-running' }),
-  port: added(32, count, { level: levelOf.residentJobs, what: '--port' }),
-  stdoutTo: added(33, anyText, { level: levelOf.outputFiles, what: '--stdout' }),
-  handOn: added(34, enumeration(handOnModes), { level: levelOf.resultHandOn, what: 'each-result' }),
-  setup: added(35, anyText, { level: levelOf.workspaces, what: '--setup' }),
-  workspace: added(36, anyText, { level: levelOf.workspaces, what: msg('feature.workspace') }),
-  workdir: added(37, anyText, { level: levelOf.workspaces, what: msg('feature.workspace') }),
-  interactive: added(38, enumeration(interactiveModes), { level: levelOf.terminals, what: msg('feature.interactive') }),
-  race: added(39, flag, { level: levelOf.races, what: '--race' }),
-  isSearch: added(40, flag, { level: levelOf.searchPieces, what: '--split' }),
-  environment: added(41, jobEnvironment, { level: levelOf.packages, what: '--with' }),
-  repeatable: added(42, flag, { level: levelOf.memoryEstimates, what: 'repeatable' }),
-  assumedBytes: added(43, count, { level: levelOf.memoryEstimates, what: 'uses' }),
-  once: added(23, flag, { level: levelOf.runOnce, what: msg('feature.once') }),
-  assign: added(14, enumeration(assigners), { level: levelOf.decentralizedJobs, what: msg('feature.decentralized') }),
-  messages: added(15, jobMessages, { level: levelOf.queues, what: msg('feature.messageJob') }),
+  priority: added(11, enumeration(jobPriorities)),
+  among: added(12, boxedList('Nodes', node, membersMax)),
+  private: added(13, flag),
+  needs: added(16, boxedList('Needs', text(requirementCharsMax), requirementsMax)),
+  notOn: added(17, boxedList('Nodes', node, membersMax)),
+  prefer: added(18, boxedList('Wishes', text(idCharsMax), requirementsMax)),
+  stopAfter: added(19, text(nameCharsMax)),
+  after: added(20, boxedList('After', text(nameCharsMax), jobDependenciesMax)),
+  eachMachine: added(21, flag),
+  atOnce: added(22, count),
+  timeoutUsual: added(24, count),
+  cores: added(25, count),
+  memoryBytes: added(26, count),
+  files: added(27, jobFiles),
+  createdFiles: added(28, flag),
+  gpus: added(29, count),
+  state: added(30, anyText),
+  keepRunning: added(31, flag),
+  port: added(32, count),
+  stdoutTo: added(33, anyText),
+  handOn: added(34, enumeration(handOnModes)),
+  setup: added(35, anyText),
+  workspace: added(36, anyText),
+  workdir: added(37, anyText),
+  interactive: added(38, enumeration(interactiveModes)),
+  race: added(39, flag),
+  isSearch: added(40, flag),
+  environment: added(41, jobEnvironment),
+  repeatable: added(42, flag),
+  assumedBytes: added(43, count),
+  once: added(23, flag),
+  assign: added(14, enumeration(assigners)),
+  messages: added(15, jobMessages),
 };
 
 const reason = required(1, text(reasonCharsMax));
 
 export const outcomeVariants: VariantsOf<AttemptOutcome> = {
-  exited: [1, 'Exited', { exitCode: required(1, number), peakBytes: added(2, count, null) }],
-  signalled: [2, 'Signalled', { signal: required(1, text(signalCharsMax)), peakBytes: added(2, count, null) }],
+  exited: [1, 'Exited', { exitCode: required(1, number), peakBytes: added(2, count) }],
+  signalled: [2, 'Signalled', { signal: required(1, text(signalCharsMax)), peakBytes: added(2, count) }],
   'timed-out': [3, 'TimedOut', {}],
   cancelled: [4, 'Cancelled', {}],
   rejected: [5, 'Rejected', { reason }],
@@ -162,13 +138,13 @@ export const outcomeVariants: VariantsOf<AttemptOutcome> = {
     {
       reason,
       retryable: required(2, flag),
-      exitCode: added(3, number, null),
-      unstarted: added(4, flag, null),
-      inSetup: added(5, flag, null),
-      fitsNowhere: added(6, flag, null),
+      exitCode: added(3, number),
+      unstarted: added(4, flag),
+      inSetup: added(5, flag),
+      fitsNowhere: added(6, flag),
     },
   ],
-  returned: [7, 'Returned', { reason, neededBytes: added(2, count, null) }],
+  returned: [7, 'Returned', { reason, neededBytes: added(2, count) }],
   lost: [8, 'Lost', {}],
 };
 export const attemptOutcome = union<AttemptOutcome>('AttemptOutcome', 'type', outcomeVariants);

@@ -1,6 +1,4 @@
 import type { ContentHash, NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../levels/feature-levels.ts';
 import {
   idCharsMax,
   largeMessageCopiesMax,
@@ -17,7 +15,7 @@ const largeBody = record<LargeBody>('LargeBody', {
   bytes: required(2, count),
   ticket: required(3, text(idCharsMax)),
   at: list(4, text<NodeId>(idCharsMax), largeMessageCopiesMax),
-  from: added(5, count, null),
+  from: added(5, count),
 });
 
 export const newMessageFields: FieldsOf<NewMessage> = {
@@ -26,7 +24,7 @@ export const newMessageFields: FieldsOf<NewMessage> = {
   key: required(3, text(nameCharsMax)),
   retries: required(4, count),
   delayMs: required(5, count),
-  large: added(6, largeBody, { level: levelOf.queues, what: msg('feature.largeMessage') }),
+  large: added(6, largeBody),
 };
 
 export const queueConsumerFields: FieldsOf<QueueConsumer> = {

@@ -120,11 +120,11 @@ export const list = <Value>(at: number, of: Schema<Value>, countMax: number): Sc
   ...field(at, 'list', of.form),
   countMax,
 });
-/** An optional field added in a later version, which is absent in data written by earlier ones. */
+/** An optional field, which is absent in data that earlier releases wrote. It needs `since` if the base level does not have it. */
 export const added = <Value>(
   at: number,
   of: Schema<Value>,
-  since: LevelRequirement | number | null,
+  since: LevelRequirement | number | null = null,
 ): SchemaField<Value | undefined> => ({ ...field(at, 'optional', of.form), since });
 
 export const optional = <Value>({ form }: StoredSchema<Value>): StoredSchema<Value | undefined> => ({

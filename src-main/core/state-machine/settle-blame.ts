@@ -9,7 +9,7 @@ import type { MutableJob } from '../tasks/mutable-job.ts';
 import type { EndedAttempt } from '../tasks/task-table.ts';
 import { endedEvents, type ApplyContext, type ApplyResult } from './apply-result.ts';
 import type { Command } from './command.ts';
-import { taskRulesOf } from './legacy-task-rules.ts';
+import { taskRulesOf } from './rules-in-force.ts';
 import { workersIn, type SwarmStateView } from './state.ts';
 
 /** The commands that bring results, or change which machines can take tasks. */

@@ -14,7 +14,7 @@ import type { PlacementView, Worker } from '../tasks/placement.ts';
 import { TaskTable, type TaskTableView } from '../tasks/task-table.ts';
 import type { Capacity } from './command.ts';
 import { ClientTable } from './client-table.ts';
-import { taskRulesOf } from './legacy-task-rules.ts';
+import { taskRulesOf } from './rules-in-force.ts';
 
 /**
  * The replicated state. It changes only in `apply`; two nodes that applied the same entries hold the same state, and

@@ -2,9 +2,9 @@ import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { isFaultyByRuleOf34 } from '../frozen/suspect-workers.ts';
 import { traitsOf } from './job-kinds.ts';
 import { isOpen, type Job, type Task, type WorkerResultCounts, type WorkerStanding } from './job.ts';
-import { isFaultyByLegacyRule } from './legacy-faulty-workers.ts';
 import type { MutableJob } from './mutable-job.ts';
 
 /** A worker is suspect once this many tasks have failed on it and none has succeeded. */
@@ -40,7 +40,7 @@ export function judgeSuspect({ tallies }: Job, suspect: WorkerResultCounts): 'fa
 export function whyWorkerIsFaulty(job: Partial<Pick<Job, 'tallies'>>, node: NodeId): Text | null {
   const { failed, failedAt, standing } = tallyOf(job, node);
   if (standing === 'held') return msg('placement.heldAfterFailures', { failed });
-  const isExcluded = standing === 'excluded' || (failedAt === undefined && isFaultyByLegacyRule(job, node));
+  const isExcluded = standing === 'excluded' || (failedAt === undefined && isFaultyByRuleOf34(job, node));
   return isExcluded ? msg('placement.excludedAfterFailures', { failed }) : null;
 }
 

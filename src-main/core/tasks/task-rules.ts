@@ -1,7 +1,9 @@
-import { ownerOf, type SessionId } from '../../../shared/domain/ids.ts';
-import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
+import { ownerOf, type NodeId, type SessionId, type WallTime } from '../../../shared/domain/ids.ts';
+import type { Attempt, JobSpec, TaskState } from '../../../shared/domain/task.ts';
+import { countResult } from './faulty-workers.ts';
 import { traitsOf } from './job-kinds.ts';
 import type { Task } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { judgeLoss, type AttemptVerdict } from './retry-policy.ts';
 import { adaptiveTasksPerSlotMax } from './worker-choosers.ts';
 
@@ -13,7 +15,16 @@ export type SessionEndVerdict =
   /** A crash counts towards the suspicion that the task causes them. */
   | ({ readonly type: 'lost'; readonly isCrash: boolean } & Pick<AttemptVerdict, 'task' | 'reason'>);
 
-/** The parts of a task's life cycle that older releases had differently; see `state-machine/legacy-task-rules.ts`. */
+export interface CountedResult {
+  readonly node: NodeId;
+  /** How the attempt ended. */
+  readonly state: TaskState;
+  /** Whether the task succeeded with it. */
+  readonly hasSucceeded: boolean;
+  readonly at: WallTime;
+}
+
+/** The parts of a task's life cycle that differ in the stored entries of earlier releases; see `core/frozen`. */
 export interface TaskRules {
   readonly tasksPerSlotMax: number;
   /** Whether a job waits in its lock's wait queue, not until nobody wants the lock. */
@@ -37,6 +48,8 @@ export interface TaskRules {
   readonly marksAutomaticHolds: boolean;
   /** Whether a successful task can still fail because its results cannot be delivered. */
   readonly rejectsResults: boolean;
+  /** Counts a result in its worker's tally, by which faulty workers are found. */
+  countResult(job: MutableJob, result: CountedResult, rules: TaskRules): void;
   mayReport(attempt: Attempt, session: SessionId): boolean;
   judgeSessionEnd(
     ended: { id: SessionId; how: SessionEnd },
@@ -59,6 +72,7 @@ export const taskRules: TaskRules = {
   sparesUndelivered: true,
   rejectsResults: true,
   marksAutomaticHolds: true,
+  countResult: (job, { node, hasSucceeded, at }) => countResult(job, node, hasSucceeded, at),
   // The machine may have opened another session since the assignment.
   mayReport: (attempt, session) => attempt.session === session || attempt.node === ownerOf(session),
   // After an expiry, ordinary processes may still be running.

@@ -53,8 +53,7 @@ import type { TaskRules, SessionEnd } from './task-rules.ts';
 import { RunTimes, type EstimatedJob, type ExpectedRunTime } from './run-times.ts';
 import type { TaskResources } from './task-resources.ts';
 import { validateJobSubmission } from './validate-job.ts';
-import { countResult, failureOf, mayRepeat, readmitWorker, soleFailingWorker } from './faulty-workers.ts';
-import { recordLegacyResult } from './legacy-faulty-workers.ts';
+import { failureOf, mayRepeat, readmitWorker, soleFailingWorker } from './faulty-workers.ts';
 
 type Submission = Extract<TaskCommand, { type: 'job-submitted' }>;
 
@@ -350,9 +349,9 @@ export class TaskTable {
     // `settleBlame` decides at the end of this entry whether the failure is final.
     task.doubt = hasFailed && mayRepeat(job.spec, task) ? 'parked' : undefined;
     const superseded = this.#settle(job, task, task.doubt === undefined ? next : 'waiting', at);
-    const counts = rules.excludesFaultyWorkers && (hasFailed || verdict.usesRetry || next === 'succeeded');
-    if (counts && rules.holdsSuspectWorkers) countResult(job, attempt.node, next === 'succeeded', at);
-    else if (counts) recordLegacyResult(job, { node: attempt.node, state: verdict.attempt, at, rules });
+    const hasSucceeded = next === 'succeeded';
+    if (rules.excludesFaultyWorkers && (hasFailed || verdict.usesRetry || hasSucceeded))
+      rules.countResult(job, { node: attempt.node, state: verdict.attempt, hasSucceeded, at }, rules);
     return [{ attempt: describeAttempt(job, task, attempt), state: verdict.attempt }, ...superseded];
   }
 

@@ -13,7 +13,7 @@ export interface SwarmHome {
   /** The mail journal: messages until they are read or delivered. */
   readonly mail: string;
   /** The log of balanced jobs from before feature level 34. */
-  readonly legacyJobLog: string;
+  readonly balancedJobLog: string;
   /** Job logs, in one folder per owner. */
   readonly jobLogs: string;
   /** Schedules, watched folders and workflows. */

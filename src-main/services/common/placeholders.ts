@@ -36,10 +36,6 @@ export const expandPlaceholders = (
   encode?: (value: string, name: string) => string,
 ): string => replaceBraces(template, (name) => valueOf(name, values), encode);
 
-/** Expands a template as workers below feature level 34 do, without support for double braces. */
-export const expandUnquoted = (template: string, values: PlaceholderValues): string =>
-  template.replace(/(?<!\$)\{([^{}]*)\}/g, (whole, name: string) => valueOf(name, values) ?? whole);
-
 /** Pads `{index}` with leading zeros. Only the placeholder is overridden; `SKEIN_INDEX` keeps the plain number. */
 export const paddedIndex = (index: number, digits = 0): Pick<TaskItem, 'named'> =>
   String(index).length < digits ? { named: { index: String(index).padStart(digits, '0') } } : {};

@@ -2,6 +2,7 @@ import type { DhtRecordView } from '../../../shared/contract/dht.ts';
 import { failureError, ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { dhtRecordsMax } from '../../core/machine/limits.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -28,7 +29,7 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       const owner = nodeRef(peer.membership, peer.self);
       return {
         records: [...peer.dhtRecords.list].map(([name, record]) => ({ name, owner, ...record })),
-        recordsMax: peer.dhtRecords.recordsMax,
+        recordsMax: dhtRecordsMax,
       };
     },
     put: async ({ name, value }) => ({ at: (await requirePeer(holder).dhtRecords.put(name, value)).at }),

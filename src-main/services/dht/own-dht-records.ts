@@ -2,16 +2,12 @@ import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
 import { FailureError, fail, ok, unwrapResult, failureError, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../../core/levels/feature-levels.ts';
 import { dhtBytesMax, dhtRecordsMax } from '../../core/machine/limits.ts';
-import { checkFeatureLevel, type LevelView } from '../../core/node/level-gate.ts';
 import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
 
-/** Versions up to 0.6 store no more than this many records of one machine. */
-const olderRecordsMax = 16;
 /** The DHT expires records that are not renewed. */
 const renewEveryMs = 3_600_000;
 const firstRenewalMs = 10_000;
@@ -34,7 +30,6 @@ export interface OwnDhtRecordsOptions {
   readonly put: (name: string, value: Uint8Array | null, sequence: number) => Promise<Result<null>>;
   /** Whether this machine's role lets it publish. */
   readonly mayPublish: () => boolean;
-  readonly levelView: () => LevelView;
 }
 
 /** This machine's records in the DHT, renewed until they are removed. */
@@ -65,10 +60,6 @@ export class OwnDhtRecords {
 
   get list(): ReadonlyMap<string, OwnDhtRecord> {
     return this.#records;
-  }
-
-  get recordsMax(): number {
-    return this.#options.levelView().state.levels.can.manyDhtRecords ? dhtRecordsMax : olderRecordsMax;
   }
 
   start(): void {
@@ -116,12 +107,8 @@ export class OwnDhtRecords {
     if (bytes > dhtValueBytesMax)
       return fail('limit-reached', msg('messaging.recordTooLarge', { bytes, max: dhtValueBytesMax }));
     const hint = msg('messaging.removeRecord');
-    const max = this.recordsMax;
-    if (!this.#records.has(name) && this.#records.size >= max) {
-      const what = msg('messaging.moreRecords', { max });
-      const outdated = checkFeatureLevel(what, levelOf.manyDhtRecords, this.#options.levelView());
-      return fail('limit-reached', outdated?.message ?? msg('messaging.tooManyRecords', { max }), hint);
-    }
+    if (!this.#records.has(name) && this.#records.size >= dhtRecordsMax)
+      return fail('limit-reached', msg('messaging.tooManyRecords', { max: dhtRecordsMax }), hint);
     let total = Buffer.byteLength(name) + bytes;
     for (const [other, record] of this.#records) if (other !== name) total += Buffer.byteLength(other + record.value);
     if (total > dhtBytesMax)

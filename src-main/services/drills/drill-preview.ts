@@ -5,7 +5,6 @@ import type { Lock } from '../../core/locks/records.ts';
 import { quorumOf, findVoter } from '../../core/paxos/voters.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { noMajorityMessage } from '../common/feature-level-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -74,5 +73,5 @@ function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencie
   const online = new Set([self, ...network.peers().flatMap(({ id, connected }) => (connected ? [id] : []))]);
   const remaining = config.voters.filter((voter) => voter.node !== node && online.has(voter.node)).length;
   if (remaining >= quorumOf(config)) return null;
-  return msg('drill.losesMajority', { effect: noMajorityMessage(replica.state()) });
+  return msg('drill.losesMajority', { effect: msg('node.onlyJobsContinue') });
 }

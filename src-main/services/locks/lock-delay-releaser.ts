@@ -57,10 +57,9 @@ export class LockDelayReleaser {
 
   #endFinishedDelays(): void {
     const { replica, sessionManager } = this.#options;
-    const { locks, levels } = replica.state();
+    const { locks } = replica.state();
     if (sessionManager.held === null) return;
     this.#sessions.add(sessionManager.held);
-    if (!levels.can.earlyLockRelease) return;
     // Delays of one lock that started at the same slot end together.
     for (const [key, lost] of Map.groupBy(locks.delays(), ({ name, delay }) => `${delay.since} ${name}`)) {
       const [first] = lost;

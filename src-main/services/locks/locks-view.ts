@@ -3,14 +3,11 @@ import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
-import { jobClaim, jobOfClaim, jobsSession } from '../../core/locks/job-waiters.ts';
+import { jobOfClaim, jobsSession } from '../../core/locks/job-waiters.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
 import { isStandbyClaim } from '../../core/locks/local-handoff.ts';
 import { parseAttemptOwner } from '../../core/state-machine/apply-locks.ts';
-import { taskRulesOf } from '../../core/state-machine/legacy-task-rules.ts';
-import type { SwarmStateView } from '../../core/state-machine/state.ts';
-import { isAttemptOwner, liveCount } from '../../core/tasks/job.ts';
-import { schedulableJobs } from '../../core/tasks/placement.ts';
+import { isAttemptOwner } from '../../core/tasks/job.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
@@ -66,7 +63,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<Lo
       leftMs: coordinator === null ? null : delayLeft(peer, lock, delay),
     })),
     ready: reservedPositions(peer, lock),
-    waiters: allWaitersOf(peer.replica.state(), lock).map((waiter) => ({
+    waiters: waitersOf(lock).map((waiter) => ({
       node: nodeRef(peer.membership, waiter.node),
       owner: waiter.owner,
       label: waiter.label,
@@ -93,23 +90,6 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<Lo
 /** The lock's waiters, without the queue positions that machines reserve for clients that may return. */
 export const waitersOf = (lock: Lock): readonly LockWaiter[] =>
   lock.waiters.filter((waiter) => !isStandbyClaim(waiter));
-
-/** Includes the jobs that wait outside the queue until nobody wants the lock, as they do while a member runs Skein 0.4. */
-export function allWaitersOf(state: SwarmStateView, lock: Lock): readonly Omit<LockWaiter, 'keeps' | 'delayMs'>[] {
-  if (taskRulesOf(state).queuesForLocks || state.locks.isFree(lock.name)) return waitersOf(lock);
-  const jobs = schedulableJobs(state).filter(({ spec, counts }) => spec.lock === lock.name && liveCount(counts) === 0);
-  return [
-    ...waitersOf(lock),
-    ...jobs.map(({ id, submitter, spec, submittedAt }) => ({
-      ...jobClaim(id),
-      node: submitter,
-      label: spec.name,
-      since: submittedAt,
-      mode: { type: 'exclusive' } as const,
-      names: [lock.name],
-    })),
-  ];
-}
 
 function reservedPositions(peer: LocksViewDependencies, lock: Lock): Unrendered<LockView>['ready'] {
   const ready = lock.waiters.filter(isStandbyClaim).map(({ node }) => node);

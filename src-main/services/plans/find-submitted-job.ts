@@ -4,7 +4,6 @@ import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
-import { isLegacyLog } from '../jobs/log/legacy-jobs.ts';
 import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import type { Replica } from '../replica/replica.ts';
 
@@ -25,8 +24,7 @@ export async function findSubmittedJob(
   const { assign, lock = null, each } = submission;
   const { log } = traitsOf({ ...submission, lock, messages: each.type === 'messages' ? each : undefined });
   // This machine's own job log is always up to date. Only the consensus log may hold entries not yet known here.
-  if (assign !== 'balanced' && (log !== 'job-log' || isLegacyLog(replica.state())))
-    unwrapResult(await replica.readIndex(signal));
+  if (assign !== 'balanced' && log !== 'job-log') unwrapResult(await replica.readIndex(signal));
   const jobs = replica.state().tasks.jobs();
   const found = jobs.find((job) => job.submitter === self && job.manifest === manifest);
   if (found === undefined) return null;

@@ -6,7 +6,6 @@ import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { firstLocalJob } from '../../core/machine/limits.ts';
 import type { SourceJob, StoredPlan } from '../../formats/job-records.ts';
 import { parseJobSelector } from '../common/name-resolution.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -207,17 +206,14 @@ export class WorkflowSteps {
       jobNames: group.flatMap((plan) => plan.submission.name ?? []),
       upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
     };
-    const { tasks, levels } = this.#options.replica.state();
-    const known = jobs.filter(({ job }) => {
-      const found = job === null ? null : tasks.job(jobId(job));
-      return found !== null && (found.id < firstLocalJob || levels.can.resilientJobs);
-    });
+    const { tasks } = this.#options.replica.state();
+    const known = jobs.filter(({ job }) => job !== null && tasks.job(jobId(job)) !== null);
     const after = known.map(({ job, end }) => `${job ?? ''}:${end}`);
     return {
       ...submission,
       workflow,
       ...(gather.length === 0 ? {} : { gather: gathered }),
-      after: after.length === 0 || assign === 'balanced' || !levels.can.workflowDependencies ? undefined : after,
+      after: after.length === 0 || assign === 'balanced' ? undefined : after,
     };
   }
 

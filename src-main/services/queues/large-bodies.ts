@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
-import { FailureError, unwrapResult, failureError, usageError, type Failure } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, usageError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import {
@@ -49,9 +49,7 @@ export interface LargeMessageBodiesOptions {
   readonly exchange: BlobExchange;
   readonly replicator: Replicator;
   readonly connected: () => readonly NodeId[];
-  /** Why the swarm does not support large messages yet; normally null. */
-  readonly tooEarly: () => Failure | null;
-  /** Whether `bytes` more of message bodies should be kept out of the log, and can be. */
+  /** Whether `bytes` more of message bodies should be kept out of the log. */
   readonly isCrowded: (bytes: number) => boolean;
 }
 
@@ -100,8 +98,6 @@ export class LargeMessageBodies {
       const text = await withReadFailure(file, () => readFile(file));
       if (isUtf8(text)) return { body: text.toString('utf8') };
     }
-    const unsupported = this.#options.tooEarly();
-    if (unsupported !== null) throw new FailureError(unsupported);
     const hash = await this.#addToStore(input, bytes, hold);
     const large = await this.#replicate({ hash, bytes }, signal);
     return { body: await this.#firstLineOf(hash), large };

@@ -1,6 +1,5 @@
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
-import { canAt } from '../../core/levels/feature-levels.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AttributeProbe } from '../../ports/attribute-probe.ts';
@@ -47,15 +46,14 @@ export class AttributePublisher {
    */
   async publish(): Promise<void> {
     const { replica, sessionManager, survey, tags, wakeable, logger } = this.#options;
-    const { level } = replica.state().levels;
-    if (this.#isPublishing || !canAt(level).machineAttributes) return;
+    if (this.#isPublishing || replica.state().levels.isBelowBase) return;
     this.#isPublishing = true;
     try {
       const { vram = [], ...surveyed } = await survey();
       const wake = wakeable();
       const facts = {
         ...surveyed,
-        ...(canAt(level).gpus && vram.length > 0 && { vram }),
+        ...(vram.length > 0 && { vram }),
         tags: tags(),
         ...(wake === null ? {} : { wake }),
       };

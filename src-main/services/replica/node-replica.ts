@@ -9,6 +9,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ReadIndex } from '../../runtime/read-index.ts';
 import { refusal, type RequestTracker } from '../../runtime/request-tracker.ts';
+import { LevelWaiter } from './level-waiter.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from './replica.ts';
 
 export interface NodeReplicaOptions {
@@ -22,6 +23,7 @@ export interface NodeReplicaOptions {
   readonly refusal: () => Failure | null;
   /** This machine's role in the swarm; null if it is no longer a member. */
   readonly role: () => Role | null;
+  readonly members: () => ReadonlySet<NodeId>;
 }
 
 /** Implements `Replica` for the services on top of the node's state machine, its requests and its read index. */
@@ -29,10 +31,13 @@ export class NodeReplica implements Replica {
   readonly self: NodeId;
   readonly #options: NodeReplicaOptions;
   readonly #listeners = new Set<(event: NodeEvent) => void>();
+  readonly #levelWaiter: LevelWaiter;
 
   constructor(options: NodeReplicaOptions) {
     this.self = options.self;
     this.#options = options;
+    const levels = () => ({ state: this.state(), members: options.members() });
+    this.#levelWaiter = new LevelWaiter({ replica: this, levels, clock: options.clock });
   }
 
   state(): ReturnType<Replica['state']> {
@@ -75,7 +80,12 @@ export class NodeReplica implements Replica {
     const failure =
       (role === null ? null : checkPermission(role, permissionFor(command))) ??
       (isEssential(command) ? null : this.#options.refusal());
-    return failure === null ? this.#options.requests.propose(command, options) : Promise.resolve(refusal(failure));
+    if (failure !== null) return Promise.resolve(refusal(failure));
+    const { requests } = this.#options;
+    if (this.#levelWaiter.isReached(command)) return requests.propose(command, options);
+    return this.#levelWaiter
+      .wait(command, options ?? {})
+      .then((tooEarly) => (tooEarly === null ? requests.propose(command, options) : { ok: false, failure: tooEarly }));
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {

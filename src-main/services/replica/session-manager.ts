@@ -9,6 +9,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
 import type { Boot } from '../common/node-record.ts';
+import { mayChangeLevel } from './level-waiter.ts';
 import { noTimeoutMs, type Replica } from './replica.ts';
 import { version } from '../common/version.ts';
 
@@ -268,6 +269,8 @@ export class SessionManager {
 
   #onEvent(event: NodeEvent): void {
     if (this.#session === null) return;
+    // What a machine may offer depends on the level.
+    if (mayChangeLevel(event)) this.#correctCapacity(this.#session);
     if (event.type === 'applied') {
       const type = event.request?.command.type;
       if (type === 'sessions-renewed') this.#batchRenewedAt = this.#options.clock.now();

@@ -6,7 +6,6 @@ import type { Role } from '../../../shared/domain/member.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
 import { isSameText, joined, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { canAt } from '../../core/levels/feature-levels.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { RequestOf, ResponseOf } from '../../formats/request-type.ts';
 import { requests } from '../../formats/requests.ts';
@@ -22,13 +21,7 @@ import { expireSoon } from '../common/retention-periods.ts';
 import type { FileSelection } from '../files/inputs/file-selection.ts';
 import { referenceEntries } from '../files/inputs/source-files.ts';
 import { storeEntries, waitForEntriesToSettle } from '../files/manifests/store-entries.ts';
-import {
-  measureSentFiles,
-  readSentFileList,
-  sentFilesMax,
-  storeSentFileList,
-  summarizeSentNames,
-} from './file-list.ts';
+import { measureSentFiles, readSentFileList, storeSentFileList, summarizeSentNames } from './file-list.ts';
 import { serveInPlace } from './in-place-files.ts';
 import { ProgressMeter } from './progress-meter.ts';
 import { isTransferExpired, type TransferStore } from './transfer-store.ts';
@@ -51,8 +44,6 @@ export interface TransferOutboxOptions {
   readonly roleOf: (node: NodeId) => Role | null;
   readonly nameOf: (node: NodeId) => string;
   readonly isConnected: (node: NodeId) => boolean;
-  /** The swarm's feature level. */
-  readonly level: () => number;
   /** Whether the disk has space for `bytes`. */
   readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
@@ -166,18 +157,12 @@ export class TransferOutbox {
     id: number,
     { selection, spare }: TransferPayload & { readonly type: 'files' },
   ): Promise<void> {
-    const { transfers, store, level, hasSpaceFor } = this.#options;
+    const { transfers, store, hasSpaceFor } = this.#options;
     const hold = store.hold();
     const reading = this.#newAbortController(id);
     const meter = new ProgressMeter(this.#options, id);
     try {
-      const options = {
-        hold,
-        signal: reading.signal,
-        level: level(),
-        filesMax: sentFilesMax,
-        mayMove: spare !== undefined,
-      };
+      const options = { hold, signal: reading.signal, mayMove: spare !== undefined };
       const progress = (bytes: number): void => meter.add(bytes);
       const unfinished = new Set<string>();
       const onUnstableFile = (path: string): void => void unfinished.add(path);
@@ -190,7 +175,7 @@ export class TransferOutbox {
             settled.filter((entry) => entry.type === 'file'),
             hold,
           );
-      const isCopied = !canAt(options.level).trees || (await hasSpaceFor(bytes));
+      const isCopied = await hasSpaceFor(bytes);
       const inPlace = isCopied ? null : await referenceEntries(settled, store, { ...options, progress });
       const entries =
         inPlace?.entries ?? (await storeEntries(settled, store, { ...options, progress, onUnstableFile }));

@@ -7,14 +7,9 @@ import {
   type OwnerConsent,
 } from '../../../shared/domain/accept-limits.ts';
 import type { AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
-import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import type { Text } from '../../../shared/language/message.ts';
-import { msg } from '../../../shared/language/msg.ts';
-import { levelOf } from '../../core/levels/feature-levels.ts';
-import { checkFeatureLevel } from '../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { levelViewOf } from '../common/feature-level-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { Replica } from '../replica/replica.ts';
 
@@ -39,21 +34,13 @@ export interface AcceptTermsDependencies {
 export function applyAcceptLimitsChange(
   before: AcceptLimits,
   { only, saved, asks, answers, cores, memoryBytes }: AcceptLimitsChange,
-  peer: AcceptTermsDependencies | null,
 ): AcceptLimits | null {
   if ([only, saved, asks, answers, cores, memoryBytes].every((value) => value === undefined)) return null;
-  const checkLevel = (what: Text, level: number): void => {
-    const tooEarly = peer === null ? null : checkFeatureLevel(what, level, levelViewOf(peer));
-    if (tooEarly !== null) throw new FailureError(tooEarly);
-  };
-  if (asks === true && !before.asks) checkLevel(msg('feature.askingOwner'), levelOf.acceptLimits);
-  if (saved !== undefined && saved.length > 0) checkLevel(msg('feature.allowedSavedJobs'), levelOf.acceptLimits);
   const commands = saved ?? before.saved ?? [];
   const isRetained = ({ about, value }: OwnerConsent): boolean =>
     about === 'job' || answers === undefined || answers.some((kept) => kept.about === about && kept.value === value);
   return {
     only: only === undefined ? before.only : normalizeAllowList(only),
-    // Omit an empty list, because machines on older versions do not know the field.
     saved: commands.length === 0 ? undefined : commands,
     asks: asks ?? before.asks,
     answers: before.answers.filter(isRetained),

@@ -3,7 +3,7 @@ import { hasLimits, type AcceptLimits } from '../../../shared/domain/accept-limi
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import { runsTasks, type Role } from '../../../shared/domain/member.ts';
 import type { WakeOnLanInfo, WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
-import { supportedLevel, canAt } from '../../core/levels/feature-levels.ts';
+import { supportedLevel } from '../../core/levels/feature-levels.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
 import type { MachineReport } from '../../formats/machine-report.ts';
 import type { DiskMonitor } from '../disk/disk-monitor.ts';
@@ -17,24 +17,19 @@ export interface CapacitySources {
   readonly disk: Pick<DiskMonitor, 'state'>;
 }
 
-/** This machine's role in the swarm, the feature level and the current time. */
+/** This machine's role in the swarm, and the current time. */
 export interface CapacityContext {
   readonly role: Role | undefined;
-  /** The swarm's feature level. */
-  readonly level: number;
   readonly at: WallTime;
 }
 
-/**
- * Returns the capacity that the owner offers, as far as the machine's role allows. If the owner requires approval but
- * the swarm's feature level does not support that, accepts nobody, so that no assignment has to be refused.
- */
+/** Returns the capacity that the owner offers, as far as the machine's role allows. */
 export function advertisedCapacity(
   { policy, sharing, disk }: CapacitySources,
-  { role, level, at }: CapacityContext,
+  { role, at }: CapacityContext,
 ): Capacity {
   const { slots, accepts, limits } = effectivePolicy(policy.current, at);
-  const isOpen = runsTasks(role) && sharing.rest === null && (canAt(level).acceptLimits || !limits.asks);
+  const isOpen = runsTasks(role) && sharing.rest === null;
   return {
     // A full disk has no space for other members' files.
     slots: disk.state === 'ready' && slots > 0 ? slots + sharing.slotsHeld : 0,
@@ -42,7 +37,7 @@ export function advertisedCapacity(
     arch: arch(),
     memoryBytes: totalmem(),
     accepts: isOpen ? accepts : { from: 'nobody' },
-    ...advertisedLimits(limits, level),
+    ...advertisedLimits(limits),
   };
 }
 
@@ -71,16 +66,17 @@ export function ownReport(
  */
 export function advertisedWakeInfo(
   { policy }: Pick<CapacitySources, 'policy'>,
-  { role, level, at }: CapacityContext,
+  { role, at }: CapacityContext,
   cards: readonly WakeOnLanInterface[],
 ): WakeOnLanInfo | null {
   const { wakes, accepts, slots, limits, when } = effectivePolicy(policy.current, at);
   const members = accepts.from === 'listed' ? accepts.members : [];
   const isForSome = accepts.from === 'everyone' || members.length > 0;
   if (!wakes || !runsTasks(role) || !isForSome || cards.length === 0) return null;
-  return { cards, slots, members, ...advertisedLimits(limits, level), hours: when.hours };
+  return { cards, slots, members, ...advertisedLimits(limits), hours: when.hours };
 }
 
-/** This machine enforces its limits even while the swarm's feature level cannot express them. */
-const advertisedLimits = (limits: AcceptLimits, level: number): Pick<Capacity, 'limits'> =>
-  canAt(level).acceptLimits && hasLimits(limits) ? { limits } : {};
+const advertisedLimits = (limits: AcceptLimits): Pick<Capacity, 'limits'> => (hasLimits(limits) ? { limits } : {});
+
+/** What a machine offers in a log that is below the base level: this version runs no task by such a log's rules. */
+export const withoutSlots = ({ limits: _limits, ...capacity }: Capacity): Capacity => ({ ...capacity, slots: 0 });

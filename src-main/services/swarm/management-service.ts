@@ -90,19 +90,14 @@ function requireAdmin({ self, membership }: ManagementDependencies): void {
 }
 
 async function manage(
-  { self, replica, rpc }: ManagementDependencies,
+  { self, rpc }: ManagementDependencies,
   { id, name }: Member,
   request: RequestOf<typeof requests.manage>,
   signal: AbortSignal,
 ): Promise<unknown> {
   if (id === self) throw failureError('bad-input', msg('swarm.isThisMachine', { name }));
   const response = await rpc.ask(requests.manage, id, request, signal).catch(fallbackOnFailure(null));
-  if (response === null) {
-    const isOld = replica.state().levels.canOn(id)?.management === false;
-    throw isOld
-      ? failureError('unsupported-version', msg('swarm.tooOldToManage', { name }))
-      : failureError('peer-unreachable', msg('swarm.didNotAnswer', { name }));
-  }
+  if (response === null) throw failureError('peer-unreachable', msg('swarm.didNotAnswer', { name }));
   if ('failure' in response) throw new FailureError(response.failure);
   return withTextsOf(request.procedure, response.output);
 }

@@ -9,7 +9,6 @@ import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount, type Job } from '../../core/tasks/job.ts';
 import type { MachineReport } from '../../formats/machine-report.ts';
-import { noMajorityMessage } from '../common/feature-level-view.ts';
 import { machineStatus } from '../common/machine-status.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CoordinationHistory } from '../consensus/coordination-history.ts';
@@ -22,7 +21,7 @@ import { divergenceReason, divergenceText, isRecentDivergence } from '../consens
 import { machineFacts, swarmFacts } from '../jobs/views/machine-facts.ts';
 import { countUnfinished } from '../jobs/views/job-status.ts';
 import { phasesOfJob } from '../jobs/views/task-phases.ts';
-import { allWaitersOf } from '../locks/locks-view.ts';
+import { waitersOf } from '../locks/locks-view.ts';
 import { nodeRef, listedJobs } from '../common/name-resolution.ts';
 import { formatUnavailability } from '../common/unavailability.ts';
 import { describeLostVotes, recoveriesView } from '../recovery/recovery-view.ts';
@@ -224,8 +223,8 @@ function swarmHealth(
     });
     return {
       state: 'no-quorum',
-      routine: peer.replica.state().levels.can.resilientJobs && pendingRecoveryText(peer) === '',
-      message: phrase`${lost} ${missing} ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
+      routine: pendingRecoveryText(peer) === '',
+      message: phrase`${lost} ${missing} ${msg('node.onlyJobsContinue')}${pendingRecoveryText(peer)}`,
     };
   }
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
@@ -354,7 +353,7 @@ function countLocks(peer: OverviewDependencies): Unrendered<Overview>['locks'] {
   const locks = peer.replica.state().locks.list();
   return {
     held: locks.filter((lock) => lock.holders.length > 0).length,
-    waiting: locks.reduce((sum, lock) => sum + allWaitersOf(peer.replica.state(), lock).length, 0),
+    waiting: locks.reduce((sum, lock) => sum + waitersOf(lock).length, 0),
   };
 }
 

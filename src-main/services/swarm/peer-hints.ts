@@ -2,7 +2,6 @@ import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import type { Absence } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
-import { levelOf } from '../../core/levels/feature-levels.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { SwarmState } from '../../core/state-machine/state.ts';
@@ -180,9 +179,7 @@ export class HintExchange implements PeerHints {
 
   /** An upper bound of a machine's feature level. One that is too old for the swarm cannot write its version to the log. */
   supportsAtMost(node: NodeId): number {
-    const load = this.#loads.get(node);
-    const lacksMemory = load !== undefined && load.memoryPercent === undefined;
-    return this.reportOf(node)?.supports ?? (lacksMemory ? levelOf.memoryEstimates - 1 : Infinity);
+    return this.reportOf(node)?.supports ?? Infinity;
   }
 
   markSeen(node: NodeId): void {

@@ -214,7 +214,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     if (when !== undefined) await sharing.check(when);
     const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
     const saved = limited.only === undefined && anew === undefined ? undefined : await commandsFor(limited.only, anew);
-    const limits = applyAcceptLimitsChange(policy.current.limits, { ...limited, saved }, holder.current);
+    const limits = applyAcceptLimitsChange(policy.current.limits, { ...limited, saved });
     return {
       ...(accepted === undefined ? {} : { accepts: accepted }),
       ...(limits === null ? {} : { limits }),

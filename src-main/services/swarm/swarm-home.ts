@@ -29,7 +29,7 @@ export function swarmHome(root: string, names: ReadonlyMap<string, string> = new
     submissions: folder('submissions'),
     sending: folder('sending'),
     mail: folder('mail'),
-    legacyJobLog: folder('book'),
+    balancedJobLog: folder('book'),
     jobLogs: folder('shared-books'),
     workspaces: folder('workspaces'),
     hooks: folder('hooks'),

@@ -1,8 +1,9 @@
 import type { VersionSkew } from '../../../shared/contract/peers.ts';
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import { sentences, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { supportedLevel } from '../../core/levels/feature-levels.ts';
+import { baseLevel, supportedLevel } from '../../core/levels/feature-levels.ts';
 import { membersBelow } from '../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/feature-level-view.ts';
@@ -25,13 +26,22 @@ export function versionsView(peer: {
   readonly membership: MembershipSet;
   readonly replica: Replica;
 }): Unrendered<VersionSkew> | null {
-  const { level } = peer.replica.state().levels;
+  const { levels } = peer.replica.state();
+  const { level } = levels;
   if (level >= supportedLevel || peer.replica.status().config === null) return null;
   const outdatedMembers = membersBelow(supportedLevel, levelViewOf(peer));
-  const waitsFor = outdatedMembers.map((node) => nodeRef(peer.membership, node).name);
+  const namesOf = (nodes: readonly NodeId[]): string[] => nodes.map((node) => nodeRef(peer.membership, node).name);
+  const waitsFor = namesOf(outdatedMembers);
+  const tooOld = outdatedMembers.filter((node) => (levels.versionOf(node)?.supports ?? baseLevel) < baseLevel);
   const words =
     waitsFor.length === 0
       ? msg('swarm.aboutToUpgrade')
-      : msg('swarm.upgradeBlocked', { machines: waitsFor.join(', ') });
+      : sentences(
+          tooOld.length === 0 ? '' : msg('swarm.olderThanBase', { machines: namesOf(tooOld).join(', ') }),
+          levels.isBelowBase && tooOld.length > 0
+            ? msg('swarm.baseBlocked')
+            : msg('swarm.upgradeBlocked', { machines: waitsFor.join(', ') }),
+          msg('feature.updateOrRemove'),
+        );
   return { level, supports: supportedLevel, waitsFor, words };
 }

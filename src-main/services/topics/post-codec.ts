@@ -39,7 +39,7 @@ export function checkBodySize(body: string): number {
   throw failureError('limit-reached', message, hint);
 }
 
-/** One post, or from feature level 34 on several with consecutive numbers. */
+/** One post, or several with consecutive numbers. */
 type Unsigned = Omit<TopicPost, 'signature' | 'body'> & { readonly body: string | readonly string[] };
 
 const signedBytes = (swarm: SwarmId, topic: string, { source, number, at, after, body }: Unsigned): Uint8Array =>

@@ -86,10 +86,9 @@ export class PostPublisher {
 
   /** Returns the open batch if a post of this size can join it, and otherwise opens a new one. */
   #batchFor(topic: string, order: BroadcastOrder, bytes: number): Batch {
-    const postsMax = this.#options.replica.state().levels.can.batchedPosts ? postsPerMessageMax : 1;
     const open = this.#openBatch;
     if (open?.topic === topic && open.order === order) {
-      const hasRoom = open.bodies.length < postsMax && open.bytes + bytes <= bodyBytesMax;
+      const hasRoom = open.bodies.length < postsPerMessageMax && open.bytes + bytes <= bodyBytesMax;
       if (hasRoom) return open;
     }
 

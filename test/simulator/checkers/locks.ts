@@ -3,7 +3,7 @@ import type { NodeMessage } from '../../../src-main/core/node/messages.ts';
 import { compareBallots, type Ballot } from '../../../src-main/core/paxos/ballot.ts';
 import type { StateEvent } from '../../../src-main/core/state-machine/events.ts';
 import type { AgreedEntry, ReportViolation, Checker, NodeRun } from './checker.ts';
-import { unloggedRenewalsLevel } from '../older-version.ts';
+import { level39 } from '../../released-levels.ts';
 import { mixedLockPrefix } from './histories.ts';
 
 interface Tenure {
@@ -78,7 +78,7 @@ export class LockChecker implements Checker {
     return () => {
       const lease = this.#everLeased.get(session);
       const logged = lease?.renewal ?? 0;
-      if (lease === undefined || (logged < renewal && machine.state.levels.level < unloggedRenewalsLevel))
+      if (lease === undefined || (logged < renewal && machine.state.levels.level < level39))
         return this.#fail(
           'acknowledged is durable',
           `${session} was told of renewal ${renewal}; the log has ${logged}`,

@@ -4,9 +4,6 @@ import { english } from '../../../shared/language/message.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
-/** The feature level from which log entries identify their sender. */
-const rolesLevel = 32;
-
 const nonObserverCommands: ReadonlySet<Command['type']> = new Set([
   ...([
     'job-submitted',
@@ -40,17 +37,11 @@ function isForbiddenToObservers(command: Command): boolean {
 export class PermissionChecker implements Checker {
   readonly name = 'rights';
   readonly #fail: ReportViolation;
-  readonly #isEnforced: boolean;
   /** Returns null for a machine that was ever removed: its last requests may arrive when it has no role at all. */
   readonly #roleOf: (node: NodeId) => Role | null;
 
-  /**
-   * Refusals are required only if the swarm was founded at `rolesLevel` or above, because entries proposed just before
-   * a level increase do not identify their sender.
-   */
-  constructor(fail: ReportViolation, foundedLevel: number, roleOf: (node: NodeId) => Role | null) {
+  constructor(fail: ReportViolation, roleOf: (node: NodeId) => Role | null) {
     this.#fail = fail;
-    this.#isEnforced = foundedLevel >= rolesLevel;
     this.#roleOf = roleOf;
   }
 
@@ -60,7 +51,7 @@ export class PermissionChecker implements Checker {
     const role = this.#roleOf(nodeId(client.slice(0, client.indexOf('#'))));
     if (role === null) return;
     if (role === 'observer' && isForbiddenToObservers(command)) {
-      if (this.#isEnforced && result.type !== 'refused')
+      if (result.type !== 'refused')
         this.#fail('rights', `slot ${slot}: ${command.type} of ${client} takes effect, which may only look on`);
     } else if (result.type === 'refused' && result.failure.code === 'not-authorised') {
       this.#fail('rights', `slot ${slot}: ${command.type} of ${client} is refused: ${english(result.failure.message)}`);

@@ -6,7 +6,6 @@ import type { Random } from '../../../src-main/core/machine/random.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { traitsOf } from '../../../src-main/core/tasks/job-kinds.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
-import { isLegacyLog } from '../../../src-main/services/jobs/log/legacy-jobs.ts';
 import { jobDigest } from '../../../src-main/services/jobs/log/job-digests.ts';
 import type { JobStore, StoreEvent } from '../../../src-main/services/jobs/log/job-store.ts';
 import { settled } from '../../unit/services/fakes.ts';
@@ -167,7 +166,7 @@ export class JobWorld {
     const { job, index } = run.key;
     run.end = 'killed';
     const isOver = finalTaskStates.has(machine.task(job, index)?.state ?? 'waiting');
-    if (!isOver && !traitsOf(run.spec).isExclusive && !isLegacyLog(this.consensus))
+    if (!isOver && !traitsOf(run.spec).isExclusive)
       this.violate(`${job}.${index} was killed on ${run.node}, but has not ended`);
   }
 

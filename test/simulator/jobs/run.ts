@@ -62,9 +62,9 @@ export async function simulateJobs(
   for (let count = 0; count < 6; count++)
     queue.at(between(random, 1_000, faultPhaseMs / 2), () => {
       const machine = pick(random, machines);
-      const isStrict = way === 'balanced' && count < 2 && level === supportedLevel;
+      const isStrict = way === 'balanced' && count < 2;
       const limits = !isStrict
-        ? { retries: 5, ...(count === 5 && level === supportedLevel && { race: true }) }
+        ? { retries: 5, ...(count === 5 && { race: true }) }
         : count === 0
           ? { once: true }
           : { atOnce: 2 };
@@ -78,18 +78,13 @@ export async function simulateJobs(
     for (const machine of machines) {
       idleSeconds.set(machine, isIdle(machine) ? (idleSeconds.get(machine) ?? 0) + 1 : 0);
       // Allow twice the limit, because a second fault may come on top of the first.
-      if (idleSeconds.get(machine) === 2 * idleSecondsMax && level === supportedLevel)
-        world.violate(`${machine.node} idles while a task waits`);
+      if (idleSeconds.get(machine) === 2 * idleSecondsMax) world.violate(`${machine.node} idles while a task waits`);
     }
   }
   if (!world.isSettled) world.violate('the machines do not agree that all jobs have ended');
   const jobs = accepted.map((id) => machines[0]?.job(id));
   for (const [at, job] of jobs.entries())
-    if (
-      job?.state !== 'succeeded' &&
-      !(job?.spec.once === true && rates.crashMs !== undefined) &&
-      level === supportedLevel
-    )
+    if (job?.state !== 'succeeded' && !(job?.spec.once === true && rates.crashMs !== undefined))
       world.violate(`job ${accepted[at]} is ${job?.state ?? 'gone'}`);
   const seconds = (runs: readonly TaskExecution[]): number => runs.reduce((sum, run) => sum + run.seconds, 0);
   const unraced = world.runs.filter(({ spec }) => spec.race !== true);

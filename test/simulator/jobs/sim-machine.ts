@@ -10,7 +10,6 @@ import { pause } from '../../../src-main/services/common/backoff.ts';
 import { PeerRpc } from '../../../src-main/services/common/peer-rpc.ts';
 import { MemoryReports } from '../../../src-main/services/jobs/assign/memory-reports.ts';
 import { JobManager } from '../../../src-main/services/jobs/assign/job-manager.ts';
-import { isLegacyLog } from '../../../src-main/services/jobs/log/legacy-jobs.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
 import type { JobLogFolder } from '../../../src-main/services/jobs/log/job-log-storage.ts';
 import { MemoryGovernor, type AttemptMemory } from '../../../src-main/services/jobs/run/resources/memory-governor.ts';
@@ -86,7 +85,6 @@ export class SimMachine {
     const stores = new JobStores(logger);
     const consensus = world.consensusFor(self);
     stores.add(consensus);
-    const legacy = nodeId('legacy');
     const folderOf = (owner: NodeId): JobLogFolder => ({
       open: () => this.#open(owner, isAlive),
       setAside: async () => void this.disks.delete(owner),
@@ -122,10 +120,10 @@ export class SimMachine {
       hasMajority: () => consensus.writer !== null,
       refusal: () => null,
       folders: {
-        owners: async () => [...this.disks.keys()].filter((owner) => owner !== legacy),
+        owners: async () => [...this.disks.keys()],
         of: folderOf,
-        legacy: folderOf(legacy),
-        hasLegacy: async () => this.disks.has(legacy),
+        balancedLog: folderOf(nodeId('unused')),
+        hasBalancedLog: async () => false,
       },
     });
     this.jobs = jobs;
@@ -258,7 +256,7 @@ export class SimMachine {
 
   #copyInputs(store: JobStore): void {
     const { session, state } = store;
-    if (!this.copiesInputs || session === null || isLegacyLog(state)) return;
+    if (!this.copiesInputs || session === null) return;
     for (const { id, endedAt, copies, taskCount, submitter } of state.tasks.jobs())
       if (endedAt === null && submitter !== this.node && !copies.has(this.node))
         void store.propose({ type: 'inputs-copied', session, job: id, tasks: taskCount, bytesLeft: 0, error: '' });

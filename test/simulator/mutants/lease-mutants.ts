@@ -46,8 +46,8 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'extended-before-level',
     fault: 'renewals stay out of the log while older versions wait for their entries',
     file: 'src-main/core/node/lease-extender.ts',
-    original: 'levels.can.unloggedRenewals',
-    mutated: 'levels.can.packages',
+    original: '!this.#options.state().levels.isBelowBase',
+    mutated: 'true',
     seedsMax: 100,
   },
 ];

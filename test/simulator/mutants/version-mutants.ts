@@ -6,9 +6,8 @@ export const versionMutants: readonly Mutant[] = [
     name: 'level-raised-by-majority',
     fault: 'the level rises once most members support it',
     file: 'src-main/core/node/level-gate.ts',
-    original: '  const level = Math.min(supports, ...supported);',
-    mutated:
-      '  const level = Math.min(supports, supported.sort((left, right) => right - left)[Math.floor(supported.length / 2)] ?? 0);',
+    original: '[...view.members].map((node) => levelSupportedBy(node, view))',
+    mutated: '[...view.members].map((node) => levelSupportedBy(node, view)).sort().slice(view.members.size >> 1)',
     seedsMax: 50,
   },
   {

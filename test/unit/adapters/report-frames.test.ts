@@ -6,7 +6,6 @@ import { Deframer } from '../../../src-main/wire/length-prefix.ts';
 import { FrameLink } from '../../../src-main/adapters/libp2p/frame-link.ts';
 import { frameBatchBytes, gossipBytesMax } from '../../../src-main/adapters/libp2p/limits.ts';
 import { isReportFrame, ReportFrames } from '../../../src-main/adapters/libp2p/report-frames.ts';
-import { reportBroadcast } from '../../../src-main/services/common/report-broadcast.ts';
 import { encodeFrames } from '../../../src-main/wire/frame.ts';
 
 const member = nodeId('member');
@@ -59,20 +58,4 @@ it('sends a slow peer only the latest report of each topic, after all other fram
   stream.dispatchEvent(new Event('drain'));
   await nextTurn();
   expect(written).toEqual(['vote 1', 'vote 2', 'vote 3', 'tasks 3', 'files 3']);
-});
-
-it('publishes as gossip below level 38 and as frames from then on, and listens to both', () => {
-  const channel = () => ({ publish: vi.fn(), subscribe: vi.fn() });
-  const gossip = channel();
-  const frames = channel();
-  const handler = vi.fn();
-  let level = 37;
-  const reports = reportBroadcast(gossip, frames, () => level);
-  reports.subscribe('news', handler);
-  reports.publish('news', Uint8Array.of(level));
-  level = 38;
-  reports.publish('news', Uint8Array.of(level));
-  expect(gossip.publish.mock.calls).toEqual([['news', Uint8Array.of(37)]]);
-  expect(frames.publish.mock.calls).toEqual([['news', Uint8Array.of(38)]]);
-  for (const { subscribe } of [gossip, frames]) expect(subscribe).toHaveBeenCalledWith('news', handler);
 });

@@ -9,7 +9,6 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
 import { rulesWithoutGit } from '../../../src-main/services/files/inputs/git-rules.ts';
 import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
@@ -121,7 +120,7 @@ describe('files that a command names', () => {
     await write(['1.dat', 'f.c']);
     const store = unwrapResult(await openContentStore(join(root, 'store')));
     const inputsOf = async (change: Change) => {
-      const options = { hold: store.hold(), level: supportedLevel, submitter: nodeId('n1') };
+      const options = { hold: store.hold(), submitter: nodeId('n1') };
       const hash = await storePlan(
         await plan(change),
         { store, manifests: new ManifestStore(store), clock: systemClock },

@@ -4,10 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
-import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { waitForWriters, readWhenSettled } from '../../../src-main/os/wait-for-writers.ts';
 import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
-import { waitForEntriesToSettle, storeEntries } from '../../../src-main/services/files/manifests/store-entries.ts';
+import { waitForEntriesToSettle } from '../../../src-main/services/files/manifests/store-entries.ts';
 import { testFileStats } from '../services/fakes.ts';
 
 describe('a file that is still being written', () => {
@@ -71,14 +70,5 @@ describe('a file that is still being written', () => {
     const unfinished = vi.fn();
     await readWhenSettled(path, () => writeFile(path, 'other'), unfinished);
     expect(unfinished).toHaveBeenCalledOnce();
-  });
-
-  it('is reported in a swarm that stores plain files only', async () => {
-    const store = unwrapResult(await openContentStore(join(cwd, 'store')));
-    const entries = await selected();
-    appendFileSync(path, '!');
-    const onUnstableFile = vi.fn();
-    await storeEntries(entries, store, { hold: store.hold(), level: 1, filesMax: 1, onUnstableFile });
-    expect(onUnstableFile).toHaveBeenCalledWith(path);
   });
 });

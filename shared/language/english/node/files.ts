@@ -60,7 +60,6 @@ export const files = {
   'files.noProvider': 'No reachable member has the files of the task.',
   'files.fetchCancelled': 'Fetching files was cancelled.',
   'files.fetchFailed': 'Fetching files failed: {error}',
-  'files.peerLacksFile': 'The other machine does not have file {hash}.',
   'files.bytesOfTotal': '{bytes} of {total}',
   'files.transferProgress': '{progress}, {rate}/s, {left} left',
   'files.noSpaceToWrite': 'There is not enough disk space to write {path}.',

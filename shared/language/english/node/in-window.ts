@@ -110,7 +110,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.retryFailed': 'Retry what failed in job {id}.',
   'submit.waitForResults': 'Wait for the results of job {id}.',
   'submit.runAgain': 'Run job {id} again.',
-  'submit.waitForJobFirst': 'Wait for it first.',
   'submit.retryOrFollowEnded': 'Retry job {id}, or follow it however it ended: {id}:ended',
   'submit.duplicateFollower': 'Job {id} already waits to run the same command. To run it only once, cancel that job.',
   'submit.showJob': 'Open job {job} to see what it did.',

@@ -22,7 +22,6 @@ export const messaging = {
   'messaging.connectToServices': 'connect to services',
   'messaging.observersMayNotPutRecords': 'Observers can read records but cannot publish them.',
   'messaging.tooManyRecords': 'This machine has {max} records in the table.',
-  'messaging.moreRecords': 'Publishing more than {max} records',
   'messaging.recordsTooLarge':
     'The names and values of this machine’s records would have {bytes} bytes; the limit is {max}.',
   'messaging.removeRecord': 'Remove one: skein dht rm NAME',

@@ -7,7 +7,6 @@ export const node = {
   'node.andMore': 'and {count} more',
   'node.askForOtherRole': 'Ask an admin for another role.',
   'node.onlyJobsContinue': 'Jobs continue on the machines that are online; locks, queues and values wait.',
-  'node.everythingWaits': 'New tasks, locks, queues and values wait.',
   'node.privateJob': 'Job {id} is private to {name} and the machines that run it.',
   'node.readOnSubmitter': 'Read it on {name}.',
   'node.tooManyViews': '{max} live views are open on this machine.',

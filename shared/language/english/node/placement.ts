@@ -123,7 +123,6 @@ export const placement = {
   'placement.prefetched': 'next on this machine, which fetches its files ahead',
   'placement.races': 'races the attempt on {machine}',
   'placement.raceOff': '--race is off because of {option}: slow tasks are not repeated.',
-  'placement.raceNeedsUpdate': '--race is off until every machine has been updated: slow tasks are not repeated.',
   'placement.limitedByOwnWifi': 'Your Wi-Fi, at {rate} MB/s, limits this job.',
   'placement.limitedByLink': 'The network connection of {machine}, at {rate} MB/s, limits this job.',
   'placement.limitedByPath': 'The network between {from} and {to}, at {rate} MB/s, limits this job.',

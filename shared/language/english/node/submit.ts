@@ -17,7 +17,6 @@ export const submit = {
     'The first row ({row}) was taken as the header and has no task. If it is data, add --no-header.',
   'submit.outputConflict': '--output and --no-output cannot be used together.',
   'submit.omitOne': 'Leave out one of them.',
-  'submit.createdFilesNeedUpdate': 'Until Skein is updated on every machine, only files named with --output come back.',
   'submit.onlyEarlierResults': 'Only results of earlier runs match: {names}.',
   'submit.giveFullName': 'To work on one of them, give its full name.',
   'submit.earlierResultsSkipped': 'Not used as input, because it is left from an earlier run: {names}.',
@@ -65,8 +64,6 @@ export const submit = {
   'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}. To send them: {flags}',
   'submit.sendingSecrets': 'Sending files that look like secrets: {secrets}. To leave them out: {remedy}',
   'submit.sendingIgnoredFolders': 'Sending folders that are usually ignored: {folders}. To leave them out: {remedy}',
-  'submit.cannotFollowBalancedJob': 'Job {job} is not assigned by the coordinator, so no other job can follow it.',
-  'submit.waitForJobFirst': 'Wait for it first: skein wait',
   'submit.alreadyFinished': 'Job {id} has already finished: {state}.',
   'submit.retryOrFollowEnded':
     'Run it again with “skein retry {id}”, or follow it however it ended: --after {id}:ended',
@@ -200,8 +197,6 @@ export const submit = {
   'submit.ignoredNotSent': 'Not sent, because it is ignored: {names}.',
   'submit.changedNotSent':
     'Different here from what came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
-  'submit.olderWorkersKeep':
-    'An older Skein on {machines} cannot drop its own version of what you have changed or deleted, and may still use it: {names}. Update Skein there.',
   'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}. If the command needs them, add {flags}',
   'submit.databaseOpen':
     'This database is open in another program, or that has crashed, so the tasks may not see its latest changes: {names}. Open and close it first.',

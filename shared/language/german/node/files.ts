@@ -68,7 +68,6 @@ export const files: Record<keyof typeof english, string> = {
   'files.noProvider': 'Kein erreichbares Mitglied hat die Dateien der Aufgabe.',
   'files.fetchCancelled': 'Das Holen der Dateien wurde abgebrochen.',
   'files.fetchFailed': 'Das Holen der Dateien ist gescheitert: <t>{error}</t>',
-  'files.peerLacksFile': 'Der gefragte Rechner hat den Inhalt {hash} nicht.',
   'files.bytesOfTotal': '<t>{bytes}</t> von <t>{total}</t>',
   'files.transferProgress': '<t>{progress}</t>, {rate}/s, noch {left}',
   'files.noSpaceToWrite': 'Es ist kein Platz mehr, um {path} zu schreiben.',

@@ -25,7 +25,6 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.connectToServices': 'sich mit Diensten verbinden',
   'messaging.observersMayNotPutRecords': 'Beobachter dürfen die Einträge anderer lesen, aber keine veröffentlichen.',
   'messaging.tooManyRecords': 'Dieser Rechner hat {max} Einträge in der Tabelle.',
-  'messaging.moreRecords': 'Das Veröffentlichen von mehr als {max} Einträgen',
   'messaging.recordsTooLarge':
     'Die Namen und Werte der Einträge dieses Rechners hätten {bytes} Bytes; die Grenze ist {max}.',
   'messaging.removeRecord': 'Entferne zuerst einen davon.',

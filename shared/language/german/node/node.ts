@@ -9,7 +9,6 @@ export const node: Record<keyof typeof english, string> = {
   'node.andMore': 'und {count} weitere',
   'node.askForOtherRole': 'Bitte einen Admin um eine andere Rolle.',
   'node.onlyJobsContinue': 'Aufträge laufen weiter; Sperren, Warteschlangen und Werte warten.',
-  'node.everythingWaits': 'Neue Aufgaben, Sperren, Warteschlangen und Werte warten.',
   'node.privateJob': 'Auftrag {id} ist privat: Nur {name} und die Rechner, die ihn ausführen, sehen ihn.',
   'node.readOnSubmitter': 'Lies ihn auf {name}.',
   'node.tooManyViews': '{max} laufende Ansichten sind auf diesem Rechner offen.',

@@ -129,8 +129,6 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.prefetched': 'als Nächstes auf diesem Rechner, der die Dateien vorab holt',
   'placement.races': 'läuft um die Wette mit dem Versuch auf {machine}',
   'placement.raceOff': '--race ist wegen {option} aus: Langsame Aufgaben werden nicht wiederholt.',
-  'placement.raceNeedsUpdate':
-    '--race ist aus, bis alle Rechner aktualisiert sind: Langsame Aufgaben werden nicht wiederholt.',
   'placement.limitedByOwnWifi': 'Dein WLAN begrenzt diesen Auftrag mit {rate} MB/s.',
   'placement.limitedByLink': 'Die Netzverbindung von {machine} begrenzt diesen Auftrag mit {rate} MB/s.',
   'placement.limitedByPath': 'Das Netz zwischen {from} und {to} begrenzt diesen Auftrag mit {rate} MB/s.',

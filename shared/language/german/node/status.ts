@@ -10,8 +10,6 @@ export const status: Record<keyof typeof english, string> = {
   'status.signatureReused': 'der Auftraggeber hat ihn einmal unterschrieben, als Auftrag {id}',
   'status.jobLogDamaged': 'Ein Auftragsprotokoll ist beschädigt.',
   'status.leavingOrStopping': 'Dieser Rechner verlässt gerade seinen Schwarm oder wird beendet.',
-  'status.submitterUnreachable': 'Der Rechner, von dem dieser Auftrag stammt, ist offline.',
-  'status.retryWhenBack': 'Frag noch einmal, wenn er zurück ist.',
   'status.noSuchAttempt': 'Aufgabe {job}.{index} hat keinen Versuch {number}.',
   'status.takesNoStdin': 'Auftrag {job} nimmt hier keine Eingabe.',
   'status.stdinClosed': 'Seine Standardeingabe ist mit dem Befehl verschwunden, der sie gab.',
@@ -28,8 +26,6 @@ export const status: Record<keyof typeof english, string> = {
   'status.asleep': 'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',
   'status.timesSoFar': 'bisher {times}-mal',
   'status.wokenNotOnline': 'vor <t>{duration}</t> geweckt<t>{again}</t>: noch nicht da',
-  'status.needsUpdateToTake':
-    'wartet auf seine Aktualisierung: Seine Version von Skein nimmt Aufgaben nur vom Koordinator',
   'status.unsignedJob':
     'der Auftrag hat keine Unterschrift von {name}, weil er abgeschickt wurde, bevor jeder Rechner sie verstand',
   'status.attemptHistory': '{job}.{index} Versuch {number} auf {where}, Token {token}: <t>{end}</t>.',
@@ -57,7 +53,6 @@ export const status: Record<keyof typeof english, string> = {
   'status.othersWait': '<t>{progress}</t>; die anderen warten: <t>{waiting}</t>',
   'status.keepMachineOn': 'Lass diesen Rechner an: {why}.',
   'status.mayCloseMachine': 'Du kannst diesen Rechner jetzt zuklappen. Die Ergebnisse kommen, wenn er zurück ist.',
-  'status.notAllUpdated': 'noch sind nicht alle Rechner aktualisiert',
   'status.neededForMajority': 'dieser Auftrag braucht eine Mehrheit, und ohne ihn haben die anderen keine',
   'status.onlySubmitterAssigns': 'nur er darf die Aufgaben dieses Auftrags starten',
   'status.runsUnmovableTask': 'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',

@@ -19,8 +19,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Die erste Zeile ({row}) gilt als Kopfzeile und bekommt keine Aufgabe. Wenn sie Daten enthält, schalte „Die erste Zeile nennt die Spalten“ aus.',
   'submit.outputConflict': '--output und --no-output gehen nicht zusammen.',
   'submit.omitOne': 'Lass eins davon weg.',
-  'submit.createdFilesNeedUpdate':
-    'Bis Skein auf allen Rechnern aktualisiert ist, kommen nur Dateien zurück, die --output nennt.',
   'submit.onlyEarlierResults': 'Es passen nur Ergebnisse früherer Läufe: {names}.',
   'submit.giveFullName': 'Um eines davon zu bearbeiten, gib seinen vollen Namen an.',
   'submit.earlierResultsSkipped': 'Nicht als Eingabe verwendet, weil es von einem früheren Lauf stammt: {names}.',
@@ -78,9 +76,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Es gehen Dateien mit, die wie Geheimnisse aussehen: {secrets}. Zum Weglassen trag sie unter --exclude ein.',
   'submit.sendingIgnoredFolders':
     'Es gehen Ordner mit, die man meist ignoriert: {folders}. Zum Weglassen trag sie unter --exclude ein.',
-  'submit.cannotFollowBalancedJob':
-    'Auftrag {job} verteilt nicht der Koordinator, und kein anderer Auftrag kann ihm folgen.',
-  'submit.waitForJobFirst': 'Warte zuerst darauf.',
   'submit.alreadyFinished': 'Auftrag {id} ist schon vorbei: <t>{state}</t>.',
   'submit.retryOrFollowEnded': 'Wiederhole Auftrag {id}, oder folge ihm, wie er auch endete: {id}:ended',
   'submit.useGather':
@@ -220,8 +215,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
   'submit.ignoredNotSent': 'Nicht gesendet, weil ignoriert: {names}.',
   'submit.changedNotSent': 'Hier anders als zurückgekommen, aber ignoriert und daher nicht gesendet: {names}.',
-  'submit.olderWorkersKeep':
-    'Ein älteres Skein auf {machines} kann seine Fassung dessen, was du geändert oder gelöscht hast, nicht verwerfen und verwendet sie vielleicht noch: {names}. Aktualisiere Skein dort.',
   'submit.systemFilesNotSent': 'Die Dateien des Systems werden nicht gesendet: {names}.',
   'submit.databaseOpen':
     'Diese Datenbank ist in einem anderen Programm geöffnet, oder es ist abgestürzt; die Aufgaben sehen daher vielleicht nicht ihren letzten Stand: {names}. Öffne und schließe sie zuerst.',

@@ -15,12 +15,10 @@ export const verify: Record<keyof typeof english, string> = {
   'verify.smallFlaw':
     'Ein Paket dieser Datei ist unvollständig. Spiele das Ergebnis ab, bevor du das Original löschst.',
   'verify.noProbe': 'Die Länge wurde nicht geprüft, weil dem ausführenden Rechner ffprobe fehlt.',
-  'verify.olderMachines': 'Rechner mit einer älteren Version von Skein prüfen ihre Ergebnisse nicht.',
   'verify.zeros': 'die Datei ist beschädigt: Ein Teil enthält nur Nullen',
   'verify.appended': 'die Datei ist beschädigt: Eine zweite Aufnahme ist an sie angehängt',
   'verify.mayAllow': '{reason}; mit --allow-damaged unter „Mehr Einstellungen“ lässt sie sich trotzdem umwandeln',
   'verify.allowed': 'Behalte das Original: {reason}.',
-  'verify.olderLeftOut': 'Ausgelassen, weil ihre Version von Skein keine Ergebnisse prüfen kann: {names}.',
   'verify.leftOut': 'Im Ergebnis fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
   'verify.lateSound': 'eine spät beginnende Tonspur',
   'verify.lateSubtitles': 'eine spät beginnende Untertitelspur',

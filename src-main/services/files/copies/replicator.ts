@@ -2,7 +2,6 @@ import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import { unwrapResult, failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { holdRequestFor } from '../../../formats/blob-requests.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../ports/content-store.ts';
@@ -95,10 +94,9 @@ export class Replicator {
       );
     });
     const { rpc } = options;
-    for (const type of [requests.holdCopy, requests.legacyHoldResults, requests.legacyHoldMessage])
-      rpc.serve(type, async ({ set, priority }, { peer }, signal) => ({
-        kept: await this.#accept(set, peer, { priority, signal: AbortSignal.any([signal, this.#stopping.signal]) }),
-      }));
+    rpc.serve(requests.holdCopy, async ({ set, priority }, { peer }, signal) => ({
+      kept: await this.#accept(set, peer, { priority, signal: AbortSignal.any([signal, this.#stopping.signal]) }),
+    }));
     rpc.serve(requests.listCopies, ({ prefix }, { peer }) => ({
       versions: (this.isLeaving ? [] : options.copies.all())
         .filter(({ set }) => idOf(set).startsWith(prefix) && this.rules.mayRead(set, peer))
@@ -263,9 +261,8 @@ export class Replicator {
     for (const node of candidates.filter((candidate) => !holders.has(candidate))) {
       const isEnough = candidates.filter((candidate) => holders.has(candidate)).length >= othersWanted;
       if (isEnough || signal.aborted || copies.get(idOf(set)) !== copy) return;
-      const request = holdRequestFor(set, this.#options.replica.state().levels.level);
       const answer = await this.#options.rpc
-        .ask(request, node, { ask: 'hold', set, priority }, signal)
+        .ask(requests.holdCopy, node, { ask: 'hold', set, priority }, signal)
         .catch((error: unknown) => logger.debug('a machine refused a copy of files', { node, reason: String(error) }));
       if (answer?.kept === true) holders.add(node);
     }

@@ -2,7 +2,6 @@ import { toFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import type { OutputSummary } from '../../../core/tasks/commands.ts';
-import { sendRequestFor } from '../../../formats/blob-requests.ts';
 import { concurrentResultUploadsMax } from '../../../formats/job-requests.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
@@ -47,10 +46,9 @@ export class ResultForwarder {
   constructor(options: Options) {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => void this.flush());
-    for (const type of [requests.sendDeferredResults, requests.legacySendResults])
-      options.rpc.serve(type, async ({ job }, { peer }) => ({
-        kept: await this.stopDeferring(({ key, submitter }) => key.job === job && submitter === peer),
-      }));
+    options.rpc.serve(requests.sendDeferredResults, async ({ job }, { peer }) => ({
+      kept: await this.stopDeferring(({ key, submitter }) => key.job === job && submitter === peer),
+    }));
   }
 
   start(): void {
@@ -88,8 +86,7 @@ export class ResultForwarder {
 
   /** Asks a worker to send the deferred results of a job of this machine. False if it has none; throws if it is unreachable. */
   async request(worker: NodeId, job: JobId, signal: AbortSignal): Promise<boolean> {
-    const { rpc, replica } = this.#options;
-    return (await rpc.ask(sendRequestFor(replica.state().levels.level), worker, { ask: 'send', job }, signal)).kept;
+    return (await this.#options.rpc.ask(requests.sendDeferredResults, worker, { ask: 'send', job }, signal)).kept;
   }
 
   /** Whether a reachable machine is about to deliver results of a job of this machine. */

@@ -4,7 +4,6 @@ import { fallbackOnFailure, unwrapResult, failureError } from '../../../../share
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { canAt } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
@@ -16,8 +15,6 @@ const cachedManifestsMax = 8;
 
 interface WriteOptions {
   readonly hold: BlobPin;
-  /** The swarm's feature level. */
-  readonly level: number;
   /** The submitter of a private job; otherwise null. */
   readonly owner: NodeId | null;
 }
@@ -38,15 +35,9 @@ export class ManifestStore {
   }
 
   /** Stores the manifest and holds it. Throws a FailureError. */
-  async write(manifest: JobManifest, { hold, level, owner }: WriteOptions): Promise<ContentHash> {
-    const can = canAt(level);
+  async write(manifest: JobManifest, { hold, owner }: WriteOptions): Promise<ContentHash> {
     // The hash of a private job's list is only in its manifest, like the hashes of its files.
-    const hasSeparateList = owner === null ? can.separateFileLists : can.privateFileLists;
-    const unchunkedForm = can.compressedFileLists ? 'compressed' : 'plain';
-    const listForm = can.chunkedFileLists ? 'chunks' : unchunkedForm;
-    const written = hasSeparateList
-      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, listForm)) }
-      : manifest;
+    const written = { ...manifest, ...(await this.#lists.write(manifest.shared, hold)) };
 
     const bytes = encodeManifest(written, owner);
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.

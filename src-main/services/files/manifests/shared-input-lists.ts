@@ -28,9 +28,6 @@ interface Chunk {
   readonly entries: readonly StagedEntry[];
 }
 
-/** How the swarm's feature level allows a list to be stored. */
-export type ListForm = 'plain' | 'compressed' | 'chunks';
-
 /**
  * Stores the list of inputs that all tasks of a job share in separate blobs, because consecutive jobs often have nearly
  * the same list. The list is cut with content-defined chunking: a checksum of each path decides where a chunk ends, so
@@ -64,13 +61,9 @@ export class SharedInputLists {
   }
 
   /** Stores a long list and holds it; a short list is returned unchanged. Throws a FailureError. */
-  async write(
-    entries: readonly StagedEntry[],
-    hold: BlobPin,
-    form: ListForm,
-  ): Promise<Pick<JobManifest, 'shared' | 'sharedIn' | 'sharedChunks'>> {
+  async write(entries: readonly StagedEntry[], hold: BlobPin): Promise<Pick<JobManifest, 'shared' | 'sharedChunks'>> {
     if (entries.length < entriesMin) return { shared: entries };
-    const parts = form === 'chunks' ? cutIntoChunks(entries) : [entries];
+    const parts = cutIntoChunks(entries);
     const cached = this.#cachedChunks();
     const cachedByPart = parts.map((part) => cached.find((chunk) => isSameList(chunk.entries, part)));
     const cachedHashes = cachedByPart.filter((chunk) => chunk !== undefined).map(({ hash }) => hash);
@@ -81,18 +74,16 @@ export class SharedInputLists {
     const chunks = await Promise.all(
       parts.map(async (part, index) => {
         const chunk = cachedByPart[index];
-        return chunk !== undefined && !missing.has(chunk.hash) ? chunk : writes.run(() => this.#put(part, hold, form));
+        return chunk !== undefined && !missing.has(chunk.hash) ? chunk : writes.run(() => this.#put(part, hold));
       }),
     );
 
-    const shared = this.#remember(chunks);
-    const hashes = chunks.map(({ hash }) => hash);
-    return form === 'chunks' ? { shared, sharedChunks: hashes } : { shared, sharedIn: hashes[0] };
+    return { shared: this.#remember(chunks), sharedChunks: chunks.map(({ hash }) => hash) };
   }
 
-  async #put(entries: readonly StagedEntry[], hold: BlobPin, form: ListForm): Promise<Chunk> {
+  async #put(entries: readonly StagedEntry[], hold: BlobPin): Promise<Chunk> {
     const text = Buffer.from(JSON.stringify(serializeEntries(entries)));
-    const { hash } = unwrapResult(await this.#store.putBytes(form === 'plain' ? text : await compress(text), hold));
+    const { hash } = unwrapResult(await this.#store.putBytes(await compress(text), hold));
     return { hash, entries };
   }
 

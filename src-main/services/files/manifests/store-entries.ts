@@ -2,24 +2,14 @@
  * Puts selected files into the blob store, and turns the selection into the staged entries that a manifest or a result
  * list contains.
  */
-import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
-import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
-import { canAt } from '../../../core/levels/feature-levels.ts';
 import { stagedFile } from '../../../formats/staged-entries.ts';
 import { isRecentlyModified, waitForWriters } from '../../../os/wait-for-writers.ts';
 import type { ContentStore, StagingOptions } from '../../../ports/content-store.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../inputs/folder-walk.ts';
-import { toPlainFiles } from './symlink-fallback.ts';
 import { withPosixModes } from './windows-modes.ts';
-
-export interface StoreEntriesOptions extends StagingOptions {
-  /** The swarm's feature level. */
-  readonly level: number;
-  readonly filesMax: number;
-}
 
 /**
  * Gives processes that are still writing some of the user's files a moment to finish. Returns the refreshed entries,
@@ -46,14 +36,11 @@ export async function waitForEntriesToSettle(
   return entries.map((entry) => current.get(entry.path) ?? entry);
 }
 
-/**
- * Adds the files among `entries` to the store and holds them. Returns the entries in a form that machines at this
- * feature level support. Throws a FailureError.
- */
+/** Adds the files among `entries` to the store and holds them. Throws a FailureError. */
 export async function storeEntries(
   entries: readonly SelectedEntry[],
   store: ContentStore,
-  options: StoreEntriesOptions,
+  options: StagingOptions,
 ): Promise<readonly StagedEntry[]> {
   const staged = await stageEntries(entries, store, options);
   return process.platform === 'win32' ? withPosixModes(staged, store) : staged;
@@ -62,9 +49,8 @@ export async function storeEntries(
 async function stageEntries(
   entries: readonly SelectedEntry[],
   store: ContentStore,
-  { level, filesMax, ...options }: StoreEntriesOptions,
+  options: StagingOptions,
 ): Promise<readonly StagedEntry[]> {
-  if (!canAt(level).trees) return storePlain(toPlainFiles(entries, filesMax), store, options);
   const files = entries.filter((entry) => entry.type === 'file');
   const stored = unwrapResult(await store.stage(files, options));
   let fileIndex = 0;
@@ -76,22 +62,6 @@ async function stageEntries(
     }
     const location = stored[fileIndex++];
     if (location !== undefined) staged.push(stagedFile(entry, location));
-  }
-  return staged;
-}
-
-/** Stores each file in a blob of its own, for swarms whose feature level has no folders, links or packed files. */
-async function storePlain(
-  files: ReturnType<typeof toPlainFiles>,
-  store: ContentStore,
-  { hold, signal, onUnstableFile }: StagingOptions,
-): Promise<readonly StagedEntry[]> {
-  const staged: StagedEntry[] = [];
-  for (const file of files) {
-    if (signal?.aborted === true) throw failureError('cancelled', msg('disk.readingCancelled'));
-    staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
-    const [now] = await store.statReader.stat([file.absolute]);
-    if (!now || !hasSameSizeAndTime(now, file)) onUnstableFile?.(file.absolute);
   }
   return staged;
 }

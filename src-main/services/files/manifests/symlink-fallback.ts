@@ -1,6 +1,4 @@
-/**
- * Replaces symbolic links with copies of their targets, for older nodes and for file systems that do not support links.
- */
+/** Replaces symbolic links with copies of their targets, for file systems that do not support links. */
 import { randomUUID } from 'node:crypto';
 import { lstat, mkdir, symlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
@@ -10,7 +8,6 @@ import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { SelectedEntry, SelectedFile } from '../inputs/folder-walk.ts';
 import { removeFile } from '../../../os/single-files.ts';
 
 /** Limits folder copies: nested symlinks to folders multiply, and each takes a pass over the list. */
@@ -20,26 +17,14 @@ const chainMax = 40;
 const remarksMax = 20;
 
 /**
- * Converts a selection for nodes below feature level 32, which support only regular files. Entries beyond `entriesMax`
- * are dropped.
- */
-export function toPlainFiles(entries: readonly SelectedEntry[], entriesMax: number): readonly SelectedFile[] {
-  const withoutFolders = entries.filter((entry) => entry.type !== 'folder');
-  return copyLinkTargets(withoutFolders, entriesMax).filter((entry) => entry.type === 'file');
-}
-
-/**
  * Replaces each symlink with a copy of its target among the entries. Symlinks to anything else, or to one of their own
  * ancestors, are dropped.
  */
-export function copyLinkTargets<Entry extends StagedEntry | SelectedEntry>(
-  entries: readonly Entry[],
-  entriesMax: number,
-): readonly Entry[] {
+export function copyLinkTargets(entries: readonly StagedEntry[], entriesMax: number): readonly StagedEntry[] {
   const entriesByPath = new Map(entries.map((entry) => [entry.path, entry]));
-  const copies = new Map<string, Entry>();
+  const copies = new Map<string, StagedEntry>();
   let folderCopies = 0;
-  const add = (entry: Entry, path: string, followedLinks: readonly string[]): void => {
+  const add = (entry: StagedEntry, path: string, followedLinks: readonly string[]): void => {
     if (copies.size >= entriesMax) return;
     if (entry.type === 'link') follow(entry, path, followedLinks);
     else copies.set(path, { ...entry, path });

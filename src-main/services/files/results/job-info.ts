@@ -128,8 +128,8 @@ export class JobInfo {
   }
 
   #canAsk(node: NodeId): boolean {
-    const { self, replica, isConnected } = this.#options;
-    return node !== self && replica.state().levels.canOn(node)?.jobInfo !== false && isConnected(node);
+    const { self, isConnected } = this.#options;
+    return node !== self && isConnected(node);
   }
 
   async #ask<Request, Response>(

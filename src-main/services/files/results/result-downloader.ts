@@ -3,7 +3,7 @@ import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure, toFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import type { StagedFile, TaskItem, ResultEntry } from '../../../../shared/domain/task.ts';
+import type { TaskItem, ResultEntry } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';
@@ -119,8 +119,7 @@ export class ResultDownloader {
         this.#options.setWaitReason(key.job, '');
         if (await this.#storeInlineBlob(offer.enclosed, files))
           await exchange.send(requests.offerResults.response, { wanted: [] });
-        else if (this.#options.replica.state().levels.can.trees) await this.#fetch(exchange, key, files, onProgress);
-        else await this.#receiveOnOfferStream(exchange, files);
+        else await this.#fetch(exchange, key, files, onProgress);
         return recordReceivedResults(
           this.#options,
           { manifest, key, spec, submitter: this.#options.self },
@@ -217,19 +216,6 @@ export class ResultDownloader {
       )
       .finally(() => transfer.end());
     unwrapResult(fetched);
-  }
-
-  /** Below feature level 32, the bytes arrive on the offer's own stream. */
-  async #receiveOnOfferStream(exchange: Exchange, files: readonly ResultEntry[]): Promise<void> {
-    const wanted = await this.#missing(files);
-    await exchange.send(requests.offerResults.response, { wanted: wanted.map((file) => file.hash) });
-    for (const { hash, bytes } of wanted)
-      unwrapResult(await this.#options.store.putStream({ hash, bytes }, exchange.bytes(bytes)));
-  }
-
-  async #missing(files: readonly ResultEntry[]): Promise<readonly StagedFile[]> {
-    const byHash = new Map(filesOf(files).map((file) => [file.hash, file]));
-    return [...(await this.#options.store.missing(byHash.keys()))].flatMap((hash) => byHash.get(hash) ?? []);
   }
 
   async #receiveTails(

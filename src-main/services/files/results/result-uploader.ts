@@ -27,10 +27,8 @@ import {
   summarizeEntries,
   parseResultEntries,
 } from '../../../formats/staged-entries.ts';
-import { malformed, type Exchange } from '../../common/exchange.ts';
 import { storedAttemptNumber } from './attempt-names.ts';
 import type { SubmissionRecords } from './submission-records.ts';
-import { createReadStream } from '../paths/read-only-fs.ts';
 
 /** Outputs up to this size are sent inline with the offer: requesting them costs more than sending them needlessly. */
 export const inlineResultBytesMax = 32 * 1_024;
@@ -120,14 +118,13 @@ export class ResultUploader {
       const response = await exchange.read(requests.offerResults.response);
       if ('refused' in response)
         throw failureError('precondition-failed', msg('results.submitterRefused', { reason: response.refused }));
-      if ('wanted' in response) for (const hash of response.wanted) await this.#sendBlob(exchange, hash, entries);
       await exchange.closeWrite();
       const receipt = 'again' in response ? response : await exchange.read(messages.resultReceipt);
       return 'again' in receipt ? null : receipt;
     });
   }
 
-  /** Returns the single blob that holds all files, in base64, if it is small. Submitters on older versions ignore it. */
+  /** Returns the single blob that holds all files, in base64, if it is small. */
   async #inlineBlob(entries: StoredOutputs['entries']): Promise<string | undefined> {
     const hash = singleBlobOf(entries);
     if (hash === null || totalFileBytes(entries) > inlineResultBytesMax) return undefined;
@@ -137,13 +134,6 @@ export class ResultUploader {
     const text = Buffer.from(read.value).toString('base64');
     await limit?.pass(text.length);
     return text;
-  }
-
-  async #sendBlob(exchange: Exchange, hash: ContentHash, files: StoredOutputs['entries']): Promise<void> {
-    const path = await this.#options.store.pathOf(hash);
-    if (path === null || !filesOf(files).some((file) => file.hash === hash))
-      throw malformed('a request for a blob that was not offered');
-    await exchange.writeAll(createReadStream(path));
   }
 }
 

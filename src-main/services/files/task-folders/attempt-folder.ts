@@ -10,7 +10,6 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, ResultEntry } from '../../../../shared/domain/task.ts';
 import { type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { canAt } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { records } from '../../../formats/records.ts';
 import { outputFilesMax, stdinStagingPath } from '../../../formats/staged-entries.ts';
@@ -31,8 +30,6 @@ import { removeEmptyFolder } from '../../../os/single-files.ts';
 import { removeTree, isOwnPath } from '../../../os/own-folders.ts';
 import { attemptEntry, attemptMarker } from '../../../os/own-layout.ts';
 import { type DifferenceOptions, findUnselectedChanges } from './unselected-changes.ts';
-
-const legacyOutputFilesMax = 10_000;
 
 export interface AttemptFolder {
   readonly root: string;
@@ -63,8 +60,6 @@ export function attemptFolder(attemptsHome: string, key: Pick<AttemptKey, 'job' 
 export interface StoreOutputsOptions {
   readonly store: ContentStore;
   readonly hold: BlobPin;
-  /** The feature level of the swarm. */
-  readonly level: number;
   /** The staged input files; they are returned only if the process changed them. */
   readonly inputs: readonly StagedEntry[];
   /** Whether every pattern must match something. */
@@ -91,13 +86,12 @@ export interface StoredOutputs {
 export async function storeOutputs(
   folder: AttemptFolder,
   patterns: readonly string[],
-  { store, hold, level, inputs, needsEveryPattern, isConfined = false, startedAt, reports }: StoreOutputsOptions,
+  { store, hold, inputs, needsEveryPattern, isConfined = false, startedAt, reports }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
-  const limit = canAt(level).trees ? outputFilesMax : legacyOutputFilesMax;
   const unreadablePaths: string[] = [];
   const statReader = withPermissionRepair(store.statReader, (path) => unreadablePaths.push(path));
   // Input files do not count towards the limit.
-  const filesMax = limit + inputs.length;
+  const filesMax = outputFilesMax + inputs.length;
   const options = {
     statReader,
     cwd: folder.work,
@@ -122,10 +116,10 @@ export async function storeOutputs(
     startedAt,
     apply: reports?.apply,
   });
-  if (changed.length > limit)
+  if (changed.length > outputFilesMax)
     return fail(
       'limit-reached',
-      msg('files.tooManyResults', { count: changed.length, limit }),
+      msg('files.tooManyResults', { count: changed.length, limit: outputFilesMax }),
       msg('files.packResults'),
     );
 
@@ -138,7 +132,7 @@ export async function storeOutputs(
     ? { edits: [], absent: [] }
     : await findUnselectedChanges(folder.work, readable, { ...reports, inputs, store, statReader, startedAt });
 
-  const stored = await storeEntries([...readable, ...edits], store, { hold, level, filesMax: limit, mayMove: true });
+  const stored = await storeEntries([...readable, ...edits], store, { hold, mayMove: true });
   // The files in an unreadable folder would seem to be deleted, so no deletion is reported if there is such a folder.
   const entries = [...stored, ...(unreadablePaths.length === 0 ? absent : [])];
   const unreadableFolders = unreadablePaths.map((path) =>

@@ -3,7 +3,6 @@ import { inBatches } from '../../../../shared/domain/collections.ts';
 import { FailureError, ok, makeFailure, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { canAt } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
 import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
@@ -18,14 +17,12 @@ import { BlobClientPool } from './blob-client-pool.ts';
 import { BlobClient, blobNotFoundError, type BlobResponse } from './blob-protocol.ts';
 import { BlobProviders, type BlobProvidersOptions } from './blob-providers.ts';
 import { BlobServer } from './blob-server.ts';
-import { LegacyBlobExchange } from './legacy-blob-exchange.ts';
 import type { LinkScheduler } from './link-scheduler.ts';
 import { pacedReceiver, pacedSender, type Download } from './paced-connection.ts';
 import { PieceDownload } from './piece-download.ts';
 import type { BlobAccessContext } from './private-lists.ts';
 
-/** Versions below feature level 35 only know the service without pacing. */
-export const blobServices = { paced: 'blobs', plain: 'contents' };
+export const blobService = 'blobs';
 /** Concurrent bulk connections for each priority; more would only compete with each other. */
 const connectionsMax = 6;
 /** Blobs requested in one batch on a connection, so that tasks starting together share the work. */
@@ -53,10 +50,7 @@ export interface BlobExchangeOptions extends BlobAccessContext, Pick<BlobProvide
   readonly rpc: PeerRpc;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The swarm's feature level. */
-  readonly level: () => number;
   readonly link: LinkScheduler;
-  readonly supportsPacing: (node: NodeId) => boolean;
 }
 
 export interface BlobFetchOptions {
@@ -94,7 +88,6 @@ export class BlobExchange {
   /** Tracks which machines have which large blobs. */
   readonly holders: BlobProviders;
   readonly #options: BlobExchangeOptions;
-  readonly #legacy: LegacyBlobExchange;
   readonly #pools: Readonly<Record<keyof typeof poolIdleMs, BlobClientPool>>;
   readonly #connectionLimiter = new KeyedLimiter(connectionsMax);
   readonly #inFlight = new Map<ContentHash, InFlightFetch>();
@@ -102,14 +95,12 @@ export class BlobExchange {
   constructor(options: BlobExchangeOptions) {
     this.#options = options;
     this.holders = new BlobProviders(options);
-    this.#legacy = new LegacyBlobExchange(options);
     this.#pools = {
       documents: new BlobClientPool(options.clock, poolIdleMs.documents),
       files: new BlobClientPool(options.clock, poolIdleMs.files),
     };
     const server = new BlobServer(options);
-    options.bulk.handle(blobServices.plain, (connection) => server.serve(connection));
-    options.bulk.handle(blobServices.paced, (connection) => server.serve(pacedSender(connection, options.link)));
+    options.bulk.handle(blobService, (connection) => server.serve(pacedSender(connection, options.link)));
   }
 
   /**
@@ -218,7 +209,6 @@ export class BlobExchange {
   }
 
   async #exchange(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
-    if (!canAt(this.#options.level()).trees) return this.#legacy.fetch(source, hashes, options.signal);
     try {
       const large = await this.#fetchOverPooled(source, hashes, options);
       for (const [hash, announced] of large) await this.#fetchLarge(source, hash, announced, options);
@@ -241,18 +231,14 @@ export class BlobExchange {
     { signal, isSmallTransfer = false }: BlobFetchOptions,
     closeOn?: AbortSignal,
   ): Promise<BlobClient> {
-    const { bulk, link, clock, supportsPacing } = this.#options;
+    const { bulk, link, clock } = this.#options;
     const openSignal = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
-    const isPaced = supportsPacing(source);
-    const connection = await bulk.open(source, blobServices[isPaced ? 'paced' : 'plain'], openSignal, isSmallTransfer);
+    const connection = await bulk.open(source, blobService, openSignal, isSmallTransfer);
     const download: Download = {
       priority: () => client.download?.priority() ?? 'awaited',
       bytesLeft: () => client.download?.bytesLeft() ?? 0,
     };
-    const client: BlobClient = new BlobClient(
-      isPaced ? pacedReceiver(connection, link, clock, download) : connection,
-      closeOn,
-    );
+    const client: BlobClient = new BlobClient(pacedReceiver(connection, link, clock, download), closeOn);
     return client;
   }
 

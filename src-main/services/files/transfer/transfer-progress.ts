@@ -11,7 +11,7 @@ import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 
-export const transferTopic = 'skein/transfers/1';
+const transferTopic = 'skein/transfers/1';
 /** Interval between a machine's progress reports during transfers. */
 const publishMs = 500;
 /** Completed transfers are remembered, since a task may then wait for a slot. Small ones are not worth a report. */

@@ -4,7 +4,6 @@ import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { firstLocalJob, sparedJobsMax } from '../../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../../core/state-machine/command.ts';
-import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import { dependenciesWithResults, describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Measurements } from '../../../core/tasks/measurements.ts';
@@ -14,7 +13,6 @@ import { CatchUpGuard } from './catch-up-guard.ts';
 import { cancelAbandonedCommand, JobReconciler } from './job-reconciler.ts';
 import { Scheduler } from './scheduler.ts';
 import { SchedulingView } from './scheduling-view.ts';
-import { isLegacyLog, submitLegacy } from '../log/legacy-jobs.ts';
 import { JobLogManager, type JobLogManagerOptions } from '../log/job-log-manager.ts';
 import type { JobStore, JobStores } from '../log/job-store.ts';
 
@@ -85,7 +83,7 @@ export class JobManager {
   keepsResults(id: JobId): boolean {
     const job = this.stores.of(id)?.state.tasks.job(id);
     if (!job) return false;
-    return !this.view.isSubmitterPresent(job) && this.view.continuesWithoutSubmitter(job);
+    return !this.view.isSubmitterPresent(job);
   }
 
   /** Numbers a job and appends it to the log that it belongs in. */
@@ -99,20 +97,16 @@ export class JobManager {
     const failure = validateJobSubmission(job) ?? refusal();
     if (failure !== null) return { ok: false, failure: storedFailure(failure) };
 
-    const propose = (store: JobStore, command: Command): Promise<Result<CommandResult>> =>
-      job.attended === true ? submitAttended(store, command, options) : store.propose(command, options);
-    const legacy = { consensus, logs: this.logs, propose };
-    if (isLegacyLog(consensus.state) && isLegacyLog(ownLog.state)) return submitLegacy(job, legacy);
-
     const [number] = await Promise.all([this.#reserveNumber(spec, options), ownLog.prepare()]);
     if (!number.ok) return number;
     const { log } = traitsOf(spec);
     const prefersConsensus = log === 'consensus-if-possible' && job.attended !== true;
     const wantsConsensus = log === 'consensus' || (prefersConsensus && number.value !== undefined);
-    const isOwnLogUsable = ownLog.writer !== null && !isLegacyLog(ownLog.state);
-    const store = wantsConsensus || !isOwnLogUsable ? consensus : ownLog;
-    if (store === consensus && (spec.assign === 'balanced' || number.value === undefined))
-      return ownLog.failure === null ? submitLegacy(job, legacy) : { ok: false, failure: ownLog.failure };
+    const fitsConsensus = spec.assign !== 'balanced' && number.value !== undefined;
+    // While the own log cannot be written, the consensus log stands in for it where it can.
+    const store = wantsConsensus || (ownLog.writer === null && fitsConsensus) ? consensus : ownLog;
+    if (store === ownLog && ownLog.writer === null && ownLog.failure !== null)
+      return { ok: false, failure: ownLog.failure };
 
     const blocked = this.#startsBlocked(job, store) ? true : undefined;
     const id = number.value ?? this.#localNumber();
@@ -122,8 +116,10 @@ export class JobManager {
 
     // The log must not forget the jobs whose results have yet to be delivered.
     const spared = undelivered.filter((other) => this.stores.of(other) === store).slice(0, sparedJobsMax);
-    const maySpare = spared.length > 0 && taskRulesOf(store.state).sparesUndelivered;
-    const answer = await propose(store, { ...job, number: id, blocked, ...(maySpare && { undelivered: spared }) });
+    const command = { ...job, number: id, blocked, ...(spared.length > 0 && { undelivered: spared }) };
+    const answer = await (job.attended === true
+      ? submitAttended(store, command, options)
+      : store.propose(command, options));
     if (hasCallerLeft() && id !== undefined && job.attended !== true && outlivesCaller !== true)
       this.#cancelOnArrival(store, id);
     return answer;

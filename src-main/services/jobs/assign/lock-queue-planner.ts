@@ -3,7 +3,6 @@ import type { JobId } from '../../../../shared/domain/ids.ts';
 import { acceptsJobWaiter, isJobFirst, lockBlockerOf } from '../../../core/locks/job-waiters.ts';
 import type { Lock } from '../../../core/locks/records.ts';
 import type { CommandOf } from '../../../core/state-machine/command.ts';
-import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
 import { assignmentWaitMs } from '../../../core/tasks/fairness/lock-wait.ts';
 import { isTaskAllowedOn, liveCount } from '../../../core/tasks/job.ts';
@@ -55,7 +54,6 @@ export class LockQueuePlanner {
 
   /** Returns the changes to propose. `state` is that of the consensus log. */
   plan(state: SwarmStateView, placement: () => PlacementView, now: number): readonly CommandOf<'job-lock-queued'>[] {
-    if (!taskRulesOf(state).queuesForLocks) return [];
     const inQueue = new Set(state.locks.queuedJobs());
     const schedulable = new Set(schedulableJobs(state).flatMap(({ id, spec }) => (spec.lock === null ? [] : id)));
     for (const id of this.#timers.keys())

@@ -2,7 +2,6 @@ import { wallTime, type NodeId, type SessionId } from '../../../../shared/domain
 import type { Session } from '../../../core/locks/sessions.ts';
 import { tasksPerCommandMax } from '../../../core/machine/limits.ts';
 import type { Capacity } from '../../../core/state-machine/command.ts';
-import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import { placementViewOf, workerOf, type PlacementHints } from '../../../core/state-machine/state.ts';
 import { AbsentWorkers } from '../../../core/tasks/absent-workers.ts';
 import type { InputCopy } from '../../../core/tasks/commands.ts';
@@ -21,9 +20,8 @@ import type { Measurements } from '../../../core/tasks/measurements.ts';
 import { sizesOf } from '../../../core/tasks/task-sizes.ts';
 import { placeTasks, whyIneligible, type PlacementView } from '../../../core/tasks/placement.ts';
 import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-delay.ts';
-import type { Reservation, Worker } from '../../../core/tasks/worker-choosers.ts';
+import { adaptiveTasksPerSlotMax, type Reservation, type Worker } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { isLegacyLog, continuesLegacy } from '../log/legacy-jobs.ts';
 import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
 import { JoinedTasks } from '../log/joined-tasks.ts';
 import type { Assigners } from './assignment-strategies.ts';
@@ -154,17 +152,6 @@ export class SchedulingView {
     return needsSubmitter(job, this.#options.stores.of(job.id) ?? { owner: null });
   }
 
-  /** Whether the job's log records which machines have its inputs. */
-  recordsCopies({ id }: Pick<Job, 'id'>): boolean {
-    const store = this.#options.stores.of(id);
-    return store !== null && !isLegacyLog(store.state);
-  }
-
-  /** Whether the submitter accepts results that were made while it was away. */
-  continuesWithoutSubmitter(job: Job): boolean {
-    return this.recordsCopies(job) || continuesLegacy(job.spec);
-  }
-
   /** The copies of a job's inputs on reachable machines, the most complete first. */
   copiesOf(job: Job): readonly (InputCopy & { readonly node: NodeId })[] {
     const store = this.#options.stores.of(job.id);
@@ -178,7 +165,7 @@ export class SchedulingView {
     const { stores, clock } = this.#options;
     const record = stores.of(job.id)?.state.tasks.record(job.id);
     if (record !== undefined && awaitsLeaseEnd(record, clock.wall())) return 0;
-    if (!this.recordsCopies(job) || this.isSubmitterPresent(job)) return job.taskCount;
+    if (this.isSubmitterPresent(job)) return job.taskCount;
     return this.needsSubmitter(job) ? 0 : Math.min(job.taskCount, this.copiesOf(job)[0]?.tasks ?? 0);
   }
 
@@ -235,7 +222,7 @@ export class SchedulingView {
     if (!store || !session || !this.#isPresent(store, node)) return null;
     const { tasks } = store.state;
     const hasCapacity =
-      tasks.slotsAssignedTo(node) + job.spec.slots <= session.capacity.slots * taskRulesOf(store.state).tasksPerSlotMax;
+      tasks.slotsAssignedTo(node) + job.spec.slots <= session.capacity.slots * adaptiveTasksPerSlotMax;
     return hasCapacity ? session.id : null;
   }
 
@@ -245,8 +232,7 @@ export class SchedulingView {
    */
   #isPresent({ owner, state }: JobStore, node: NodeId): boolean {
     if (state.sessions.ofNode(node) === null) return false;
-    const endsWithConnection = owner !== null && !isLegacyLog(state);
-    return endsWithConnection || this.isConnected(node);
+    return owner !== null || this.isConnected(node);
   }
 
   /** The reachable machines, including this one. */

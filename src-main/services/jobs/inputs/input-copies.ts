@@ -46,7 +46,7 @@ export function inputReplicaCandidates(
   view: SchedulingView,
   state: Pick<SwarmStateView, 'ranks' | 'sessions'>,
 ): readonly NodeId[] {
-  if (view.needsSubmitter(job) || !view.continuesWithoutSubmitter(job)) return [];
+  if (view.needsSubmitter(job)) return [];
   const eligible = view
     .workers(job)
     .filter(
@@ -248,9 +248,9 @@ class JobCopy {
 
   /** Waits until the submitter allows the copy (see `CopyDelays`). If the submitter cannot be reached, the copy starts at once. */
   async #awaitSubmitter(): Promise<void> {
-    const { rpc, replica, connected } = this.#options;
+    const { rpc, connected } = this.#options;
     const { id, submitter } = this.#job;
-    if (!replica.state().levels.can.delayedCopies || !connected().includes(submitter)) return;
+    if (!connected().includes(submitter)) return;
     await rpc
       .ask(requests.awaitCopying, submitter, { ask: 'await', job: id }, this.#stop.signal)
       .catch(fallbackOnFailure(null));
@@ -335,11 +335,9 @@ class JobCopy {
     return { sources, signal, isPublic: this.#job.spec.private !== true, shouldGiveUp: () => true };
   }
 
-  /** The connected machines that have a copy of this task's inputs. If the log does not record copies, the submitter. */
+  /** The connected machines that have a copy of this task's inputs. */
   #holdersOf(task: number): readonly NodeId[] {
-    const { view, connected } = this.#options;
-    if (!view.recordsCopies(this.#job)) return [this.#job.submitter];
-    return connected().filter((node) => (this.#job.copies.get(node)?.tasks ?? 0) > task);
+    return this.#options.connected().filter((node) => (this.#job.copies.get(node)?.tasks ?? 0) > task);
   }
 
   /** The machine on which the job depends for its inputs. */
@@ -349,12 +347,12 @@ class JobCopy {
 
   /** Records in the job's log how far this copy has got, if that has changed. */
   async #report(): Promise<void> {
-    const { self, stores, view } = this.#options;
+    const { self, stores } = this.#options;
     const job = this.#job;
     const store = stores.of(job.id);
     const isProgressKnown =
       (this.#plan !== null || this.#error !== '') && this.#unverifiedTasks === 0 && !this.#stop.signal.aborted;
-    if (this.#isReporting || !isProgressKnown || !store?.session || !view.recordsCopies(job)) return;
+    if (this.#isReporting || !isProgressKnown || !store?.session) return;
 
     const missing = this.#plan?.batches.filter(isMissing) ?? [];
     const firstMissingTask = missing[0] === undefined ? job.taskCount : firstOpenTask(missing[0]);

@@ -1,7 +1,8 @@
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { slot, ownerOf, type NodeId, type Slot } from '../../../../shared/domain/ids.ts';
 import { LogCopy, type LogEntry, type LogUpdate } from '../../../core/job-log/log-copy.ts';
-import type { FollowerContact } from '../../../core/job-log/log-rules.ts';
+import type { FollowerContact } from '../../../core/job-log/writer-maintenance.ts';
+import { baseLevel, supportedLevel } from '../../../core/levels/feature-levels.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Request } from '../../../core/state-machine/command.ts';
 import { messages } from '../../../formats/requests.ts';
@@ -21,9 +22,6 @@ import {
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 
 const redialMs = 400;
-/** A connected machine that drops this many streams without an answer is taken to run a version without job logs. */
-const unansweredMax = 5;
-const outdatedRedialMs = 10_000;
 /** How long a new job waits for machines that were just contacted to announce their capacity. */
 const gatherMs = 1_000;
 /** How long a writer that stops waits for its last entries to be received. */
@@ -62,8 +60,6 @@ interface Follower {
 export class FollowerStreams {
   readonly #options: FollowerStreamsOptions;
   readonly #followers = new Map<NodeId, Follower>();
-  /** For each machine, how many streams in a row it has dropped without an answer. */
-  readonly #unanswered = new Map<NodeId, number>();
   /** For each other epoch, the slot up to which it has been merged into this one. */
   readonly #merged: Map<string, Slot>;
   readonly #stopping = new AbortController();
@@ -118,11 +114,6 @@ export class FollowerStreams {
     this.#batchTimer.within(batchMsPerFollower * this.#followers.size);
   }
 
-  /** Whether a machine seems to run a version without job logs. */
-  isOutdated(node: NodeId): boolean {
-    return !this.#options.copy().state.levels.can.resilientJobs && (this.#unanswered.get(node) ?? 0) >= unansweredMax;
-  }
-
   contactWith(node: NodeId): FollowerContact {
     if (this.#followers.get(node)?.state === 'following') return 'following';
     return this.#options.connected().includes(node) ? 'connected' : 'unreachable';
@@ -138,10 +129,8 @@ export class FollowerStreams {
       void this.#serve(node, follower)
         .catch((error: unknown) => logger.debug('a job log stream ended', { node, reason: String(error) }))
         .then(() => {
-          const isUnanswered = follower.state === 'opening' && connected().includes(node);
-          this.#unanswered.set(node, isUnanswered ? (this.#unanswered.get(node) ?? 0) + 1 : 0);
           follower.state = 'closed';
-          return pause(clock, this.isOutdated(node) ? outdatedRedialMs : redialMs, this.#stopping.signal);
+          return pause(clock, redialMs, this.#stopping.signal);
         })
         .finally(() => this.#followers.delete(node));
     }
@@ -157,9 +146,18 @@ export class FollowerStreams {
     for (const follower of this.#followers.values()) follower.wake();
   }
 
+  /**
+   * The level that a follower must support. While the swarm is below the base level, the machines of every earlier release work by that
+   * lower level's rules, so none of them may run this log's tasks.
+   */
+  #levelToFollow(): number {
+    const { consensus, copy } = this.#options;
+    return consensus.state.levels.isBelowBase ? supportedLevel : Math.max(baseLevel, copy().state.levels.level);
+  }
+
   #serve(node: NodeId, follower: Follower): Promise<void> {
     const { rpc, service, epoch, copy } = this.#options;
-    const hello = { author: copy().owner, edition: epoch, level: copy().state.levels.level };
+    const hello = { author: copy().owner, edition: epoch, level: this.#levelToFollow() };
     return rpc.exchange(service, node, hello, this.#stopping.signal, (stream) =>
       this.#lead(stream, follower).finally(() => {
         stream.abort('the stream is no longer needed');

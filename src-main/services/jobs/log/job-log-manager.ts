@@ -1,5 +1,4 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import { leaseMs } from '../../../core/job-log/legacy-log-rules.ts';
 import { supportedLevel } from '../../../core/levels/feature-levels.ts';
 import type { Capacity, Command } from '../../../core/state-machine/command.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
@@ -16,6 +15,8 @@ import type { JobLogFolder } from './job-log-storage.ts';
 import { WriterStream } from './writer-stream.ts';
 
 const tickMs = 500;
+/** A session must state a lease, although in a job log it ends with its stream. */
+const leaseMs = 20_000;
 /** A machine's capacity also changes with the time of day and with its role, so it is rechecked every this many ticks. */
 const ticksPerAnnouncement = 10;
 /** How long a stopping machine waits for its sessions to be closed. */
@@ -31,8 +32,9 @@ export interface JobLogManagerOptions extends JobLogContext {
     /** The owners of all logs on this disk. */
     owners(): Promise<readonly NodeId[]>;
     of(owner: NodeId): JobLogFolder;
-    readonly legacy: JobLogFolder;
-    hasLegacy(): Promise<boolean>;
+    /** Skein 0.2 stored balanced jobs in a second log, which has no deputies. It gets no new jobs. */
+    readonly balancedLog: JobLogFolder;
+    hasBalancedLog(): Promise<boolean>;
   };
 }
 
@@ -52,7 +54,7 @@ export class JobLogManager {
     const { self, rpc, stores, folders } = options;
     this.#options = options;
     this.own = this.#open(requests.followLog, self, folders.of(self));
-    for (const service of [requests.followLog, requests.legacyFollowLog])
+    for (const service of [requests.followLog, requests.followBalancedLog])
       rpc.serve(service, (hello, stream) => this.#follow(service, hello, stream));
     stores.onEvent((event, { owner }) => {
       const type = event.type === 'applied' ? event.request?.command.type : event.type;
@@ -71,22 +73,12 @@ export class JobLogManager {
   }
 
   async start(): Promise<void> {
-    const { folders } = this.#options;
-    if (await folders.hasLegacy()) await this.legacy();
+    const { self, folders } = this.#options;
+    if (await folders.hasBalancedLog()) this.#open(requests.followBalancedLog, self, folders.balancedLog);
     for (const owner of await folders.owners()) this.#open(requests.followLog, owner, folders.of(owner));
     for (const log of this.all) await log.load();
     this.#isStarted = true;
     this.#tick();
-  }
-
-  /**
-   * This machine's log for balanced jobs below feature level 34. It has no deputies, because older ones would not
-   * respect those jobs' limits.
-   */
-  async legacy(): Promise<JobLog> {
-    const log = this.#open(requests.legacyFollowLog, this.#options.self, this.#options.folders.legacy);
-    await log.load();
-    return log;
   }
 
   /** Closes this machine's sessions, so that its tasks are reassigned at once. */
@@ -150,12 +142,12 @@ export class JobLogManager {
   ): Promise<void> {
     const { roleOf, isRemoved, folders, clock } = this.#options;
     const owner = author ?? stream.peer;
-    const isCurrentProtocol = service === requests.followLog;
-    const mayWrite = stream.peer === owner || (isCurrentProtocol && mayWriteLogs(roleOf(stream.peer)));
+    const isMainLog = service === requests.followLog;
+    const mayWrite = stream.peer === owner || (isMainLog && mayWriteLogs(roleOf(stream.peer)));
     const isOwnerKnown = roleOf(owner) !== null || isRemoved(owner);
     const upstream = new WriterStream(stream, { epoch: edition, level }, clock);
     if (this.#isLeaving || !mayWrite || !isOwnerKnown) return upstream.decline();
-    await this.#open(service, owner, isCurrentProtocol ? folders.of(owner) : null).follow(upstream);
+    await this.#open(service, owner, isMainLog ? folders.of(owner) : null).follow(upstream);
   }
 
   async #announceIn(log: JobLog): Promise<void> {
@@ -169,7 +161,7 @@ export class JobLogManager {
   }
 
   /** The next command that brings this machine's session, capacity or attributes in a log up to date; null if all are. */
-  #nextAnnouncement({ owner, writer, state: { sessions, inventory, levels } }: JobLog): Command | null {
+  #nextAnnouncement({ owner, writer, state: { sessions, inventory } }: JobLog): Command | null {
     const { self, run: session, name, consensus } = this.#options;
     const loggedSession = sessions.get(session);
     const capacity = this.#options.capacity(writer !== owner);
@@ -180,7 +172,6 @@ export class JobLogManager {
     if (toCanonicalJson(loggedSession.capacity) !== toCanonicalJson(capacity))
       return { type: 'capacity-changed', session, capacity };
 
-    if (!levels.can.attributesInJobLogs) return null;
     const facts = consensus.state.inventory.attributesOf(self);
     if (facts === null || toCanonicalJson(facts) === toCanonicalJson(inventory.attributesOf(self) ?? {})) return null;
     return { type: 'machine-described', session, facts };

@@ -2,9 +2,9 @@ import { toFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
 import { belongsInJobLog, LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import { mergeLogs } from '../../../core/job-log/merge-logs.ts';
-import { WriterMaintenance } from '../../../core/job-log/writer-maintenance.ts';
+import { commandsToReachBase, WriterMaintenance } from '../../../core/job-log/writer-maintenance.ts';
 import { mayPropose } from '../../../core/state-machine/command-table.ts';
-import type { LoggedRequest, Request } from '../../../core/state-machine/command.ts';
+import type { Command, LoggedRequest, Request } from '../../../core/state-machine/command.ts';
 import type { SwarmState } from '../../../core/state-machine/state.ts';
 import type { TakenTask } from '../../../core/tasks/commands.ts';
 import { needsSubmitter } from '../../../core/tasks/job.ts';
@@ -61,6 +61,7 @@ export class JobLogWriter {
     const copy = options.copy();
     // A deputy starts with an incremental snapshot of no jobs, which moves the log past a gap of slots (see `slotGapMax`).
     if (copy.owner !== options.self) void this.#serialize(() => this.#replace(copy.state, copy.slot, new Set()));
+    this.#enqueueOwn(commandsToReachBase(copy));
   }
 
   /** Resolves when the write in progress has taken effect. Queued requests are dropped, and their senders repeat them. */
@@ -73,11 +74,9 @@ export class JobLogWriter {
   /** Appends the writer's own commands that are due by now. */
   tick(): Promise<void> {
     const { copy, clock, consensus } = this.#options;
-    const client = `${copy().owner}#book`;
     const contactWith = (node: NodeId) => this.followers.contactWith(node);
     const commands = this.#maintenance.dueCommands(copy(), clock.now(), consensus.state.levels.level, contactWith);
-    for (const command of commands)
-      this.#enqueue({ request: { client, sequence: 0, answeredBelow: 0, command }, at: clock.wall() });
+    this.#enqueueOwn(commands);
     return this.#writes;
   }
 
@@ -118,6 +117,13 @@ export class JobLogWriter {
     return assignments.length === command.assignments.length
       ? request
       : { ...request, command: { ...command, assignments } };
+  }
+
+  #enqueueOwn(commands: readonly Command[]): void {
+    const { copy, clock } = this.#options;
+    const client = `${copy().owner}#book`;
+    for (const command of commands)
+      this.#enqueue({ request: { client, sequence: 0, answeredBelow: 0, command }, at: clock.wall() });
   }
 
   #enqueue(logged: LoggedRequest): void {

@@ -2,8 +2,8 @@ import { toFailure, unwrapResult, makeFailure, type Failure, type Result } from 
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { outranks, takeoverDelayMs } from '../../../core/job-log/deputies.ts';
-import { logRulesOf } from '../../../core/job-log/legacy-log-rules.ts';
 import { LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
+import { baseLevel } from '../../../core/levels/feature-levels.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Command, CommandResult, Request } from '../../../core/state-machine/command.ts';
 import type { SwarmState } from '../../../core/state-machine/state.ts';
@@ -103,11 +103,6 @@ export class JobLog implements JobStore {
     return this.writer === this.owner;
   }
 
-  /** Whether a connected machine cannot follow this log until it is updated. Only the writer knows. */
-  isOutdated(node: NodeId): boolean {
-    return this.#writer?.followers.isOutdated(node) === true;
-  }
-
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
     return this.#requests.propose(command, options);
   }
@@ -173,6 +168,11 @@ export class JobLog implements JobStore {
     const { self, service, clock, emit } = this.#options;
     await this.load();
     if (this.#isStopped || !this.isLoaded) return upstream.decline();
+    if (upstream.hello.level < baseLevel) {
+      // The writer dials again once it has raised the log's level, and needs no deputy meanwhile.
+      this.#silentSince = clock.now();
+      return upstream.decline();
+    }
     const currentWriter = this.owner === self || this.#writer !== null ? self : this.#upstream?.peer;
     if (currentWriter !== undefined && outranks(this.owner, currentWriter, upstream.peer)) {
       // A deputy is dialling, so the log has jobs even if this machine has lost them.
@@ -212,13 +212,14 @@ export class JobLog implements JobStore {
   }
 
   #shouldBecomeWriter(): boolean {
-    const { self, clock, connected, roleOf } = this.#options;
+    const { self, clock, connected, consensus, roleOf } = this.#options;
     if (self === this.owner) return true;
-    const isNeeded = this.state.tasks.jobs().some(logRulesOf(this.state).needsDeputy);
+    // An owner that has yet to be updated may be running, and could not read the log once a deputy has raised its level.
+    if (this.state.levels.isBelowBase && consensus.state.levels.isBelowBase) return false;
     return (
-      isNeeded &&
+      this.state.tasks.jobs().length > 0 &&
       mayWriteLogs(roleOf(self)) &&
-      clock.now() - this.#silentSince >= takeoverDelayMs(this.#copy, self, connected())
+      clock.now() - this.#silentSince >= takeoverDelayMs(this.owner, self, connected())
     );
   }
 

@@ -1,7 +1,6 @@
-import { fail, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import type { Failure, Result } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
 import { isEssential, requiredLevelOf } from '../../../core/state-machine/command-table.ts';
@@ -62,10 +61,8 @@ export class JoinedReplica implements Replica {
     const isTooNew = requiredLevelOf(command).level > store.state.levels.level;
     const levelFailure = isTooNew ? checkCommandLevel({ command }, levels()) : null;
     const failure = levelFailure ?? (isEssential(command) ? null : refusal());
-    if (failure !== null) return Promise.resolve({ ok: false, failure });
-    // From feature level 34 on a deputy takes over within seconds, so it is worth waiting.
-    if (store.writer !== null || store.state.levels.can.resilientJobs) return store.propose(command, options);
-    return Promise.resolve(fail('peer-unreachable', msg('status.submitterUnreachable'), msg('status.retryWhenBack')));
+    // A log without a writer gets a deputy within seconds, so the command waits.
+    return failure === null ? store.propose(command, options) : Promise.resolve({ ok: false, failure });
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {

@@ -1,6 +1,5 @@
 import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { LogCopy, LogUpdate } from '../../../core/job-log/log-copy.ts';
-import { canAt } from '../../../core/levels/feature-levels.ts';
 import type { Request } from '../../../core/state-machine/command.ts';
 import { requests, messages } from '../../../formats/requests.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -47,7 +46,7 @@ export class WriterStream {
   async handshake(copy: LogCopy, epoch: string, offersBranch: boolean): Promise<void> {
     const isSameEpoch = epoch === this.hello.epoch;
     const branch = offersBranch && !isSameEpoch ? { edition: epoch, slot: copy.slot } : null;
-    const digests = canAt(this.hello.level).resilientJobs ? [...jobDigests(copy)] : [];
+    const digests = [...jobDigests(copy)];
     await this.#stream.send(requests.followLog.response, { known: isSameEpoch ? copy.slot : slot(0), branch, digests });
     if (branch === null) return;
 

@@ -188,7 +188,7 @@ export class TaskExecutor {
   }
 
   async #run(attempt: SupervisedAttempt): Promise<AttemptEnd> {
-    const { work, stop, isLegacy } = attempt;
+    const { work, stop } = attempt;
     const { logger, faultBreaker, disk } = this.#options;
     const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
     const recordFault = async (reason: Text): Promise<void> => {
@@ -209,7 +209,7 @@ export class TaskExecutor {
       if (failure !== undefined) {
         if (isDiskFailure(failure)) await recordFault(failure.message);
         // A failure while the submitter is away is probably a failed transfer, which must not count against the task.
-        else if (!isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
+        else if (traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
           return endWith({ type: 'returned', reason: english(msg('run.filesUnreachable')) });
       }
       return { ...end, outcome: memory.outcome(outcome) };
@@ -260,7 +260,7 @@ export class TaskExecutor {
   }
 
   #phaseContexts(attempt: SupervisedAttempt, memory: AttemptMemory): PhaseContexts {
-    const { self, store, clock, logger, replica, attemptsHome, taskActivities } = this.#options;
+    const { self, store, clock, logger, attemptsHome, taskActivities } = this.#options;
     const { work, progressed } = attempt;
     const common: AttemptContext = {
       self,
@@ -269,7 +269,6 @@ export class TaskExecutor {
       logger,
       progressed,
       folder: attemptFolder(attemptsHome, work.key),
-      level: () => replica.state().levels.level,
       setActivity: (activity) => taskActivities.set(work.key, activity),
     };
     // Read once, because the owner may switch the sandbox at any time and all phases must agree.

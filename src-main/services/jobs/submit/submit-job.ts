@@ -8,6 +8,7 @@ import { jobId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
+import { waitUntilJoined } from '../../replica/wait-until-joined.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
 import { describeUnseen } from '../views/job-notices.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
@@ -42,6 +43,7 @@ export async function submitJob(
   given: CheckedSubmission,
   options: SubmitOptions,
 ): Promise<Submitted> {
+  await waitUntilJoined(peer, options.signal);
   const original = await withListFileRead(await withCurrentList(peer, given));
   checkAssignOption(original);
   checkFirstOnly(original);

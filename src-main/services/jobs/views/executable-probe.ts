@@ -51,7 +51,7 @@ export async function probePlacementOutlook(
   for (const [node, { length }] of missing) if (length > 0) lacking.add(node);
 
   // A job with its own PATH may find other executables than a probe would.
-  const canProbe = peer.replica.state().levels.can.executableQueries && spec.env['PATH'] === undefined;
+  const canProbe = spec.env['PATH'] === undefined;
   const [program = ''] = spec.argv;
   const runsInstalled = sample !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, sample);
   const ofCommand = runsInstalled ? [{ type: 'program', program, wanted: null } as const] : [];

@@ -58,7 +58,7 @@ export async function explain(peer: ExplainDependencies, logged: Job, index: num
       distance: machine.distance ?? undefined,
     };
   });
-  const machines = [...workers, ...olderMachines(peer, job), ...sleepingMachines(peer, narrowed)];
+  const machines = [...workers, ...sleepingMachines(peer, narrowed)];
   const listed = machines.map(({ node }) => node.id);
 
   return {
@@ -153,19 +153,6 @@ function formatWakeStatus(peer: ExplainDependencies, node: NodeId): Text {
   if (last === null) return msg('status.asleep');
   const again = last.times === 1 ? '' : phrase`, ${msg('status.timesSoFar', { times: last.times })}`;
   return msg('status.wokenNotOnline', { duration: formatApproximateDuration(last.agoMs), again });
-}
-
-/** The machines too old to follow the job's log. They only take tasks from the coordinator until they are updated. */
-function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['machines'] {
-  const log = peer.jobs.logs.all.find(({ state }) => state.tasks.job(id) !== null);
-  return peer.membership
-    .members()
-    .filter((member) => log?.isOutdated(member.id))
-    .map(({ id: node }) => ({
-      node: nodeRef(peer.membership, node),
-      verdict: msg('status.needsUpdateToTake'),
-      eligible: false,
-    }));
 }
 
 /** While tasks wait, probes the machines for the job's executable: the log only knows about machines that were tried. */

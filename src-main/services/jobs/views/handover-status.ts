@@ -39,7 +39,6 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
 
   const { view, stores } = peer.jobs;
   const state = peer.replica.state();
-  if (!view.recordsCopies(job)) return needed(msg('status.notAllUpdated'));
   const isInConsensusLog = stores.of(job.id)?.owner === null;
   if (isInConsensusLog && !hasMajorityWithout(peer, peer.self)) return needed(msg('status.neededForMajority'));
 

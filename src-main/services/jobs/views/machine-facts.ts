@@ -1,5 +1,6 @@
 /** Collects a member's presence, settings and work from the logs and its own reports, for the status of machines and jobs. */
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { baseLevel } from '../../../core/levels/feature-levels.ts';
 import type { Worker } from '../../../core/tasks/placement.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
@@ -91,7 +92,8 @@ function presenceOf(peer: MachineFactSources, node: NodeId, swarm: SwarmFacts): 
     return hints.absenceOf(node) ?? (wasSeen ? 'unreachable' : 'never-seen');
   }
   const { outdated, coordinator } = swarm.status;
-  const isTooOld = node === peer.self ? outdated !== null : hints.supportsAtMost(node) < levels.level;
+  const isTooOld =
+    node === peer.self ? outdated !== null : hints.supportsAtMost(node) < Math.max(levels.level, baseLevel);
   if (isTooOld) return 'too-old';
   // Without a coordinator no session opens until there is a job.
   const needsSession = coordinator !== null && peer.membership.member(node)?.role !== 'observer';

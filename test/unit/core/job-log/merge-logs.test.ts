@@ -89,7 +89,7 @@ function merged(into = own, from = other, isOwner = into === own): Side {
   return Object.assign(new Side(state), { slot: 1e8 }).branch();
 }
 
-describe.each([32, supportedLevel])('a merge at feature level %i', (level) => {
+describe.each([32, supportedLevel])('a merge of copies that parted at feature level %i', (level) => {
   beforeEach(() => begin(level));
 
   it('includes the tasks that finished on either side', () => {
@@ -109,14 +109,6 @@ describe.each([32, supportedLevel])('a merge at feature level %i', (level) => {
     expect(attempts.at(-1)?.node).toBe('ben');
   });
 
-  it('keeps a retry that was made after a failure', () => {
-    own.end('ben', 0, 1);
-    other = own.branch();
-    other.retry();
-    other.give('cleo', 0).end('cleo', 0);
-    expect(merged().task(1, 0)).toMatchObject({ state: 'succeeded', attemptCount: 2 });
-  });
-
   it('requeues a task whose worker has no session on either side', () => {
     other.give('cleo', 3);
     for (const side of [own, other]) side.do({ type: 'session-closed', session: run('cleo') });
@@ -131,6 +123,14 @@ describe.each([32, supportedLevel])('a merge at feature level %i', (level) => {
 
 describe('a merge', () => {
   beforeEach(() => begin(supportedLevel));
+
+  it('keeps a retry that was made after a failure', () => {
+    own.end('ben', 0, 1);
+    other = own.branch();
+    other.retry();
+    other.give('cleo', 0).end('cleo', 0);
+    expect(merged().task(1, 0)).toMatchObject({ state: 'succeeded', attemptCount: 2 });
+  });
 
   it('keeps two first attempts apart, and accepts the report of either', () => {
     own.give('ada', 1);

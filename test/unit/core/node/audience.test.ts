@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
-import { unbatchedRenewalInterval } from '../../../../src-main/core/node/batched-renewals.ts';
+import { batchRenewals, unbatchedRenewalInterval } from '../../../../src-main/core/node/batched-renewals.ts';
 import type { NodeMessage } from '../../../../src-main/core/node/messages.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
-import { level3, level32, level35 } from '../../../released-levels.ts';
+import { level38 } from '../../../released-levels.ts';
 import { Cluster, put } from './cluster.ts';
 
 const learners = 9;
@@ -67,8 +67,7 @@ describe('the coordinator of a large swarm', () => {
 
   it.each([
     [supportedLevel, 4 / 14],
-    [level35, 4 / 14],
-    [level3, 1],
+    [level38, 1],
   ])(
     'sends fewer heartbeats while only sessions are renewed, and the full rate once there is work (level %i)',
     (level, share) => {
@@ -197,7 +196,7 @@ describe('the coordinator of a large swarm', () => {
   });
 
   it('sends learners every heartbeat while older versions may need that', () => {
-    const { cluster, heard, others } = largeCluster(level32 - 1);
+    const { cluster, heard, others } = largeCluster(level38);
     cluster.advance(3_000);
     for (const other of others) expect(heard.get(other)).toBeGreaterThanOrEqual(9);
   });
@@ -265,26 +264,20 @@ describe('session renewals in a large swarm', () => {
     return { cluster, coordinator, renewFor };
   }
 
-  it.each([
-    [level35, 10],
-    [supportedLevel, 0],
-  ])(
-    'of voters join the round of the learners, are requested once, and leave no lease older than two rounds (level %i)',
-    (level, entries) => {
-      const { cluster, coordinator, renewFor } = allRenewing(level);
-      const before = cluster.at(coordinator).committed;
-      let asked = 0;
-      cluster.shouldDeliver = ({ message, from }) => {
-        if (message.type === 'propose' && from !== coordinator) asked += 1;
-        return true;
-      };
-      expect(Math.max(...renewFor(10 * 4_200))).toBeLessThan(8_500);
-      expect(cluster.at(coordinator).committed).toBe(before + entries);
-      expect(asked).toBe(10 * (cluster.ids.length - 1));
-    },
-  );
+  it('of voters join the round of the learners, are requested once, and leave no lease older than two rounds', () => {
+    const { cluster, coordinator, renewFor } = allRenewing(supportedLevel);
+    const before = cluster.at(coordinator).committed;
+    let asked = 0;
+    cluster.shouldDeliver = ({ message, from }) => {
+      if (message.type === 'propose' && from !== coordinator) asked += 1;
+      return true;
+    };
+    expect(Math.max(...renewFor(10 * 4_200))).toBeLessThan(8_500);
+    expect(cluster.at(coordinator).committed).toBe(before);
+    expect(asked).toBe(10 * (cluster.ids.length - 1));
+  });
 
-  it.each([level35, supportedLevel])(
+  it.each([level38, supportedLevel])(
     'keep every lease trusted when the coordinator goes silent, at any moment (level %i)',
     (level) => {
       for (let afterMs = 0; afterMs < 4_200; afterMs += 300) {
@@ -297,11 +290,9 @@ describe('session renewals in a large swarm', () => {
     },
   );
 
-  it.each([
-    [level35, [1, 1, 1]],
-    [supportedLevel, [1, 0, 0]],
-  ])('of a voter do not wait forever for learners that renew nothing (level %i)', (level, entries) => {
-    const { cluster, renewAll } = withSessions(level);
+  it('of a voter do not wait forever for learners that renew nothing', () => {
+    const entries = [1, 0, 0];
+    const { cluster, renewAll } = withSessions();
     const voters = cluster.ids.slice(0, 3);
     for (const id of voters) openSession(cluster, id);
     cluster.advance(1_000);
@@ -332,13 +323,16 @@ describe('session renewals in a large swarm', () => {
   });
 
   it('get their own entries now and then, so that an idle machine is not evicted from the client table', () => {
-    const { others, renewAll } = withSessions(level35);
-    const entries = Array.from({ length: unbatchedRenewalInterval }, (_, index) => renewAll(others, index + 1));
-    expect(entries.slice(-2)).toEqual([1, others.length]);
+    const sessionsAt = (renewal: number) => ({ get: () => ({ renewal }), list: () => [] }) as never;
+    const batchOf = (renewal: number) => {
+      const requests = ['a', 'b'].map((session) => ({ command: { type: 'session-renewed', session, renewal } }));
+      return batchRenewals(requests as never, sessionsAt(renewal - 1))?.requests.size;
+    };
+    expect([batchOf(unbatchedRenewalInterval - 1), batchOf(unbatchedRenewalInterval)]).toEqual([2, undefined]);
   });
 
   it('are not batched while older versions may need separate entries', () => {
-    const { others, renewAll } = withSessions(level32 - 1);
+    const { others, renewAll } = withSessions(level38);
     expect(renewAll(others, 1)).toBe(others.length);
   });
 });

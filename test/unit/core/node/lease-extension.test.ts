@@ -6,7 +6,7 @@ import { instant } from '../../../../src-main/core/machine/time.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
 import { CoordinatorMonitor } from '../../../../src-main/core/node/coordinator-monitor.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
-import { level35 } from '../../../released-levels.ts';
+import { level38 } from '../../../released-levels.ts';
 import { Cluster, put } from './cluster.ts';
 
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
@@ -62,7 +62,7 @@ describe('a session renewal in an idle swarm', () => {
   });
 
   it('is logged while a member runs an older version', () => {
-    expect(swarm({ level: level35 }).renew(1_500)).toBe('logged');
+    expect(swarm({ level: level38 }).renew(1_500)).toBe('logged');
   });
 
   it('is not answered by a coordinator that has lost its quorum', () => {

@@ -16,7 +16,7 @@ import { decodeJournal } from '../../../../src-main/wire/journal-records.ts';
 /** Records are in hex. A digest is the start of the state's digest after the step. */
 export type RecordedStep =
   | { readonly type: 'journal-snapshot'; readonly records: readonly string[] }
-  | { readonly type: 'job-log-snapshot'; readonly snapshot: LogSnapshot }
+  | { readonly type: 'job-log-snapshot'; readonly snapshot: LogSnapshot; readonly digest?: string }
   | { readonly type: 'entries'; readonly records: readonly string[]; readonly digest: string }
   | {
       readonly type: 'merge';

@@ -8,8 +8,6 @@ import {
 import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { machineAttributeFields } from '../../../../src-main/core/state-machine/inventory-schema.ts';
-import { requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -126,20 +124,4 @@ it('distinguishes installed executables from job files, and recognises those tha
   for (const starter of ['sh', 'python3.12', '/usr/bin/env', 'C:\\Windows\\cmd.exe', 'Blender'])
     expect(isCommandLauncher(starter)).toBe(true);
   expect(isCommandLauncher('ffmpeg')).toBe(false);
-});
-
-it('a new field in a nested record also raises the required level, since an older machine could not read it', () => {
-  const wake = { cards: [], slots: 1, members: [], hours: '', limits: { ...noLimits, cores: 1 } };
-  const facts = {
-    os: '',
-    arch: '',
-    processor: '',
-    cores: 1,
-    memoryBytes: 1,
-    diskBytes: 1,
-    graphics: [],
-    tags: [],
-    wake,
-  };
-  expect(requiredLevelIn(machineAttributeFields, facts)?.level).toBe(level32);
 });

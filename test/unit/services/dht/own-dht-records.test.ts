@@ -6,12 +6,10 @@ import { fail, ok } from '../../../../shared/domain/failure.ts';
 import { records } from '../../../../src-main/formats/records.ts';
 import { OwnDhtRecords } from '../../../../src-main/services/dht/own-dht-records.ts';
 import { StoredRecord } from '../../../../src-main/store/record.ts';
-import { canAt } from '../../../../src-main/core/levels/feature-levels.ts';
-import { level37, level38 } from '../../../released-levels.ts';
 import { ManualClock, silentLogger } from '../fakes.ts';
 
 /** Opens a machine that has already stored `count` records with this value. */
-async function machineWith(count: number, level: number, value = 'v') {
+async function machineWith(count: number, value = 'v') {
   const home = await mkdtemp(join(tmpdir(), 'skein-dht-'));
   onTestFinished(() => rm(home, { recursive: true }));
   const clock = new ManualClock();
@@ -24,8 +22,6 @@ async function machineWith(count: number, level: number, value = 'v') {
       clock,
       logger: silentLogger,
       mayPublish: () => true,
-      levelView: () =>
-        ({ state: { levels: { level, can: canAt(level), versionOf: () => undefined } }, members: new Set() }) as never,
       async put(name) {
         network.sent.push(name);
         return network.refuses(name) ? fail('peer-unreachable', 'nobody stored it') : ok(null);
@@ -36,26 +32,24 @@ async function machineWith(count: number, level: number, value = 'v') {
 
 const refused = { failure: { code: 'limit-reached' } };
 
-it('publishes 1,000 records once all members can store them, and 16 before', async () => {
-  const mixed = await machineWith(16, level37);
-  await expect(mixed.own.put('more', 'v')).rejects.toMatchObject(refused);
-  const { own, open } = await machineWith(999, level38);
+it('publishes up to 1,000 records', async () => {
+  const { own, open } = await machineWith(999);
   await own.put('last', 'v');
   await expect(own.put('more', 'v')).rejects.toMatchObject(refused);
   await own.put('last', 'changed');
-  expect([mixed.own.recordsMax, own.recordsMax, (await open()).list.size]).toEqual([16, 1_000, 1_000]);
+  expect((await open()).list.size).toBe(1_000);
 });
 
 it('refuses a record past 256 KiB in all, and reads a full table back even if JSON must escape it', async () => {
   const large = '\u0001'.repeat(4_096);
-  const { own, open } = await machineWith(63, level38, large);
+  const { own, open } = await machineWith(63, large);
   await expect(own.put('more', large)).rejects.toMatchObject(refused);
   await own.put('r0', large);
   expect((await open()).list.size).toBe(63);
 });
 
 it('ends a renewal at the first failure, and a refused record does not hold up the others', async () => {
-  const { own, clock, network } = await machineWith(3, level38);
+  const { own, clock, network } = await machineWith(3);
   network.refuses = (name) => name === 'r1';
   own.start();
   for (const sent of [['r0', 'r1'], ['r2', 'r1'], ['r1']]) {
@@ -67,7 +61,7 @@ it('ends a renewal at the first failure, and a refused record does not hold up t
 });
 
 it('does not call a record failed that it will publish later', async () => {
-  const { own, network } = await machineWith(0, level38);
+  const { own, network } = await machineWith(0);
   network.refuses = () => true;
   await expect(own.put('menu', 'soup')).rejects.toMatchObject({ failure: { code: 'unknown-outcome' } });
   expect(own.list.has('menu')).toBe(true);

@@ -101,7 +101,6 @@ describe('files between submitter and worker', () => {
       store,
       rpc: network.rpcOf(self),
       bulk: network.bulkConnectionsOf(self),
-      level: () => supportedLevel,
       jobs: () => replica.state().tasks.jobs(),
       clock: systemClock,
       logger: silentLogger,

@@ -63,8 +63,8 @@ export function jobsOver(log: LocalReplica, options: Options = {}) {
     capacity: unused,
     folders: {
       owners: unused,
-      hasLegacy: unused,
-      legacy: { open: unused, setAside: unused },
+      hasBalancedLog: unused,
+      balancedLog: { open: unused, setAside: unused },
       of: () => ({ open: unused, setAside: unused }),
     },
   });

@@ -20,7 +20,6 @@ import { signJob } from '../../../../src-main/services/jobs/log/job-signature.ts
 import type { TasksDependencies } from '../../../../src-main/services/jobs/tasks-dependencies.ts';
 import { createTasksService } from '../../../../src-main/services/jobs/tasks-service.ts';
 import { testPrograms } from '../../../programs-registry.ts';
-import { level32 } from '../../../released-levels.ts';
 import { failingInEnglish } from '../../failing-in-english.ts';
 import { createSigner } from '../../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';
@@ -30,14 +29,12 @@ const signer = createSigner();
 const swarm = swarmId('5'.repeat(64));
 const call = { signal: new AbortController().signal };
 
-/** A replica that rejects every proposal with `refusal`, if that is set. */
+/** A replica that rejects every job with `refusal`, if that is set. */
 class RefusingReplica extends LocalReplica {
   refusal: FailureCode | null = null;
-  onTheWay = (): void => undefined;
 
   override propose(...asked: Parameters<LocalReplica['propose']>): ReturnType<LocalReplica['propose']> {
-    this.onTheWay();
-    return this.refusal === null
+    return this.refusal === null || asked[0].type !== 'job-submitted'
       ? super.propose(...asked)
       : Promise.resolve({ ok: false, failure: { code: this.refusal, message: 'no' } });
   }
@@ -54,6 +51,8 @@ describe('a submission', () => {
     root = await mkdtemp(join(tmpdir(), 'skein-tasks-'));
     await writeFile(join(root, 'input'), 'an input');
     replica = new RefusingReplica();
+    replica.state().levels.initialize(supportedLevel);
+    replica.state().levels.record(replica.self, 'me', { version: '', supports: supportedLevel }, () => true);
     store = unwrapResult(await openContentStore(join(root, 'content')));
     submissions = new SubmissionRecords(join(root, 'submissions'));
     const membership = { swarm, member: () => ({ name: 'me', role: 'admin' }), members: () => [{ id: 'old' }] };
@@ -124,28 +123,6 @@ describe('a submission', () => {
   });
 
   it.each([
-    [{ type: 'rows' as const, text: 'name\nAnna\n' }, 'A job over rows'],
-    [{ type: 'files' as const, globs: ['input'] }, 'A job with {dir}, {noext} or the like'],
-  ])('that an older machine would misread is refused until that machine is updated: %j', async (each, what) => {
-    const asked = tasks.submit(
-      {
-        argv: ['echo', '{name}', '{dir}'],
-        env: {},
-        cwd: root,
-        inputs: [],
-        each,
-        outputs: [],
-        retries: 0,
-        policy: 'least-loaded',
-        slots: 1,
-      },
-      call,
-    );
-    await expect(asked).rejects.toThrow(`${what} needs every machine of the swarm to run a newer version of Skein`);
-    await expect(asked).rejects.toThrow('have not reported theirs: old');
-  });
-
-  it.each([
     [
       { type: 'files' as const, globs: ['input', 'other'] },
       { file: 'input', index: 0 },
@@ -157,7 +134,6 @@ describe('a submission', () => {
     [{ type: 'range' as const, from: 7, to: 900_000, step: 1 }, { index: 7 }],
   ])('of which only the first element is to run has one task: %j', async (each, item) => {
     await writeFile(join(root, 'other'), 'another');
-    replica.apply({ type: 'level-raised', level: supportedLevel });
     const asked = { argv: ['echo', '{}'], cwd: root, each, firstOnly: true };
     expect(await tasks.submit(submissionSchema.parse(asked), call)).toMatchObject({ taskCount: 1 });
     const [job] = replica.state().tasks.jobs();
@@ -171,18 +147,9 @@ describe('a submission', () => {
     await expect(submitted).rejects.toThrow('A job over queue messages cannot be tried out');
   });
 
-  it.each([
-    ['every machine understands that', false],
-    ['the last machine is updated while it is on its way', true],
-  ])('is signed as soon as %s', async (_when, isLate) => {
-    const raise = (): void => void replica.apply({ type: 'level-raised', level: level32 });
-    await submit();
-    if (isLate) replica.onTheWay = raise;
-    else raise();
+  it('is signed', async () => {
     const { job } = await submit();
-    const [signed, unsigned] = replica.state().tasks.jobs();
-    expect([signed?.id, unsigned?.signature]).toEqual([job, undefined]);
-    if (signed === undefined) throw new Error('there is no job');
+    const signed = replica.state().tasks.job(job as never)!;
     expect(signed.signature).toBe(signJob(signer, swarm, signed));
   });
 

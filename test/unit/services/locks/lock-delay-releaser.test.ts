@@ -3,7 +3,6 @@ import { lockName, sessionId, type SessionId } from '../../../../shared/domain/i
 import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { LockDelayReleaser } from '../../../../src-main/services/locks/lock-delay-releaser.ts';
 import type { SessionState } from '../../../../src-main/services/replica/session-manager.ts';
-import { level32 } from '../../../released-levels.ts';
 import { LocalReplica, settled } from '../fakes.ts';
 
 const name = lockName('store');
@@ -39,7 +38,7 @@ describe('a lock that this machine lost', () => {
     replica = new LocalReplica();
     listener = () => undefined;
     open(1);
-    replica.apply({ type: 'level-raised', level: level32 });
+    replica.apply({ type: 'level-raised', level: supportedLevel });
   });
 
   it('is freed as soon as nothing runs under it any more', async () => {
@@ -59,17 +58,6 @@ describe('a lock that this machine lost', () => {
     take(sessionId('self#aa.1'), 'client:x');
     sessionManager.held = null;
     begin();
-    open(2);
-    await settled();
-    expect(delays()).toBe(1);
-  });
-
-  it('waits out its delay until the feature level lets a machine end its own delays', async () => {
-    replica = new LocalReplica();
-    const lost = begin();
-    const first = open(1);
-    take(first, 'client:x');
-    lost.use([name], first)();
     open(2);
     await settled();
     expect(delays()).toBe(1);

@@ -4,7 +4,7 @@ import { type WakeOnLanInfo } from '../../../../shared/domain/wake-on-lan.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { AttributePublisher } from '../../../../src-main/services/replica/attribute-publisher.ts';
 import { SessionManager } from '../../../../src-main/services/replica/session-manager.ts';
-import { level32 } from '../../../released-levels.ts';
+import { level40 } from '../../../released-levels.ts';
 import { LocalReplica, ManualClock, settled, silentLogger } from '../fakes.ts';
 
 const ttlMs = 20_000;
@@ -49,7 +49,7 @@ it('a machine publishes its attributes once all support that and again on signif
   await settled();
   expect(told()).toEqual([]);
 
-  replica.apply({ type: 'level-raised', level: level32 });
+  replica.apply({ type: 'level-raised', level: level40 });
   await clock.advance(ttlMs);
   expect(told()).toEqual([{ ...facts, tags }]);
 

@@ -4,6 +4,8 @@ import type { Role } from '../../../../shared/domain/member.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
 import { NodeReplica, type NodeReplicaOptions } from '../../../../src-main/services/replica/node-replica.ts';
+import { createState } from '../../../../src-main/core/state-machine/state.ts';
+import { ManualClock } from '../fakes.ts';
 
 const self = nodeId('a');
 const command = (type: 'put' | 'get'): Command => ({
@@ -25,6 +27,8 @@ it('rejects a command that the role of this machine does not allow without sendi
         return { ok: true, value: { type: 'done' } };
       },
     },
+    node: { state: createState() },
+    clock: new ManualClock(),
     refusal: () => null,
     role: () => role,
   } as unknown as NodeReplicaOptions);

@@ -12,7 +12,6 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { openContentStore } from '../../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../../src-main/core/machine/limits.ts';
 import { BlobExchange } from '../../../../src-main/services/files/transfer/blob-exchange.ts';
 import { downloadsFolder } from '../../../../src-main/services/files/paths/downloads-folder.ts';
@@ -160,7 +159,6 @@ describe('between two machines', () => {
       ...common,
       ...emptyTable,
       bulk: network.bulkConnectionsOf(self),
-      level: () => supportedLevel,
       jobs: () => [],
     });
     const hasSpaceFor = change.hasSpaceFor ?? (() => Promise.resolve(true));
@@ -179,7 +177,6 @@ describe('between two machines', () => {
       ...people,
       self,
       isConnected: (node) => !network.cut.has(node),
-      level: () => supportedLevel,
     });
     ends.push(
       () => inbox.stop(),

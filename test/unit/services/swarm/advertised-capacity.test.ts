@@ -4,11 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { noLimits } from '../../../../shared/domain/accept-limits.ts';
 import { wallTime } from '../../../../shared/domain/ids.ts';
-import type { Capacity } from '../../../../src-main/core/state-machine/command.ts';
-import { acceptLimitsRequiredLevel } from '../../../../src-main/core/state-machine/accept-limits-schema.ts';
-import { advertisedCapacity } from '../../../../src-main/services/swarm/advertised-capacity.ts';
+import { withoutSlots, advertisedCapacity } from '../../../../src-main/services/swarm/advertised-capacity.ts';
 import { PolicyFile } from '../../../../src-main/services/swarm/owner-policy.ts';
-import { level3, level32 } from '../../../released-levels.ts';
 
 const command = { name: 'thumbs', argv: ['convert', '{file}'], numbers: [], words: [], input: false };
 const limits = { ...noLimits, only: ['saved:thumbs'], saved: [command] };
@@ -18,19 +15,16 @@ async function inHome<Value>(work: (home: string) => Promise<Value>): Promise<Va
   return work(home).finally(() => rm(home, { recursive: true, force: true }));
 }
 
-it('advertises allowed commands once every machine supports them', () =>
+it('advertises allowed commands, but neither those nor slots in a log below the base level', () =>
   inHome(async (home) => {
     const policy = await PolicyFile.open(home, 1);
     await policy.set({ accepts: { from: 'everyone' }, limits });
-    const offered = (level: number): Capacity =>
-      advertisedCapacity(
-        { policy, sharing: { rest: null, slotsHeld: 0 }, disk: { state: 'ready' } },
-        { role: 'worker', level, at: wallTime(0) },
-      );
-    expect(offered(level3).limits).toBeUndefined();
-    const now = offered(level32);
-    expect(now.limits?.saved).toEqual([command]);
-    expect(acceptLimitsRequiredLevel({ capacity: now })?.level).toBe(level32);
+    const offered = advertisedCapacity(
+      { policy, sharing: { rest: null, slotsHeld: 0 }, disk: { state: 'ready' } },
+      { role: 'worker', at: wallTime(0) },
+    );
+    expect([offered.slots, offered.limits?.saved]).toEqual([1, [command]]);
+    expect(withoutSlots(offered)).toEqual({ ...offered, slots: 0, limits: undefined });
   }));
 
 it('persists allowed commands, and accepts work from nobody when they are corrupt', () =>

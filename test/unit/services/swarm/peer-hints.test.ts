@@ -112,8 +112,6 @@ test('a machine announces sleep or shutdown, and the others remember that until 
   expect(length).toBeGreaterThan(200);
   expect(length).toBeLessThanOrEqual(256);
   expect(here.supportsAtMost(ben)).toBe(Infinity);
-  hear(ben, Buffer.from('{"load":0,"running":0}'));
-  expect(here.supportsAtMost(ben)).toBe(35);
 });
 
 test('the total hint traffic does not grow with the number of machines', () => {

@@ -9,6 +9,8 @@ import { LocalReplica } from '../fakes.ts';
 
 const config = { epoch: 0, id: 1, firstSlot: 1, voters: [], cuts: [] };
 
+const remedy = 'Update Skein there, which keeps its data, or remove a machine that will not come back.';
+
 function swarmOf(...names: readonly string[]) {
   const replica = new LocalReplica();
   const members = names.map((name) => ({ id: nodeId(name), name }));
@@ -35,15 +37,30 @@ function swarmOf(...names: readonly string[]) {
 it('a swarm with mixed versions lists the machines that need an update, until there are none', () => {
   const swarm = swarmOf('anna', 'mini', 'studio');
   swarm.open('anna', supportedLevel);
-  swarm.open('mini', 1);
+  swarm.open('mini', 39);
+  swarm.replica.state().levels.initialize(39);
   expect(english(versionsView(swarm))).toEqual({
-    level: 1,
+    level: 39,
     supports: supportedLevel,
     waitsFor: ['mini', 'studio'],
-    words: 'The newest features are unavailable until Skein is updated on mini, studio.',
+    words: 'The newest features are unavailable until Skein is updated on mini, studio. ' + remedy,
   });
   swarm.replica.state().levels.initialize(supportedLevel);
   expect(versionsView(swarm)).toBeNull();
+});
+
+it('a machine with a release before 0.8 is named, with what waits for it', () => {
+  const swarm = swarmOf('anna', 'mini');
+  swarm.open('anna', supportedLevel);
+  swarm.open('mini', 38);
+  const tooOld = 'Skein on mini is older than 0.8, and shares no jobs with this version.';
+  expect(english(versionsView(swarm))?.words).toBe(
+    `${tooOld} Queues and jobs with a lock wait for the update. ${remedy}`,
+  );
+  swarm.replica.state().levels.initialize(39);
+  expect(english(versionsView(swarm))?.words).toBe(
+    `${tooOld} The newest features are unavailable until Skein is updated on mini. ${remedy}`,
+  );
 });
 
 it('an outdated machine reports its version and what to do', () => {

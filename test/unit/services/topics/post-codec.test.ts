@@ -8,7 +8,6 @@ import {
 } from '../../../../src-main/services/topics/post-codec.ts';
 import { Topics, type TopicsOptions } from '../../../../src-main/services/topics/topics.ts';
 import type { Signer } from '../../../../src-main/swarm/signature.ts';
-import { level34 } from '../../../released-levels.ts';
 import { failingInEnglish } from '../../failing-in-english.ts';
 import { createSigner } from '../../swarm/signers.ts';
 import { LocalReplica, ManualClock, silentLogger } from '../fakes.ts';
@@ -126,13 +125,8 @@ describe('among machines', () => {
     await waitFor(() => expect(receivedBodies(late)).toEqual(['tea at four']));
   });
 
-  test.each([
-    [level34, 3],
-    [level34 - 1, 300],
-  ])('at level %i a burst travels as %i messages, and others pass it on', async (level, count) => {
-    const replica = new LocalReplica();
-    vi.spyOn(replica.state().levels, 'level', 'get').mockReturnValue(level);
-    const speaker = await machine(ada, { replica });
+  test('a burst travels in batches, and others pass it on', async () => {
+    const speaker = await machine(ada);
     const hearer = await machine(ben, { connected: () => [ada.id] });
     const heard = vi.fn();
     hearers.push(heard);
@@ -140,7 +134,7 @@ describe('among machines', () => {
     expect(
       (await Promise.all(bodies.map((body) => speaker.publish('news', body, 'causal', never)))).map(String),
     ).toEqual(bodies);
-    expect(heard).toHaveBeenCalledTimes(count);
+    expect(heard).toHaveBeenCalledTimes(3);
     await waitFor(() => expect(receivedBodies(hearer)).toEqual(bodies));
     const late = await machine(createSigner(), { connected: () => [ben.id] });
     await waitFor(() => expect(receivedBodies(late)).toEqual(bodies));

@@ -22,8 +22,6 @@ export interface AttemptContext {
   readonly store: ContentStore;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The feature level of the swarm. */
-  level(): number;
   /** Reports the attempt's new state to its job's log. */
   progressed(state: AttemptProgress['state']): void;
   /** Sets the activity that the task's status shows. Unlike `progressed`, it writes nothing to the log. */

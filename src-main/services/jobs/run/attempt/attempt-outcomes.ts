@@ -4,12 +4,11 @@ import { makeFailure, type Failure } from '../../../../../shared/domain/failure.
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import type { ProcessExit } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { missingExecutableHint, namesInstalledExecutable } from './executable-name.ts';
 import { sharedMemoryLimitMessage, memoryLimitMessage } from './memory-limit-messages.ts';
-import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import type { AttemptEnd } from './attempt-context.ts';
 
 /** The exit codes with which a shell reports a command that it could not start. */
 export const notExecutableExitCode = 126;
@@ -17,9 +16,9 @@ export const notFoundExitCode = 127;
 
 const brokenReasonCharsMax = 400;
 
-export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal, level: number): AttemptOutcome {
+export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal): AttemptOutcome {
   const { peakBytes = 0 } = exit;
-  const peak = peakBytes === 0 || !canAt(level).memoryPeaks ? {} : { peakBytes };
+  const peak = peakBytes === 0 ? {} : { peakBytes };
   switch (exit.type) {
     case 'exited':
       return { type: 'exited', exitCode: spec.isSearch === true && exit.exitCode === 1 ? 0 : exit.exitCode, ...peak };
@@ -59,16 +58,10 @@ export const missingRequirement = (reason: Text): AttemptEnd => ({
  * The outcome for an executable that is missing or may not be executed, with a shell's exit code (127 or 126). Other
  * machines may have it.
  */
-export function notStarted(
-  { code, message }: Failure,
-  { spec }: AttemptWork,
-  item: TaskItem,
-  context: AttemptContext,
-): AttemptEnd {
+export function notStarted({ code, message }: Failure, { spec }: AttemptWork, item: TaskItem): AttemptEnd {
   const exitCode = exitCodeForStartFailure(code);
   if (exitCode === undefined) return broken(message, true);
-  const mayExistElsewhere =
-    code !== 'bad-input' && namesInstalledExecutable(spec.argv, item) && canAt(context.level()).missingExecutables;
+  const mayExistElsewhere = code !== 'bad-input' && namesInstalledExecutable(spec.argv, item);
   const { outcome } = broken(
     phrase`${message}${exitCode === notFoundExitCode ? missingExecutableHint(spec.argv) : ''}`,
     mayExistElsewhere,

@@ -155,7 +155,7 @@ async function supervise(
   // `context.folder` has the paths of the attempt's own folder. With a workspace, the task's files are in that instead.
   const taskPaths = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
   const scriptFailure = await windowsScriptFailure(argv, request.cwd);
-  if (scriptFailure !== null) return notStarted(scriptFailure, work, item, context);
+  if (scriptFailure !== null) return notStarted(scriptFailure, work, item);
   const scratch = join(taskPaths.root, 'checkpoint');
   const checkpoints =
     stateFolder === undefined
@@ -175,7 +175,7 @@ async function supervise(
   });
   if (!started.ok) {
     client?.close();
-    return notStarted(started.failure, work, item, context);
+    return notStarted(started.failure, work, item);
   }
   // The first call reports to the job's log. The second sets the finer status that is only displayed.
   context.progressed('running');

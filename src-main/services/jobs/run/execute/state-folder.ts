@@ -6,7 +6,6 @@ import { assert } from '../../../../../shared/assert.ts';
 import { fallbackOnFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
-import { levelOf } from '../../../../core/levels/feature-levels.ts';
 import { outputFilesMax } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { openForWriting } from '../../../../os/wait-for-writers.ts';
@@ -87,7 +86,7 @@ export async function snapshotState(
   { hold, signal, setPaused, mayBeOpen }: SnapshotRequest,
 ): Promise<StateSnapshot | null> {
   const { store, clock, scratch } = options;
-  const storeOptions = { hold, signal, level: levelOf.checkpoints, filesMax: outputFilesMax };
+  const storeOptions = { hold, signal };
 
   // First store the closed files while the process runs. If nothing has changed meanwhile, that is the snapshot.
   const before = await scanState(options);

@@ -5,7 +5,6 @@
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, ok, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { StagedEntry, TaskItem, JobManifest } from '../../../../../shared/domain/task.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import { summarizeEntries, totalFileBytes, presentEntries } from '../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
@@ -52,7 +51,7 @@ export async function returnOutputs(
   const { flaw, remarks: verifierRemarks = [] } = ended.exit;
   if (flaw !== undefined) return ended.wasDiskFull ? diskFilledUp(context) : broken(flaw, false);
 
-  const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
+  const outcome = outcomeOf(ended.exit, work.spec, signal);
   const hasSucceeded = outcome.type === 'exited' && outcome.exitCode === 0;
   const { handOn } = work.spec;
   if (outcome.type === 'broken') {
@@ -159,20 +158,13 @@ async function collectOutputs(
 function storeResults(
   { spec }: AttemptWork,
   { manifest, item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
-  { folder, store, level, isConfined }: FinishContext,
+  { folder, store, isConfined }: FinishContext,
   hasSucceeded: boolean,
 ): ReturnType<typeof storeOutputs> {
   if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
   const reports = { apply: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
   // The files of a failed task go to a folder of their own, so what it deleted does not matter.
-  const options = {
-    store,
-    hold,
-    level: level(),
-    inputs,
-    startedAt,
-    ...(hasSucceeded && canAt(level()).changeReports && { reports }),
-  };
+  const options = { store, hold, inputs, startedAt, ...(hasSucceeded && { reports }) };
   const patterns = elementsOf(item).flatMap((element) =>
     spec.outputs.map((pattern) => expandPattern(pattern, element)),
   );

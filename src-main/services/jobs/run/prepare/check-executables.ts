@@ -21,7 +21,7 @@ export async function checkExecutables(
   if (missing !== null) return missingRequirement(missing);
   const mustBeInstalled = sent.length > 0 && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
   return mustBeInstalled && (await isExecutableMissing(work, item, context))
-    ? notStarted(executableNotFound(work), work, item, context)
+    ? notStarted(executableNotFound(work), work, item)
     : null;
 }
 

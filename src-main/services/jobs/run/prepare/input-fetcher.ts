@@ -99,11 +99,11 @@ export class InputFetcher {
 
   #fetchOptions(signal: AbortSignal): BlobFetchOptions {
     const { replica, connected } = this.#options;
-    const { work, isLegacy } = this.#attempt;
+    const { work } = this.#attempt;
     return {
       signal,
       sources: () => inputSources(replica.state().tasks.job(work.key.job), connected()),
-      shouldGiveUp: (failure, stalledMs) => isDiskFailure(failure) || (!isLegacy && stalledMs >= fetchStallTimeoutMs),
+      shouldGiveUp: (failure, stalledMs) => isDiskFailure(failure) || stalledMs >= fetchStallTimeoutMs,
     };
   }
 }

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
 import { chainCmdLines } from '../../../../windows/cmd-quoting.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -98,15 +97,11 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
   signal.removeEventListener('abort', kill);
 
   const exitCode = shellExitCodeOf(exit);
-  if (exitCode === undefined)
-    throw new SetupError({ outcome: outcomeOf(exit, spec, signal, context.level()), outputs: null });
+  if (exitCode === undefined) throw new SetupError({ outcome: outcomeOf(exit, spec, signal), outputs: null });
 
   if (exitCode === 0) return;
   const { outcome } = broken(msg('run.setupFailed', { exitCode, task: `${key.job}.${key.index}` }), false);
-  const error = new SetupError({
-    outcome: canAt(context.level()).setupFailures ? { ...outcome, inSetup: true } : outcome,
-    outputs: null,
-  });
+  const error = new SetupError({ outcome: { ...outcome, inSetup: true }, outputs: null });
   failedSetups.set(spec, { error, round, tasks: new Set([key.index]) });
   throw error;
 }

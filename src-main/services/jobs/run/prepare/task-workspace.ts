@@ -113,7 +113,7 @@ export class TaskWorkspace {
     signal: AbortSignal,
   ): Promise<ProcessRequest> {
     const { spec, key } = this.#work;
-    const { store, level } = this.#context;
+    const { store } = this.#context;
     const { root, ignore } = this.#details;
     this.#inputs = { shared, own: this.runsInPlace ? own : [] };
     const { workspace, prepare } = await this.#reserve({ shared }, signal);
@@ -141,7 +141,6 @@ export class TaskWorkspace {
       folder,
       mirrored: this.#mirrored,
       mirror: workspace.mirrorOptions(ignore),
-      level,
       uncheckedFolders: workspace.uncheckedFolders,
       returned: await this.#readReturned(hold, signal),
     };

@@ -8,7 +8,6 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import type { ResultEntry, StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
 import type { Drop } from '../../../../formats/followed-files.ts';
 import { outputFilesMax } from '../../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
@@ -34,8 +33,6 @@ interface WorkspaceState {
   /** The project's files as they were copied to the workspace. */
   readonly mirrored: Mirrored;
   readonly mirror: MirrorOptions;
-  /** The swarm's feature level. */
-  readonly level: () => number;
   /** The files that earlier commands have returned to the user, from any workspace. */
   readonly returned: readonly Drop[];
   /** The ignored folders that the user has already been told were not searched. Each is reported only once. */
@@ -94,7 +91,7 @@ export class WorkspaceResults {
 
   /** Stores the project files that the command has changed, and the ignored files that match the output patterns. */
   async store(changes: Changes, request: ResultRequest): Promise<Result<StoredOutputs>> {
-    const { mirrored, level } = this.#state;
+    const { mirrored } = this.#state;
     const { patterns, rescued, isList, startedAt } = request;
     const isMoved = movedAmong(changes.deleted, mirrored);
     const leftoverKind = (entry: SelectedEntry): StagedFile['leftover'] =>
@@ -132,20 +129,14 @@ export class WorkspaceResults {
       const lackedEarlier = this.#missingAtStart.has(entry.path) ? (true as const) : undefined;
       return { ...entry, modifiedMs: originalTimeOf(file), leftover: leftoverKind(file), lackedEarlier };
     });
-    if (!canAt(level()).changeReports) return ok({ entries: stored, remarks });
 
     const absent = await this.#findDeletedAndWithheld(changes, request, isSelected);
     return ok({ entries: [...stored, ...absent.entries], remarks: [...remarks, ...absent.remarks] });
   }
 
-  /**
-   * Warns about changes that do not reach the user (deletions in an older swarm, Git commits), and names rescued files.
-   */
-  #remarksOn({ changed, deleted }: Changes, rescued: readonly SelectedEntry[]): Text[] {
+  /** Warns about Git commits, which do not reach the user, and names rescued files. */
+  #remarksOn({ changed }: Changes, rescued: readonly SelectedEntry[]): Text[] {
     const remarks: Text[] = [];
-    const deletedInProject = deleted.filter((path) => !isInGitFolder(path));
-    if (deletedInProject.length > 0 && !canAt(this.#state.level()).changeReports)
-      remarks.push(msg('results.deletedOnWorker', { names: formatNameList(deletedInProject) }));
     const hasChangedGitRefs = changed.some(({ path }) => /(^|\/)\.git\/(HEAD|refs\/)/.test(path));
     if (hasChangedGitRefs) remarks.push(msg('results.gitChangesStay'));
     for (const { path } of rescued) if (!path.includes('/')) remarks.push(msg('results.rescued', { folder: path }));
@@ -174,7 +165,7 @@ export class WorkspaceResults {
     const outsideGit = selected.filter(({ path }) => !isInGitFolder(path));
     const inputs = () => [...this.#state.mirrored.values()].map(({ entry }) => entry);
     const entries = process.platform === 'win32' ? restoreInputModes(inputs(), outsideGit) : outsideGit;
-    return storeEntries(entries, this.#store, { hold, level: levelOf.workspaces, filesMax: outputFilesMax });
+    return storeEntries(entries, this.#store, { hold });
   }
 
   /**
@@ -228,8 +219,7 @@ export class WorkspaceResults {
    * user has made to their copy since.
    */
   #leftoverKind(file: SelectedFile, isWritten: boolean): StagedFile['leftover'] {
-    const { level, mirrored } = this.#state;
-    if (!canAt(level()).leftoverFiles || mirrored.has(file.path)) return undefined;
+    if (this.#state.mirrored.has(file.path)) return undefined;
     if (!isWritten) return 'untouched';
     const before = this.#leftovers.get(file.path);
     const hasGrownInPlace = before?.type === 'file' && before.inode === file.inode && before.bytes < file.bytes;

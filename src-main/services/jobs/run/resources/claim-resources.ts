@@ -6,7 +6,6 @@ import { FailureError } from '../../../../../shared/domain/failure.ts';
 import type { LockName } from '../../../../../shared/domain/ids.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { taskRulesOf } from '../../../../core/state-machine/legacy-task-rules.ts';
 import { attemptOwner } from '../../../../core/tasks/job.ts';
 import { resourcesPerTask } from '../../../../core/tasks/task-resources.ts';
 import { acquireLock } from '../../../locks/acquire-lock.ts';
@@ -95,10 +94,9 @@ async function underLock<Value>(
   const { signal } = attempt.stop;
   const owner = attemptOwner(key.job, key.index, key.attempt);
   // A task that has missed its job's turn must not wait in a slot, which the lock's holder may need.
-  const wait = !taskRulesOf(replica.state()).queuesForLocks;
-  const request = { name, session, owner, label: spec.name, wait };
+  const request = { name, session, owner, label: spec.name, wait: false };
   const heldLock = await acquireLock(replica, request, signal, () => undefined).catch((error: unknown) => {
-    if (!wait && error instanceof FailureError && error.failure.code === 'precondition-failed')
+    if (error instanceof FailureError && error.failure.code === 'precondition-failed')
       attempt.stop.abort(new PlannedMove(msg('run.missedLockTurn', { lock: name })));
     throw error;
   });

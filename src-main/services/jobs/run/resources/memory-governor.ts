@@ -313,16 +313,17 @@ export class MemoryGovernor {
     this.#report();
 
     const { mayPreempt } = traitsOf(work.spec);
-    const knowsMemory = this.#schedulerKnowsMemory(work);
     const fails = !mayPreempt || (isHopeless && this.#isPlaceFor(claim, neededBytes));
     const reason = fails ? msg('run.outOfMemory', figures) : msg('run.requeuedForMemory', { used: figures.used });
     if (fails) {
-      // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
-      const retryable = mayPreempt && !knowsMemory && work.key.attempt < 2 * this.#options.view.workers().length;
-      const fitsNowhere = mayPreempt && knowsMemory;
-      claim.verdict = { type: 'broken', reason: english(reason), retryable, ...(fitsNowhere && { fitsNowhere }) };
+      claim.verdict = {
+        type: 'broken',
+        reason: english(reason),
+        retryable: false,
+        ...(mayPreempt && { fitsNowhere: true }),
+      };
     } else {
-      claim.verdict = { type: 'returned', reason: english(reason), ...(knowsMemory && { neededBytes }) };
+      claim.verdict = { type: 'returned', reason: english(reason), neededBytes };
     }
     if (mayPreempt) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
   }
@@ -421,7 +422,7 @@ export class MemoryGovernor {
       // Shares are fractions of the budget. A job that prefetches may have a second round of tasks waiting.
       const sharesMax = traitsOf(work.spec).mayPrefetch ? 2 : 1;
       const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > sharesMax;
-      const mayHandBack = clock.now() - since >= settleMs && this.#schedulerKnowsMemory(work);
+      const mayHandBack = clock.now() - since >= settleMs;
       if (mayHandBack && (isSurplus || !this.#isPlaceFor(claim, neededBytes))) {
         claim.verdict = { type: 'returned', reason: english(msg('run.noMemoryYet')) };
         stop.abort(new PlannedMove(msg('run.noMemoryYet')));
@@ -429,14 +430,9 @@ export class MemoryGovernor {
     }
   }
 
-  /** Whether the job's scheduler takes memory into account. An older one would only assign the task here again. */
-  #schedulerKnowsMemory({ key }: AttemptWork): boolean {
-    return this.#options.stores.of(key.job)?.state.levels.can.memoryEstimates === true;
-  }
-
   /** Whether the task fits on this machine, or has no better chance on any other. */
   #isPlaceFor({ work }: Claim, neededBytes: number): boolean {
-    const job = this.#schedulerKnowsMemory(work) ? this.#options.view.tasks().job(work.key.job) : null;
+    const job = this.#options.view.tasks().job(work.key.job);
     return job === null || this.#memoryAsScheduled(job)?.isPlaceFor(job, neededBytes) !== false;
   }
 

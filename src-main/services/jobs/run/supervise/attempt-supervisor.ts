@@ -11,7 +11,6 @@ import type { Clock } from '../../../../ports/clock.ts';
 import type { Logger } from '../../../../ports/logger.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { noTimeoutMs } from '../../../replica/replica.ts';
-import { isLegacyLog, legacyOutcome } from '../../log/legacy-jobs.ts';
 import type { JobStore, JobStores, StoreEvent } from '../../log/job-store.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
@@ -21,11 +20,6 @@ import type { AttemptEnd } from '../attempt/attempt-context.ts';
 export interface SupervisedAttempt {
   readonly work: AttemptWork;
   readonly stop: AbortController;
-  /**
-   * Whether the job is in the log of an older version. There, handing a task back counts as a failed attempt, so the
-   * attempt keeps waiting for an absent submitter instead.
-   */
-  readonly isLegacy: boolean;
   /** Whether the attempt may only run while this machine holds its session in the consensus log. */
   readonly isLeased: boolean;
   readonly progressed: (state: AttemptProgress['state']) => void;
@@ -206,7 +200,6 @@ export class AttemptSupervisor {
     const end = await this.#options.run({
       work,
       stop,
-      isLegacy: isLegacyLog(store.state),
       isLeased: traitsOf(spec).isLeased,
       progressed: (state) => {
         running.state = state;
@@ -217,16 +210,15 @@ export class AttemptSupervisor {
     this.#running.delete(attemptId(key));
     this.#services.delete(running);
     const ranMs =
-      enteredAt.running === undefined || !store.state.levels.can.runTimes
+      enteredAt.running === undefined
         ? undefined
         : Math.max(0, Math.round((enteredAt.uploading ?? clock.now()) - enteredAt.running));
     this.#report(store, key, { ...end, outcome: refineOutcome(end.outcome, running) }, ranMs);
     await this.#options.cleanUp(work, end);
   }
 
-  #report(store: JobStore, key: AttemptKey, { outputs, ...end }: AttemptEnd, ranMs?: number): void {
-    const outcome = isLegacyLog(store.state) ? legacyOutcome(end.outcome) : end.outcome;
-    if (outcome === null || !isAttemptOpen(store, key)) return;
+  #report(store: JobStore, key: AttemptKey, { outcome, outputs }: AttemptEnd, ranMs?: number): void {
+    if (!isAttemptOpen(store, key)) return;
     this.#ended.set(attemptId(key), { key, store });
     this.#reporterFor(store).finished(
       { ...key, outcome, outputs, ranMs },

@@ -8,7 +8,6 @@ import type { Clock } from '../../../../ports/clock.ts';
 import { EarliestTimer } from '../../../common/earliest-timer.ts';
 import type { SchedulingView } from '../../assign/scheduling-view.ts';
 import type { JobStores } from '../../log/job-store.ts';
-import { mayHandBackLegacy } from '../../log/legacy-jobs.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { SupervisedAttempt } from './attempt-supervisor.ts';
 
@@ -29,7 +28,7 @@ interface UnstartedTasksOptions {
   readonly freeSlots: () => number;
 }
 
-type Attempt = Pick<SupervisedAttempt, 'work' | 'stop' | 'isLegacy'>;
+type Attempt = Pick<SupervisedAttempt, 'work' | 'stop'>;
 
 /**
  * The attempts on this machine that wait for their inputs or for a slot. Hands back those that are better off
@@ -82,7 +81,6 @@ export class UnstartedTasks {
   }
 
   #mayMove(attempt: Attempt): boolean {
-    if (attempt.isLegacy && !mayHandBackLegacy(attempt.work)) return false;
     return this.#options.clock.now() - (this.#arrivedAt.get(attempt) ?? Infinity) >= settleMs;
   }
 

@@ -68,8 +68,7 @@ export async function surveyPrograms(
   const paths = files.map(({ path }) => path);
   const parsed = named.slice(0, programUsesMax).map(programs.parseUse);
   const uses = await Promise.all(parsed.map((use) => programs.completeUse(use, files)));
-  const isSupported = peer.replica.state().levels.can.packages;
-  const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
+  const forSplit = split === undefined ? [] : await splitTools(peer, paths, split);
   if (plan.packages !== undefined)
     return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, plan.packages) };
   // With its own PATH or a set-up, a job may bring the programs itself.
@@ -91,7 +90,7 @@ export async function surveyPrograms(
   const script = installation?.download?.substitute?.script;
   // A substitute's results differ in detail from the real program's, so it is not used if any machine has the real one.
   const isMixed = script !== undefined && [...missing.values()].some(({ length }) => length === 0);
-  if (!isSupported || nodes.length === 0 || downloads.includes(undefined) || isMixed)
+  if (nodes.length === 0 || downloads.includes(undefined) || isMixed)
     return { missing, uses, forSplit, forTasks: null };
   const needs = uses.map((use) => needOf(programs, use.program, platformsOf(peer, nodes)));
   const forTasks = {

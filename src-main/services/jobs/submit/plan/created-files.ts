@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { downloadsFolder } from '../../../files/paths/downloads-folder.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
@@ -14,14 +13,9 @@ import type { SubmissionPlan } from './submission-plan.ts';
 export async function withCreatedFiles(
   plan: SubmissionPlan,
   { createdFiles, noOutput, outputs, outputFolder }: CheckedSubmission,
-  level: number,
 ): Promise<SubmissionPlan> {
   if (noOutput === true && outputs.length > 0) throw usageError(msg('submit.outputConflict'), msg('submit.omitOne'));
   if (createdFiles !== true || noOutput === true || outputs.length > 0) return plan;
-  if (!canAt(level).createdFiles) {
-    const remark = msg('submit.createdFilesNeedUpdate');
-    return { ...plan, remarks: [...plan.remarks, remark] };
-  }
   const folderFailure = await checkResultsFolder(plan.folder);
   if (folderFailure !== null && outputFolder !== undefined) throw new FailureError(folderFailure);
   // Most commands create no file, so a read-only current folder is no reason to refuse one.

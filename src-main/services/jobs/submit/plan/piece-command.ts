@@ -2,7 +2,6 @@
  * Recognises commands that behave differently when they get only a piece of a split file, such as `sort` and `grep`.
  */
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { programName } from '../../../common/shell-scripts.ts';
 import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
@@ -28,7 +27,7 @@ interface SimpleCommand {
 }
 
 /** Adapts a plan whose tasks each get a piece of one input, and warns if the command is known to need all of it. */
-export function forPieces(plan: SubmissionPlan, level: number): SubmissionPlan {
+export function forPieces(plan: SubmissionPlan): SubmissionPlan {
   const commands = simpleCommandsOf(plan.spec.argv);
   const program = commands.find(needsWholeInput)?.program;
   const remarks = program === undefined ? plan.remarks : [...plan.remarks, msg('split.seesOnePiece', { program })];
@@ -38,7 +37,7 @@ export function forPieces(plan: SubmissionPlan, level: number): SubmissionPlan {
   // In a longer script, exit code 1 may come from another program.
   const isAmbiguous =
     commands.length > 2 && plan.spec.argv.some((word) => /&&|\b(set|exit|pipefail)\b|^-c?ec?$/.test(word));
-  if (isAmbiguous || !canAt(level).searchPieces) return { ...plan, remarks: [...remarks, msg('split.noMatchFails')] };
+  if (isAmbiguous) return { ...plan, remarks: [...remarks, msg('split.noMatchFails')] };
   return { ...plan, remarks, spec: { ...plan.spec, isSearch: true } };
 }
 

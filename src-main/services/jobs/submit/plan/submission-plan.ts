@@ -429,7 +429,7 @@ function specOf(
     ...stopAfterOf(submission),
     ...machinesOf(submission.on, resolveMember),
     ...parsePlacementConstraints(submission, resolveMember),
-    policy: submission.policy ?? 'least-loaded',
+    policy: submission.policy ?? 'fastest',
     slots: submission.slots,
     ...specFieldsOf(submission),
     ...(submission.interactive && { interactive: submission.interactive, once: true }),

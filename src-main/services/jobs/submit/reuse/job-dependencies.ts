@@ -7,15 +7,13 @@ import {
   parseAfterOption,
 } from '../../../../../shared/domain/job-dependencies.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
-import { unwrapResult, failureError, usageError } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { firstLocalJob } from '../../../../core/machine/limits.ts';
 import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import { isLegacyLog } from '../../log/legacy-jobs.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { selectWholeJob } from './upstream-steps.ts';
@@ -39,8 +37,6 @@ export function withJobDependencies(
   const encoded = after.map((argument) => {
     const { selector, end } = unwrapResult(parseAfterOption(argument));
     const job = selectWholeJob({ replica, self }, selector);
-    if (job >= firstLocalJob && isLegacyLog(state))
-      throw usageError(msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst'));
     return encodeJobDependency({ job, end });
   });
   const spec: JobSpec = { ...plan.spec, after: [...new Set(encoded)] };

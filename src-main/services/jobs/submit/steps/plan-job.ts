@@ -4,27 +4,18 @@
  */
 import { projectOf, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
-import { hasAlternatives } from '../../../../../shared/domain/job-requirements.ts';
-import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
-import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
-import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
-import type { MembershipSet } from '../../../../swarm/membership-set.ts';
-import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import type { UserFiles } from '../../../../ports/user-files.ts';
-import type { Replica } from '../../../replica/replica.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
-import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
 import { withSecretWarnings } from '../check/secret-warnings.ts';
 import { findUnseenFiles } from '../check/unseen-files.ts';
 import { expandResultsPlaceholder } from '../parse/results-placeholder.ts';
@@ -85,7 +76,6 @@ export async function planJob(
   const expanded = await withFolderRemarks(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
   const wanted = await leaveOutTasks(peer, resolved, expanded);
   const plan = await finishPlan(peer, resolved, wanted);
-  checkFeatureLevels(peer, resolved, plan);
   return withPlacementHints(peer, resolved, plan);
 }
 
@@ -108,10 +98,8 @@ async function resolveSubmission(
     project ? { ...file, path: fromWorkdir(project, file.path) } : file,
   );
   const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, results);
-  const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
+  const submission = expandOnAll(peer, { ...local, argv });
   const packages = await readPackageRequest(submission.with ?? [], original.cwd);
-  if (packages !== null || submission.download === true)
-    requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), levelOf.packages);
   return { submission, upstream, gathered, packages };
 }
 
@@ -136,7 +124,7 @@ async function selectFiles(
   ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
   // Packages come first: pip adds a set-up and its files, which decide about the workspace.
   const plan = packages === null ? listed : await withPackages(peer.store, listed, submission, packages);
-  return withWorkspace(peer, await withCreatedFiles(plan, submission, peer.replica.state().levels.level), submission);
+  return withWorkspace(peer, await withCreatedFiles(plan, submission), submission);
 }
 
 /**
@@ -210,49 +198,21 @@ async function finishPlan(
 ): Promise<SubmissionPlan> {
   const batched = withJobDependencies(peer, submission, inBatches(plan, submission));
   const checked = await withDatabaseWarning(await withSecretWarnings(batched, submission), peer.store.userFiles);
-  return withFollowedWarnings(checked, submission, peer.followedFiles, levelViewOf(peer));
+  return withFollowedWarnings(checked, submission, peer.followedFiles);
 }
 
-function checkFeatureLevels(
-  peer: SubmissionPlanDependencies,
-  { submission }: ResolvedSubmission,
-  plan: SubmissionPlan,
-): void {
-  if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', levelOf.batches);
-  if (plan.apply) requireLevel(peer, '--apply', levelOf.changeReports);
-  if (plan.followed?.isFresh === true) requireLevel(peer, '--fresh', levelOf.followedFiles);
-  if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), levelOf.longJobs);
-  if (hasAlternatives(plan.spec.needs ?? []))
-    requireLevel(peer, msg('feature.alternatives'), levelOf.requirementAlternatives);
-  if (plan.items.some((item) => item.named !== undefined))
-    requireLevel(
-      peer,
-      submission.each.type === 'rows'
-        ? msg('feature.rows')
-        : msg('feature.namedPlaceholders', { examples: '{dir}, {noext}' }),
-      levelOf.namedPlaceholders,
-    );
-  if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', levelOf.gpus);
-  checkOlderWorkers(plan, levelViewOf(peer));
-}
-
-/**
- * Adds optional hints for the scheduler. An older swarm runs the job without them, so they are added after the feature
- * levels have been checked.
- */
+/** Adds optional hints for the scheduler. */
 function withPlacementHints(
   peer: SubmissionPlanDependencies,
   { submission }: ResolvedSubmission,
   plan: SubmissionPlan,
 ): SubmissionPlan {
-  const { level } = peer.replica.state().levels;
   const assumedBytes = peer.programs.assumedPeakBytes(submission.uses ?? []);
   const hints = {
     ...(submission.repeatable === true && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),
   };
-  const hinted = canAt(level).memoryEstimates ? { ...plan, spec: { ...plan.spec, ...hints } } : plan;
-  return withRaceIfPossible(hinted, level);
+  return withRaceIfPossible({ ...plan, spec: { ...plan.spec, ...hints } });
 }
 
 /**
@@ -272,12 +232,6 @@ function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
   };
 }
 
-/** Throws a FailureError that names the machines that still need an update. */
-function requireLevel(peer: SubmissionPlanDependencies, feature: Text, level: number): void {
-  const failure = checkFeatureLevel(feature, level, levelViewOf(peer));
-  if (failure !== null) throw new FailureError(failure);
-}
-
 /** Warns of databases whose copy may lack their latest changes. Only the usual names are looked at, since each costs system calls. */
 async function withDatabaseWarning(plan: SubmissionPlan, files: UserFiles): Promise<SubmissionPlan> {
   const databases = [...filesOfPlan(plan)].filter(({ path }) => /\.(db|sqlite)3?$/i.test(path));
@@ -289,23 +243,9 @@ async function withDatabaseWarning(plan: SubmissionPlan, files: UserFiles): Prom
 }
 
 /** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */
-function withRaceIfPossible(plan: SubmissionPlan, level: number): SubmissionPlan {
+function withRaceIfPossible(plan: SubmissionPlan): SubmissionPlan {
   const { race, ...spec } = plan.spec;
   const option = traitsOf(plan.spec).whyNoRace;
-  if (race !== true || (option === null && canAt(level).races)) return plan;
-  const remark = option === null ? msg('placement.raceNeedsUpdate') : msg('placement.raceOff', { option });
-  return { ...plan, spec, remarks: [...plan.remarks, remark] };
-}
-
-/**
- * Fills in the default placement policy: `fastest` if the whole swarm supports it, otherwise `least-loaded`. Throws
- * `unsupported-version` if `fastest` was requested and is not supported.
- */
-function withDefaultPolicy(
-  peer: { readonly membership: MembershipSet; readonly replica: Replica },
-  submission: CheckedSubmission,
-): CheckedSubmission & Required<Pick<CheckedSubmission, 'policy'>> {
-  const unsupported = checkFeatureLevel(msg('feature.fastestPolicy'), levelOf.placementPolicies, levelViewOf(peer));
-  if (submission.policy === 'fastest' && unsupported !== null) throw new FailureError(unsupported);
-  return { ...submission, policy: submission.policy ?? (unsupported === null ? 'fastest' : 'least-loaded') };
+  if (race !== true || option === null) return plan;
+  return { ...plan, spec, remarks: [...plan.remarks, msg('placement.raceOff', { option })] };
 }

@@ -1,10 +1,8 @@
-import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { probePlacementOutlook, type PlacementOutlook } from '../../views/executable-probe.ts';
 import { withEnvironment } from '../check/job-environment.ts';
 import { surveyPrograms } from '../check/program-survey.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../plan/task-values.ts';
-import { restrictToVerifyingMachines } from '../plan/verification.ts';
 import { chooseInputStorage, type InputStorage } from '../store/input-storage.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
@@ -22,16 +20,10 @@ export async function prepareJob(
   { original, submission, hold, signal }: SubmitRequest,
   planned: SubmissionPlan,
 ): Promise<PreparedJob> {
-  const { download = false, solveAgain: again = false, mayReadInPlace = false, verify, project } = original;
+  const { download = false, solveAgain: again = false, mayReadInPlace = false, project } = original;
   const survey = await surveyPrograms(peer, planned, submission);
-  const withPackages = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
-  const plan = verify === true ? await restrictToVerifyingMachines(peer, withPackages, survey.missing) : withPackages;
-  const storage = await chooseInputStorage(
-    peer,
-    plan,
-    { ...submission, mayReadInPlace },
-    { hold, levels: levelViewOf(peer) },
-  );
+  const plan = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
+  const storage = await chooseInputStorage(peer, plan, { ...submission, mayReadInPlace }, hold);
   const outlook = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], {
     isUrgent: plan.isFollowed && project === undefined,
     missing: survey.missing,

@@ -34,7 +34,7 @@ export async function splitJob(peer: SubmitDependencies, request: SubmitRequest,
   else if (split !== undefined)
     cut = await cutFiles(peer, { ...request, signal: AbortSignal.any([request.signal, stop.signal]) }, job, split);
   let plan = cut === null ? job.plan : withOneEncoder(cut.plan);
-  if (isPiece === true || (plan.splits?.length ?? 0) > 0) plan = forPieces(plan, peer.replica.state().levels.level);
+  if (isPiece === true || (plan.splits?.length ?? 0) > 0) plan = forPieces(plan);
   if (verify === true) plan = withVerification(peer.programs, plan, allowsDamage);
 
   const jobCleanup = cleanup.move();
@@ -57,7 +57,6 @@ async function cutFiles(
   const machines = view.workers
     .filter((worker) => whyIneligible(resolvedOutlook, worker) === null)
     .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
-  const isSupported = peer.replica.state().levels.can.plannedPieces;
   return withPieces(
     peer,
     { ...plan, isPerTask: needsFolderPerTask(plan) },
@@ -69,13 +68,11 @@ async function cutFiles(
       isInPlace: storage.taskFiles === 'in-place',
       // An early start may leave surplus tasks, whose success must not count for `stopAfter` or reach a results queue.
       mayStartEarly:
-        isSupported &&
         original.cutFirst !== true &&
         traitsOf(spec).mayRepeat &&
         plan.resultsTo === undefined &&
         spec.stopAfter === undefined,
       mayPlanPlacement:
-        isSupported &&
         spec.policy === 'fastest' &&
         spec.assign !== 'decentralized' &&
         spec.private !== true &&

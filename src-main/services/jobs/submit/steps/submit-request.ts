@@ -56,7 +56,7 @@ export interface SubmitRequest extends SubmitOptions {
   readonly original: CheckedSubmission;
   /** `original` without the options that apply only to this call. It is stored, so that the job can be run again. */
   readonly reusable: CheckedSubmission;
-  /** The submission to plan: `reusable`, with standard input if the swarm supports that. */
+  /** The submission to plan: `reusable`, with standard input. */
   readonly submission: CheckedSubmission;
   /** Protects the job's blobs from deletion until the job is in the log. */
   readonly hold: BlobPin;
@@ -72,8 +72,7 @@ export async function openRequest(
   const { stdin, ticket: _ticket, mayReadInPlace: _mayReadInPlace, solveAgain: _solveAgain, ...reusable } = original;
   requireSubmitter(peer);
   if (options.destination === undefined) await requireResultsDisk(peer.ledger, reusable);
-  const sendsStdin = stdin !== undefined && peer.replica.state().levels.can.standardInput;
-  return { ...options, original, reusable, submission: sendsStdin ? { ...reusable, stdin } : reusable, hold };
+  return { ...options, original, reusable, submission: stdin === undefined ? reusable : { ...reusable, stdin }, hold };
 }
 
 /**

@@ -26,7 +26,6 @@ export async function inputSizeHint(
   gathered: readonly string[] = [],
 ): Promise<Pick<JobSpec, 'files'>> {
   const state = replica.state();
-  if (!state.levels.can.fileSizes) return {};
   const manifest = await manifests.read(hash);
   if (manifest === null) return {};
   const { shared, sharedIn, sharedChunks } = manifest;
@@ -34,7 +33,7 @@ export async function inputSizeHint(
   const { ownBytes, sizes } = summarizeSizes(items.map(bytesOfItem));
   if (sharedBytes + ownBytes * items.length < hintBytesMin) return {};
   if (spec.private === true) return { files: { id: digestOf(hash), sharedBytes, ownBytes } };
-  const taskSizes = sizes !== undefined && state.levels.can.taskSizes ? { sizes } : {};
+  const taskSizes = sizes === undefined ? {} : { sizes };
   const id = digestOf(sharedIn ?? sharedChunks ?? filesOf(shared).map((file) => [file.hash, file.at]));
   // A workflow may gather from a job that has left the log, so a job number is not looked up.
   const gatheredJobs = gathered.map((selector) =>

@@ -4,10 +4,8 @@
  */
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import { FailureError, failureError } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { levelOf } from '../../../../core/levels/feature-levels.ts';
-import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -38,13 +36,11 @@ export async function chooseInputStorage(
   { store, inputReader }: { readonly store: ContentStore; readonly inputReader: Pick<InputReader, 'hasRoomFor'> },
   plan: SubmissionPlan,
   { noCopy = false, mayReadInPlace = false, split, stdin }: CheckedSubmission,
-  { hold, levels }: { readonly hold: BlobPin; readonly levels: LevelView },
+  hold: BlobPin,
 ): Promise<InputStorage> {
-  const unsupported = checkFeatureLevel(msg('feature.inputsInPlace'), levelOf.inputsInPlace, levels);
   const hasWorkspace = plan.workspace !== undefined;
-  if (noCopy && unsupported !== null) throw new FailureError(unsupported);
   if (noCopy) refuseTogether('--no-copy', { '--project': plan.spec.workdir !== undefined });
-  const isStdinInPlace = unsupported === null && !hasWorkspace && stdin?.type === 'file' && stdin.stays === true;
+  const isStdinInPlace = !hasWorkspace && stdin?.type === 'file' && stdin.stays === true;
   const isLocal = ({ stored, path }: SelectedFile): boolean =>
     stored === undefined && !(isStdinInPlace && path === stdinStagingPath);
   const uniqueLocalFiles = (files: readonly SelectedFile[]): SelectedFile[] => [
@@ -64,13 +60,13 @@ export async function chooseInputStorage(
   // A workspace is updated from the store, so its files are always copied. Only a job that is not a project can leave
   // its tasks' own files in place.
   const workspaceAllowsInPlace = plan.spec.workdir === undefined && (noCopy || taskBytes > sharedBytes);
-  const canBeInPlace = unsupported === null && (!hasWorkspace || workspaceAllowsInPlace);
+  const canBeInPlace = !hasWorkspace || workspaceAllowsInPlace;
   // If the inputs may stay in place, a copy must leave as much space again for tasks and their results.
   const mayStayInPlace = canBeInPlace && (noCopy || mayReadInPlace);
   const fits = async (bytes: number): Promise<boolean> =>
     !noCopy && inputReader.hasRoomFor(mayStayInPlace ? 2 * bytes : bytes);
 
-  const startsEarly = unsupported === null && !isStdinInPlace && taskBytes > smallInputBytes && plan.taskCount > 1;
+  const startsEarly = !isStdinInPlace && taskBytes > smallInputBytes && plan.taskCount > 1;
   if (await fits(sharedBytes + taskBytes))
     return { taskFiles: startsEarly ? 'copy-meanwhile' : 'copy-first', isSharedInPlace: false, isStdinInPlace };
   if (mayStayInPlace) {
@@ -79,6 +75,6 @@ export async function chooseInputStorage(
   }
 
   const message = msg('submit.copyDoesNotFit', { size: byteAmount(sharedBytes + taskBytes) });
-  const hint = canBeInPlace ? msg('submit.useNoCopy') : (unsupported?.message ?? msg('files.freeSpace'));
+  const hint = canBeInPlace ? msg('submit.useNoCopy') : msg('files.freeSpace');
   throw failureError('disk-full', message, hint);
 }

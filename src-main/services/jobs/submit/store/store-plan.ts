@@ -13,24 +13,18 @@ import type {
   StagedFolder,
   TaskItem,
 } from '../../../../../shared/domain/task.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
-import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import { stagedFile, stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { Clock } from '../../../../ports/clock.ts';
-import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
+import { packedFileBytesMax, type ContentStore, type StagingOptions } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
 import { pathKey } from '../../../files/ledger/runs.ts';
 import { sharedByPath } from '../../../files/manifests/long-list.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
 import { foldName } from '../../../files/manifests/portable-paths.ts';
-import {
-  storeEntries,
-  waitForEntriesToSettle,
-  type StoreEntriesOptions,
-} from '../../../files/manifests/store-entries.ts';
+import { storeEntries, waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
@@ -40,7 +34,7 @@ import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
 import { composed } from '../../../../os/composed-names.ts';
 
-interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
+interface StorePlanOptions extends StagingOptions {
   readonly submitter: NodeId;
   readonly storage?: InputStorage;
   /** The absolute patterns that selected the tasks' own files. */
@@ -66,7 +60,7 @@ export async function storePlan(
   const onUnstableFile = (path: string): void => {
     unstableFiles.add(path);
   };
-  const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile };
+  const storing = { ...options, onUnstableFile };
   // Standard input is a temporary file that the command line has just finished.
   const isUsersFile = ({ path }: SelectedEntry): boolean => path !== stdinStagingPath;
   const waitForWriters = (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> =>
@@ -84,7 +78,7 @@ export async function storePlan(
     ...storing,
     isSettled: !storage.isSharedInPlace,
   });
-  const foldersToCreate = lackingFolders(plan.shared, options.level);
+  const foldersToCreate = lackingFolders(plan.shared);
   const shared = [
     ...referenced.entries,
     ...(await storeEntries(
@@ -162,7 +156,7 @@ export async function storePlan(
     })),
   };
   const owner = plan.spec.private === true ? submitter : null;
-  const hash = await manifests.write(manifest, { hold: options.hold, level: options.level, owner });
+  const hash = await manifests.write(manifest, { hold: options.hold, owner });
   if (hasUncopied || plan.items.some(({ file }) => file?.awaited))
     await onUncopied?.(hash, { shared: referenced.sources, tasks });
   return hash;
@@ -225,7 +219,6 @@ export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean 
 /** Returns a filter for the folders that the shared inputs provide neither themselves nor through a link. */
 function lackingFolders(
   shared: readonly SelectedEntry[],
-  level: number,
 ): (folders?: readonly StagedFolder[]) => readonly StagedFolder[] {
   let present: ReadonlySet<string> | undefined;
   let folded: ReadonlySet<string> | undefined;
@@ -236,7 +229,7 @@ function lackingFolders(
       // A command that renames `Scans` to `scans` must not find both.
       folded ??= new Set([...present].map(foldName));
       const isBehindLink = links.some((link) => path.startsWith(`${link.path}/`));
-      return canAt(level).trees && !folded.has(foldName(path)) && !isBehindLink;
+      return !folded.has(foldName(path)) && !isBehindLink;
     });
 }
 

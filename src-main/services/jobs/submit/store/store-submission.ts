@@ -8,7 +8,6 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
-import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { existingPartOf } from '../../../files/paths/existence.ts';
@@ -35,17 +34,16 @@ export async function storeSubmission(
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
   { isFollowed: _isFollowed, newOnly = false, ...submission }: CheckedSubmission,
-  options: Omit<Parameters<typeof storePlan>[2], 'level' | 'submitter'> & {
+  options: Omit<Parameters<typeof storePlan>[2], 'submitter'> & {
     readonly destination: Destination | undefined;
   },
 ): Promise<ContentHash> {
-  const { level } = peer.replica.state().levels;
   const existing = await existingPartOf(plan.folder, options.destination?.existing);
   const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
   const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
   const followed = plan.followed && (await peer.followedFiles.publish(plan.followed, options.hold));
   const workspace = plan.workspace && { workspace: { ...plan.workspace, followed } };
-  const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, level, submitter: peer.self });
+  const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, submitter: peer.self });
   const { sharedIn, sharedChunks } = (await peer.manifests.read(manifest)) ?? {};
   const { folder, overwrite, resultsTo } = plan;
   await Promise.all([
@@ -80,7 +78,7 @@ export async function storeSubmission(
       mount,
       ...(plan.spec.workdir !== undefined && plan.projectList === undefined && { isProject: true }),
       listsResults: isLongJob(plan),
-      listsFew: plan.taskCount >= inlineResultListsTasksMin && canAt(level).resultLists,
+      listsFew: plan.taskCount >= inlineResultListsTasksMin,
     }),
     recordDisks(peer.ledger, submission),
     peer.submissions.writeRequest(manifest, { ...submission, reused: plan.reused }),

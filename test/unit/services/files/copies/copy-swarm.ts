@@ -34,8 +34,8 @@ export class CopySwarm {
   isSubmitterReady = false;
   readonly #nodes = new Set<NodeId>();
 
-  constructor(level = supportedLevel) {
-    this.replica.apply({ type: 'level-raised', level });
+  constructor() {
+    this.replica.apply({ type: 'level-raised', level: supportedLevel });
   }
 
   /** Starts a machine, or restarts it from its `earlierHome`. */
@@ -59,7 +59,6 @@ export class CopySwarm {
       ...emptyTable,
       ...pacing(),
       bulk: network.bulkConnectionsOf(self),
-      level: () => supportedLevel,
       jobs: () => replica.state().tasks.jobs(),
       sharesList: (...access) => replicator.shares(...access),
     });

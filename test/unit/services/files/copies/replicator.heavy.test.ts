@@ -8,7 +8,6 @@ import { queueName, type JobId } from '../../../../../shared/domain/ids.ts';
 import type { KeptSet } from '../../../../../src-main/formats/kept-set.ts';
 import { requests } from '../../../../../src-main/formats/requests.ts';
 import { JobReconciler } from '../../../../../src-main/services/jobs/assign/job-reconciler.ts';
-import { level34 } from '../../../../released-levels.ts';
 import { jobsOver } from '../../jobs/fake-jobs.ts';
 import { nothingRetained } from '../../fakes.ts';
 import { CopySwarm, signal, type CopyMachine } from './copy-swarm.ts';
@@ -54,12 +53,8 @@ describe.each([
   ['intermediate', 2],
   ['message', 2],
 ] as const)('a set of the kind %s', (kind, wanted) => {
-  it.each([
-    ['is gone', undefined],
-    ['is removed', undefined],
-    ['is gone, before all are updated', level34],
-  ])('is copied again when its producer %s', async (fate, level) => {
-    const swarm = new CopySwarm(level);
+  it.each(['is gone', 'is removed'])('is copied again when its producer %s', async (fate) => {
+    const swarm = new CopySwarm();
     const bo = await swarm.add('bo');
     const others = await addAll(swarm, 'cy', 'di', 'ed', 'flo');
     const hash = await produce(swarm, bo, kind);

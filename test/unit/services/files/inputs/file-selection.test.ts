@@ -8,7 +8,6 @@ import { english } from '../../../../../shared/language/message.ts';
 import { expandDropped } from '../../../../../src-main/services/files/inputs/dropped-files.ts';
 import { selectFiles } from '../../../../../src-main/services/files/inputs/file-selection.ts';
 import type { SelectedEntry } from '../../../../../src-main/services/files/inputs/folder-walk.ts';
-import { toPlainFiles } from '../../../../../src-main/services/files/manifests/symlink-fallback.ts';
 import { testFileStats } from '../../fakes.ts';
 
 describe('a selection of files', () => {
@@ -54,12 +53,6 @@ describe('a selection of files', () => {
       'in/whole -> d',
     ]);
     expect(remarks).toEqual([]);
-    expect(describeEntries(toPlainFiles(entries, 100))).toEqual([
-      'file in/d/real',
-      'file in/far',
-      'file in/link',
-      'file in/whole/real',
-    ]);
   });
 
   it('reports dangling and circular symlinks and continues without them', async () => {
@@ -73,7 +66,6 @@ describe('a selection of files', () => {
       'in/gone points to /nowhere/at/all, which does not exist, and is left out.',
       'in/up points to one of its parent folders and is left out.',
     ]);
-    expect(describeEntries(toPlainFiles(entries, 100))).toEqual(['file in/d/real']);
     expect(describeEntries((await each('in/**')).entries)).toEqual(['file in/d/real']);
   });
 

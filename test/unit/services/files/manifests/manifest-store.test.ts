@@ -11,10 +11,8 @@ import type { ContentStore } from '../../../../../src-main/ports/content-store.t
 import { BlobExchange } from '../../../../../src-main/services/files/transfer/blob-exchange.ts';
 import { ManifestStore } from '../../../../../src-main/services/files/manifests/manifest-store.ts';
 import { filesOf, stagedFile } from '../../../../../src-main/formats/staged-entries.ts';
-import { level32 } from '../../../../released-levels.ts';
 import { pacing, emptyTable, silentLogger } from '../../fakes.ts';
 import { StreamSwitch } from '../../paired-streams.ts';
-import { levelOf } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 
 const ada = nodeId('ada');
@@ -40,7 +38,7 @@ describe('jobs that share many files', () => {
       rpc: network.rpcOf(self),
       clock: systemClock,
     };
-    const state = { level: () => level32, jobs: () => [], logger: silentLogger, ...emptyTable };
+    const state = { jobs: () => [], logger: silentLogger, ...emptyTable };
     exchanges.set(self, new BlobExchange({ ...pacing(), ...ends, ...state }));
     return opened;
   }
@@ -50,14 +48,14 @@ describe('jobs that share many files', () => {
     const fileAt = (_: unknown, at: number) => stagedFile({ path: `in/${at}`, mode: 0o644, modifiedMs: at }, content);
     return { version: 1, submission, shared: Array.from({ length: count }, fileAt), items: [{ index: 0, inputs: [] }] };
   }
-  const staging = (owner: typeof ada | null = null, level = level32) => ({ hold: store.hold(), level, owner });
+  const staging = (owner: typeof ada | null = null) => ({ hold: store.hold(), owner });
 
   it('resend one chunk of a long list after a file has been added, also after a restart', async () => {
     const before = await jobOver(10_000, 'one');
     const added = { ...before.shared[0], path: 'in/new' } as StagedEntry;
     const after = { ...before, submission: 'two', shared: before.shared.toSpliced(3_000, 0, added) };
     const chunksOf = async (manifest: JobManifest) => {
-      const hash = await new ManifestStore(store).write(manifest, staging(null, levelOf.chunkedFileLists));
+      const hash = await new ManifestStore(store).write(manifest, staging());
       const read = await new ManifestStore(store).read(hash);
       expect(read?.shared).toEqual(manifest.shared);
       return read?.sharedChunks ?? [];
@@ -71,9 +69,9 @@ describe('jobs that share many files', () => {
     const manifests = new ManifestStore(store);
     const one = await manifests.write(await jobOver(600, 'one'), staging());
     const two = await manifests.write(await jobOver(600, 'two'), staging());
-    const { sharedIn } = (await manifests.read(one)) ?? expect.unreachable('it was written');
-    expect(sharedIn).toBeDefined();
-    expect((await manifests.read(two))?.sharedIn).toBe(sharedIn);
+    const { sharedChunks } = (await manifests.read(one)) ?? expect.unreachable('it was written');
+    expect(sharedChunks).toBeDefined();
+    expect((await manifests.read(two))?.sharedChunks).toEqual(sharedChunks);
 
     const theirs = new ManifestStore(await machine(ben));
     const get = (hash: typeof one) =>
@@ -110,14 +108,9 @@ describe('jobs that share many files', () => {
     expect(await manifests.hasFilesOf(hash)).toBe(false);
   });
 
-  it.each([
-    ['is short', 10, null, level32],
-    ['is private', 600, ada, level32],
-    ['goes to an older machine', 600, null, level32 - 1],
-  ])('keep the list inline in the manifest when it %s', async (_why, count, owner, level) => {
-    const manifests = new ManifestStore(store);
-    const hash = await manifests.write(await jobOver(count, 'one'), staging(owner, level));
+  it('keep a short list inline in the manifest', async () => {
+    const hash = await new ManifestStore(store).write(await jobOver(10, 'one'), staging());
     const read = await new ManifestStore(store).read(hash);
-    expect([read?.sharedIn, read?.shared.length]).toEqual([undefined, count]);
+    expect([read?.sharedChunks, read?.shared.length]).toEqual([undefined, 10]);
   });
 });

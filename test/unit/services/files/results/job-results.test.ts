@@ -15,7 +15,6 @@ import { movedFileBytesMin } from '../../../../../src-main/ports/content-store.t
 import { retainedResultMsMax } from '../../../../../src-main/services/common/retention-periods.ts';
 import { Pieces } from '../../../../../src-main/services/files/pieces/pieces.ts';
 import { JobResults } from '../../../../../src-main/services/files/results/job-results.ts';
-import { rejectResults } from '../../../../../src-main/services/files/results/reject-results.ts';
 import { RemoteResults } from '../../../../../src-main/services/files/results/remote-results.ts';
 import type { ResultDeliveryOptions } from '../../../../../src-main/services/files/results/result-delivery.ts';
 import { wholeFile } from '../../../../../src-main/services/files/results/results-reader.ts';
@@ -127,14 +126,6 @@ describe('results', () => {
     await deliver([[await file('large', 'x'.repeat(movedFileBytesMin))]]);
     expect((await stat(join(folder, 'large'))).size).toBe(movedFileBytesMin);
     expect(store.bytes).toBeLessThan(movedFileBytesMin);
-  });
-
-  it('that are rejected cancel their task in a swarm that is too old to fail it', async () => {
-    const job = await deliver([[await file('a', 'a')]]);
-    const refusal = { code: 'unsupported-version', message: 'too old' } as const;
-    vi.spyOn(replica, 'propose').mockResolvedValueOnce({ ok: false, failure: refusal });
-    await rejectResults(replica, job, [replica.state().tasks.task(job, 0)!], 'cannot be joined');
-    expect(replica.state().tasks.task(job, 0)?.state).toBe('cancelled');
   });
 
   it('are not written to the mount point of an unplugged disk', async () => {

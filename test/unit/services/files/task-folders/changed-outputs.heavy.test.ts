@@ -6,7 +6,6 @@ import { nodeId } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import { attemptFolder, storeOutputs } from '../../../../../src-main/services/files/task-folders/attempt-folder.ts';
 import { stagedFile } from '../../../../../src-main/formats/staged-entries.ts';
@@ -32,7 +31,7 @@ it('counts only the files that a task created, not its inputs, against the outpu
   const folders = new WorkFolders({ store, clock: new ManualClock(), logger: silentLogger });
   await folders.prepare(folder, { submitter: nodeId('ada'), shared: inputs, own: [] });
   await writeFile(join(folder.work, 'new'), 'new');
-  const options = { store, hold: store.hold(), level: 4, inputs, needsEveryPattern: true };
+  const options = { store, hold: store.hold(), inputs, needsEveryPattern: true };
   expect(unwrapResult(await storeOutputs(folder, ['*'], options)).entries.map(({ path }) => path)).toEqual(['new']);
   expect(await storeOutputs(folder, ['*'], { ...options, inputs: inputs.slice(0, 1) })).toMatchObject({
     ok: false,
@@ -55,7 +54,7 @@ it('restores access to folders that a task made unreadable, and returns the othe
     if (isClosed || path.endsWith('barred')) throw Object.assign(new Error('closed'), { code: 'EACCES' });
     return testFileStats.list(path, most);
   });
-  const options = { store, hold: store.hold(), level: supportedLevel, inputs: [], needsEveryPattern: true };
+  const options = { store, hold: store.hold(), inputs: [], needsEveryPattern: true };
   const { entries, remarks } = unwrapResult(await storeOutputs(folder, ['*'], options));
   expect(entries.map(({ path }) => path)).toEqual(['barred', 'closed', 'closed/inside', 'open']);
   expect(english(remarks)).toEqual(['The folder barred could not be read.']);
@@ -74,7 +73,7 @@ it('returns the files that a task created or changed, and those requested by exa
   await chmod(join(folder.work, 'made-runnable'), 0o755);
   await mkdir(join(folder.work, 'new'));
   await writeFile(join(folder.work, 'new', 'one'), 'new');
-  const options = { store, hold: store.hold(), level: 4, inputs };
+  const options = { store, hold: store.hold(), inputs };
   const paths = async (patterns: string[], needsEveryPattern: boolean) =>
     unwrapResult(await storeOutputs(folder, patterns, { ...options, needsEveryPattern })).entries.map(
       ({ type, path }) => `${type} ${path}`,

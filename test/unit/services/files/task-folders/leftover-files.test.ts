@@ -5,7 +5,6 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import { attemptFolder } from '../../../../../src-main/services/files/task-folders/attempt-folder.ts';
 import { selectFiles } from '../../../../../src-main/services/files/inputs/file-selection.ts';
 import {
@@ -33,7 +32,7 @@ it('lists the files that a task created or changed, ignoring inputs whose modifi
   const hold = store.hold();
   const selecting = { statReader: testFileStats, cwd: folder.work, includesFolderContents: true, filesMax: 10 };
   const { entries } = unwrapResult(await selectFiles(names, selecting));
-  const inputs = await storeEntries(entries, store, { hold, filesMax: 10, level: supportedLevel });
+  const inputs = await storeEntries(entries, store, { hold });
   const later = new Date(Date.now() + 3_600_000);
   await utimes(join(folder.work, 'touched'), later, later);
   await write('rewritten', 'AS REWRITTEN WAS');

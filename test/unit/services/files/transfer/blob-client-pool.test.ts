@@ -5,7 +5,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ok, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { nodeId, type ContentHash } from '../../../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import type { BulkConnection } from '../../../../../src-main/ports/bulk-connections.ts';
 import { BlobExchange } from '../../../../../src-main/services/files/transfer/blob-exchange.ts';
@@ -41,7 +40,6 @@ beforeAll(async () => {
       rpc: network.rpcOf(self),
       clock,
       logger: silentLogger,
-      level: () => supportedLevel,
       jobs: () => [],
       dht: {
         provide: () => Promise.resolve(ok(null)),

@@ -7,7 +7,6 @@ import { ok, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../../../src-main/core/machine/limits.ts';
 import type { ContentStore, StoredFile } from '../../../../../src-main/ports/content-store.ts';
 import type { BulkConnection } from '../../../../../src-main/ports/bulk-connections.ts';
@@ -65,7 +64,6 @@ describe('a large blob', () => {
       rpc: network.rpcOf(self),
       clock: systemClock,
       logger: silentLogger,
-      level: () => supportedLevel,
       jobs: () => [],
       dht: {
         provide: async (hash) => {

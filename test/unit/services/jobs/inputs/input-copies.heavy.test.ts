@@ -1,12 +1,10 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import { requests } from '../../../../../src-main/formats/requests.ts';
 import { ManifestStore } from '../../../../../src-main/services/files/manifests/manifest-store.ts';
 import { CopyDelays } from '../../../../../src-main/services/jobs/inputs/copy-delays.ts';
 import { batchBytes, planInputBatches } from '../../../../../src-main/services/jobs/inputs/input-batches.ts';
 import { InputCopies } from '../../../../../src-main/services/jobs/inputs/input-copies.ts';
-import { level38 } from '../../../../released-levels.ts';
 import { jobsOver } from '../fake-jobs.ts';
 import { nothingRetained } from '../../fakes.ts';
 import { CopySwarm } from '../../files/copies/copy-swarm.ts';
@@ -14,12 +12,12 @@ import { CopySwarm } from '../../files/copies/copy-swarm.ts';
 const emptyManifest = { version: 1, submission: 's', shared: [] } as const;
 
 /** A job of four tasks, each with a tiny file that is listed as large enough to be a batch. */
-async function library(spec = {}, { level = supportedLevel, bytes = batchBytes } = {}) {
-  const swarm = new CopySwarm(level);
+async function library(spec = {}, { bytes = batchBytes } = {}) {
+  const swarm = new CopySwarm();
   const ada = await swarm.add('ada');
   const files = await Promise.all(['0', '1', '2', '3'].map(ada.file));
   const items = files.map((file, index) => ({ index, inputs: [{ ...file, bytes }] }));
-  const writing = { hold: ada.store.hold(), level: supportedLevel, owner: null };
+  const writing = { hold: ada.store.hold(), owner: null };
   const job = swarm.submit(spec, await new ManifestStore(ada.store).write({ ...emptyManifest, items }, writing));
   const holder = async (name: string, { budgetFiles = 10, load = 0, home = undefined as string | undefined } = {}) => {
     const machine = await swarm.add(name, home);
@@ -194,8 +192,8 @@ describe('while someone waits for the job', () => {
     await swarm.eventually((await holder('cy')).logged, 100).toEqual(complete);
   });
 
-  it.each([{ bytes: 1_000 }, { level: level38 - 1 }])('the copy is not delayed with %o', async (options) => {
-    const { swarm, bo } = await awaited(options);
+  it('a small copy is not delayed', async () => {
+    const { swarm, bo } = await awaited({ bytes: 1_000 });
     await swarm.eventually(bo.logged, 10).toEqual(complete);
   });
 });

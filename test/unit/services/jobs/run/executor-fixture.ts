@@ -5,7 +5,6 @@ import type { AcceptPolicy, Role } from '../../../../../shared/domain/member.ts'
 import type { Unavailability } from '../../../../../shared/domain/sharing-conditions.ts';
 import { localSockets } from '../../../../../src-main/adapters/system/local-sockets.ts';
 import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import { ManifestParts } from '../../../../../src-main/services/files/manifests/manifest-parts.ts';
 import { ManifestStore } from '../../../../../src-main/services/files/manifests/manifest-store.ts';
@@ -73,7 +72,6 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     ...common,
     ...emptyTable,
     bulk,
-    level: () => supportedLevel,
     jobs: () => replica.state().tasks.jobs(),
   });
   const executor: TaskExecutor = new TaskExecutor({

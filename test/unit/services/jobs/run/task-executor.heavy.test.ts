@@ -23,7 +23,6 @@ import type { TaskExecutor } from '../../../../../src-main/services/jobs/run/tas
 import { signJob, type SignedJobFields } from '../../../../../src-main/services/jobs/log/job-signature.ts';
 import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { SessionManager } from '../../../../../src-main/services/replica/session-manager.ts';
-import { level32 } from '../../../../released-levels.ts';
 import { startExecutor } from './executor-fixture.ts';
 import { FakeProcessRunner, none } from '../../fake-process-runner.ts';
 import { LocalReplica, ManualClock, settled, plainJob } from '../../fakes.ts';
@@ -167,16 +166,12 @@ describe('the executor', () => {
     );
   });
 
-  it.each([
-    [1, undefined],
-    [level32, 5_000_000],
-  ])('reports peak memory only once every machine supports it (level %i)', async (level, peakBytes) => {
+  it('reports peak memory', async () => {
     const task = await assign();
-    replica.state().levels.initialize(level);
     await until('the program starts', () => programs.started.length === 1);
     programs.started[0]?.end({ type: 'exited', exitCode: 0, dropped: none, peakBytes: 5_000_000 });
     await until('the end is reported', () => task().state === 'succeeded');
-    expect(task().attempts[0]?.outcome).toEqual({ type: 'exited', exitCode: 0, ...(peakBytes && { peakBytes }) });
+    expect(task().attempts[0]?.outcome).toEqual({ type: 'exited', exitCode: 0, peakBytes: 5_000_000 });
   });
 
   it.each([
@@ -312,7 +307,7 @@ describe('the executor', () => {
     async (program, reason) => {
       programs.refusal = { code: 'not-found', message: 'no such program' };
       const task = await assign({ argv: [program, 'x'] });
-      replica.state().levels.initialize(level32);
+      replica.state().levels.initialize(supportedLevel);
       await until('it is over', () => task().state === 'failed');
       expect(task()).toMatchObject({ reason, attempts: [{ outcome: { exitCode: 127 } }] });
     },
@@ -483,7 +478,7 @@ describe('the executor', () => {
     const name = lockName('store');
     const task = await assign({ lock: name });
     await until('the program starts', () => programs.started.length === 1);
-    replica.apply({ type: 'level-raised', level: level32 });
+    replica.apply({ type: 'level-raised', level: supportedLevel });
     replica.apply({ type: 'tasks-cancelled', job: task().job, indices: null, by: 'me', reason: '' });
     expect(replica.state().locks.get(name)?.delays).toHaveLength(1);
     await until('it has ended', () => executor.running === 0);

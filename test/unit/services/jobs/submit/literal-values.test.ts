@@ -3,15 +3,12 @@ import { submissionSchema, type Submission } from '../../../../../shared/contrac
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
 import { fail } from '../../../../../shared/domain/failure.ts';
 import { english } from '../../../../../shared/language/message.ts';
-import { canAt } from '../../../../../src-main/core/levels/feature-levels.ts';
-import type { LevelView } from '../../../../../src-main/core/node/level-gate.ts';
 import { manifestSchema } from '../../../../../src-main/formats/manifest.ts';
 import type { FileStatReader } from '../../../../../src-main/ports/file-stats.ts';
 import { taskItemAt } from '../../../../../src-main/services/files/manifests/long-list.ts';
 import { parseJobFile } from '../../../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../../../src-main/services/job-files/write-job.ts';
 import { taskCommand } from '../../../../../src-main/services/jobs/run/attempt/task-command.ts';
-import { checkOlderWorkers } from '../../../../../src-main/services/jobs/submit/check/old-worker-compatibility.ts';
 import { planSubmission } from '../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../../../../../src-main/services/jobs/submit/plan/task-values.ts';
 
@@ -94,34 +91,5 @@ describe('a table without a header', () => {
     expect(await commands(job)).toEqual(['640|lake.png', '800|hill.png']);
     expect((await fromText(formatJobFile(job, undefined)))?.each).toEqual(job.each);
     expect((await fromText('steps: {a: {command: x, each-row: t.csv, no-header: true}}'))?.list?.header).toBe(false);
-  });
-});
-
-describe('a swarm with older workers', () => {
-  const check = async (job: Job, level = 32): Promise<void> => {
-    const levels = { level, can: canAt(level), versionOf: () => ({ name: 'attic', supports: level }) };
-    checkOlderWorkers(await plan(job), { state: { levels }, members: new Set(['n1']) } as unknown as LevelView);
-  };
-
-  it.each<Job>([
-    { argv: ['sh', '-c', 'cat {}'], each: lines('a.txt', 'lr=0.1') },
-    { argv: ['sh', '-c', 'cat "{}"'], each: lines('a b; c') },
-    { argv: ['sh', '-c', 'cat "$1"', 'sh', '{}'], each: lines('$a') },
-    { argv: ['sh', '-c', '{}'], each: lines('a | b') },
-    { argv: ['cmd', '/c', 'type', '{}'], each: lines('a.txt') },
-    { argv: ['x', '{{.Id}}', '{{name}}', '{}'], each: parseArrayOption('01-02', '') },
-  ])('accepts a job that they run correctly: $argv', async (job) => {
-    await expect(check(job)).resolves.toBeUndefined();
-  });
-
-  it.each<Job>([
-    { argv: ['sh', '-c', 'cat {}'], each: lines('a', 'a; b') },
-    { argv: ['sh', '-c', 'cat {}'], each: { type: 'lines', lines: [...Array<string>(100_000).fill('a'), 'a b'] } },
-    { argv: ['cmd', '/c', 'type {}'], each: lines('a&b') },
-    { argv: ['x', '{}'], env: { A: '{{line}}' }, each: lines('a') },
-    { argv: ['x', '{}'], each: parseArrayOption('000001-200000', '') },
-  ])('refuses a job that they would run incorrectly, and names them: $argv', async (job) => {
-    await expect(check(job)).rejects.toThrow(/newer version.*attic/);
-    await expect(check(job, 34)).resolves.toBeUndefined();
   });
 });

@@ -9,7 +9,6 @@ import { openContentStore } from '../../../../../../src-main/adapters/disk/file-
 import { systemClock } from '../../../../../../src-main/adapters/system/system-clock.ts';
 import { filesOf } from '../../../../../../src-main/formats/staged-entries.ts';
 import { expandPlaceholders } from '../../../../../../src-main/services/common/placeholders.ts';
-import { supportedLevel } from '../../../../../../src-main/core/levels/feature-levels.ts';
 import { readManifest } from '../../../../../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../../../../../src-main/services/files/manifests/manifest-store.ts';
 import {
@@ -215,7 +214,7 @@ describe('a submission', () => {
   it('stores its files and its manifest by hash', async () => {
     const store = unwrapResult(await openContentStore(join(folder, '.store')));
     const planned = await plan({ inputs: ['c.md'], each: { type: 'files', globs: ['*.txt'] }, on: 'here' });
-    const staging = { hold: store.hold(), level: supportedLevel, submitter: nodeId('me') };
+    const staging = { hold: store.hold(), submitter: nodeId('me') };
     const place = { store, manifests: new ManifestStore(store), clock: systemClock };
     const hash = await storePlan(planned, place, staging);
     const manifest = await readManifest(store, hash);
@@ -237,7 +236,6 @@ describe('a submission', () => {
       { store, manifests: new ManifestStore(store), clock: systemClock },
       {
         hold: store.hold(),
-        level: supportedLevel,
         submitter: nodeId('me'),
       },
     );

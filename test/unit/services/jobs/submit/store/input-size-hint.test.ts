@@ -4,7 +4,6 @@ import type { JobManifest, JobSpec, StagedEntry } from '../../../../../../shared
 import { createState } from '../../../../../../src-main/core/state-machine/state.ts';
 import { inputSizeHint } from '../../../../../../src-main/services/jobs/submit/store/input-size-hint.ts';
 import type { PlannedItem } from '../../../../../../src-main/services/programs/planning.ts';
-import { level32 } from '../../../../../released-levels.ts';
 import { plainJob } from '../../../fakes.ts';
 
 const mebibyte = 1_024 ** 2;
@@ -23,10 +22,8 @@ function sizeHint(
   shared: readonly StagedEntry[],
   own: readonly [number, number],
   change: Partial<JobSpec> = {},
-  level = level32,
 ): Promise<Pick<JobSpec, 'files'>> {
   const state = createState();
-  state.levels.initialize(level);
   const items = own.map((mebibytes, index) => ({ index, file: { bytes: mebibytes * mebibyte } }) as PlannedItem);
   const manifest: JobManifest = { version: 1, submission: 's', shared, items: [] };
   const peer = { self: nodeId('self'), replica: { state: () => state }, manifests: { read: async () => manifest } };
@@ -43,24 +40,19 @@ it('identical shared files get the same id, regardless of their paths and the pe
   expect([same.files?.id === one.files?.id, other.files?.id === one.files?.id]).toEqual([true, false]);
 });
 
-it('lists the sizes of single tasks once every machine understands them', async () => {
-  expect((await sizeHint([], [2, 4], {}, 34)).files?.sizes).toBeUndefined();
-  expect((await sizeHint([], [2, 4], {}, 35)).files?.sizes).toContainEqual({ index: 1, bytes: 4 * mebibyte });
+it('lists the sizes of single tasks', async () => {
+  expect((await sizeHint([], [2, 4])).files?.sizes).toContainEqual({ index: 1, bytes: 4 * mebibyte });
 });
 
 it('discloses nothing of a private job that identifies a file', async () => {
   const [one, other] = await Promise.all([
-    sizeHint([file('a', 100)], [2, 4], { private: true }, 35),
-    sizeHint([file('b', 100)], [1, 5], { private: true }, 35),
+    sizeHint([file('a', 100)], [2, 4], { private: true }),
+    sizeHint([file('b', 100)], [1, 5], { private: true }),
   ]);
   expect(one).toEqual(other);
   expect(one.files?.ownBytes).toBe(3 * mebibyte);
 });
 
-it.each([
-  ['that are small', [file('a', 0.25)], {}, level32],
-
-  ['before every machine understands it', [file('a', 100)], {}, level32 - 1],
-] as const)('gives no size hint for files %s', async (_which, shared, change, level) => {
-  expect(await sizeHint(shared, [0, 0], change, level)).toEqual({});
+it('gives no size hint for small files', async () => {
+  expect(await sizeHint([file('a', 0.25)], [0, 0])).toEqual({});
 });

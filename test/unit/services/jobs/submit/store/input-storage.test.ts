@@ -2,26 +2,23 @@ import { describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../../../../shared/contract/submission.ts';
 import { toFailure } from '../../../../../../shared/domain/failure.ts';
 import { english } from '../../../../../../shared/language/message.ts';
-import type { LevelView } from '../../../../../../src-main/core/node/level-gate.ts';
 import { chooseInputStorage } from '../../../../../../src-main/services/jobs/submit/store/input-storage.ts';
 import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
-import { level34, level35 } from '../../../../../released-levels.ts';
 import { temporaryStore } from '../../../temporary-store.ts';
 
 const gib = 1_024 ** 3;
 
 /** Chooses for files of 1 GiB each, with 10 GiB free. */
-async function choose(count: number, flags: Partial<CheckedSubmission>, level = level35) {
+async function choose(count: number, flags: Partial<CheckedSubmission>) {
   const { store, select } = await temporaryStore();
   const file = { ...(await select('in', '')), absolute: '/nowhere', bytes: gib };
   const items = Array.from({ length: count }, (_, index) => ({ file: { ...file, path: String(index) } }));
   const plan = { spec: {}, shared: [], items, taskCount: count, inputBytes: count * gib } as unknown as SubmissionPlan;
-  const levels = { state: { levels: { level } }, members: [] } as unknown as LevelView;
   const inputReader = { hasRoomFor: async (bytes: number) => bytes <= 10 * gib };
-  return chooseInputStorage({ store, inputReader }, plan, flags as CheckedSubmission, {
-    hold: store.hold(),
-    levels,
-  }).then(({ taskFiles }) => taskFiles, toFailure);
+  return chooseInputStorage({ store, inputReader }, plan, flags as CheckedSubmission, store.hold()).then(
+    ({ taskFiles }) => taskFiles,
+    toFailure,
+  );
 }
 
 describe('the inputs of a submission', () => {
@@ -40,11 +37,5 @@ describe('the inputs of a submission', () => {
       code: 'disk-full',
       hint: expect.stringContaining('--no-copy') as string,
     });
-  });
-
-  it('are copied first, or refused, while the swarm has an older version', async () => {
-    expect(await choose(9, { mayReadInPlace: true }, level34)).toBe('copy-first');
-    expect(await choose(11, { mayReadInPlace: true }, level34)).toMatchObject({ code: 'disk-full' });
-    expect(await choose(1, { noCopy: true }, level34)).toMatchObject({ code: 'unsupported-version' });
   });
 });

@@ -1,10 +1,10 @@
-/** Preloaded into a node process to make it report the feature level of Skein 0.3. */
+/** Preloaded into a node process to make it report the feature level in `SUPPORTED_LEVEL`. */
 import { rewriteSources } from '../simulator/mutants/rewrite-sources.ts';
 
 rewriteSources([
   {
     file: 'src-main/core/levels/feature-levels.ts',
     original: 'supportedLevel = 40;',
-    mutated: 'supportedLevel = 34;',
+    mutated: `supportedLevel = ${process.env['SUPPORTED_LEVEL']};`,
   },
 ]);

@@ -1,13 +1,11 @@
-/**
- * The life cycle of a task in earlier releases; in 0.1 and 0.2 an attempt ends with its session. It applies while such a
- * machine is a member, and to the log entries that those releases stored.
- */
+/** The life cycle of a task in the entries of earlier releases. In those of 0.1 and 0.2, an attempt ends with its session. */
 import { msgToStore } from '../../../shared/language/msg.ts';
-import type { LevelTable } from '../levels/level-table.ts';
 import { traitsOf } from '../tasks/job-kinds.ts';
 import { judgeLoss, lostAttemptsMax, type AttemptVerdict } from '../tasks/retry-policy.ts';
 import { taskRules, type TaskRules } from '../tasks/task-rules.ts';
 import { quickTasksPerSlot } from '../tasks/worker-choosers.ts';
+import { countResultOf34 } from './faulty-workers.ts';
+import { levelOf } from './levels.ts';
 
 const rulesOf34: TaskRules = {
   ...taskRules,
@@ -17,6 +15,7 @@ const rulesOf34: TaskRules = {
   rejectsResults: false,
   marksAutomaticHolds: false,
   holdsSuspectWorkers: false,
+  countResult: countResultOf34,
 };
 const rulesOf32: TaskRules = {
   ...rulesOf34,
@@ -40,9 +39,11 @@ const rulesOf3: TaskRules = {
   movesPastMissingExecutable: false,
 };
 
-export function taskRulesOf({ levels: { can } }: { readonly levels: LevelTable }): TaskRules {
-  if (can.resilientJobs) return can.lockQueues ? taskRules : rulesOf34;
-  return can.deepPrefetch ? rulesOf32 : can.jobLogs ? rulesOfNewJobLog : rulesOf3;
+export function taskRulesAt(level: number): TaskRules {
+  if (level >= levelOf.lockQueues) return taskRules;
+  if (level >= levelOf.resilientJobs) return rulesOf34;
+  if (level >= levelOf.deepPrefetch) return rulesOf32;
+  return level >= levelOf.jobLogs ? rulesOfNewJobLog : rulesOf3;
 }
 
 function judgeLostCount(attempt: number, lost: number): Pick<AttemptVerdict, 'task' | 'reason'> {

@@ -28,7 +28,7 @@ export interface AcceptLimits {
    * empty allows anything. A version that does not know `saved` reads saved-job entries as executables that nobody has.
    */
   readonly only: readonly string[];
-  /** The commands of the saved jobs in `only`. Supported from feature level 32. */
+  /** The commands of the saved jobs in `only`. */
   readonly saved?: readonly AllowedCommand[] | undefined;
   /** Whether the owner is asked before running work that `answers` does not cover. */
   readonly asks: boolean;

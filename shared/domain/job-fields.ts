@@ -350,7 +350,7 @@ export const copiedFieldNames = Object.entries<JobField>(jobFields).flatMap(([na
   copied ? [name as CopiedFieldName] : [],
 );
 
-/** Picks the copied fields that are set. A switch that is off is omitted, so that it needs no feature level. */
+/** Picks the copied fields that are set. A switch that is off is omitted, so that equal jobs have equal specs. */
 export const copiedFieldsOf = (source: Readonly<CopiedFields>, names = copiedFieldNames): CopiedFields =>
   Object.fromEntries(
     names.flatMap((name) =>

@@ -16,10 +16,10 @@ export interface MachineAttributes {
   readonly diskBytes: number;
   /** One name for each graphics card. */
   readonly graphics: readonly string[];
-  /** The memory of each card that tasks can reserve, or 0 if unknown. Absent without cards, and below feature level 34. */
+  /** The memory of each card that tasks can reserve, or 0 if unknown. Absent without cards. */
   readonly vram?: readonly number[] | undefined;
   readonly tags: readonly string[];
-  /** Present if the owner lets other machines wake this one. Supported from feature level 32. */
+  /** Present if the owner lets other machines wake this one. */
   readonly wake?: WakeOnLanInfo | undefined;
 }
 

@@ -65,9 +65,9 @@ export interface JobFiles {
   readonly sharedBytes: number;
   /** The average size of one task's own inputs. */
   readonly ownBytes: number;
-  /** The tasks whose size differs most from the average. Supported from feature level 35. */
+  /** The tasks whose size differs most from the average. */
   readonly sizes?: readonly TaskSize[] | undefined;
-  /** The machines for which tasks were sized. Such tasks start in order. Supported from feature level 37. */
+  /** The machines for which tasks were sized. Such tasks start in order. */
   readonly places?: readonly PlannedPlace[] | undefined;
   /** Jobs whose results are among the shared inputs. */
   readonly gathered?: readonly JobId[] | undefined;
@@ -94,23 +94,23 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly env: Readonly<Record<string, string>>;
   /** Globs of the result files to return, relative to the attempt's folder. */
   readonly outputs: readonly string[];
-  /** Instead of `outputs`, returns whatever a task created or changed. Supported from feature level 34. */
+  /** Instead of `outputs`, returns whatever a task created or changed. */
   readonly createdFiles?: boolean | undefined;
   /** The tasks search pieces of one input, so exit code 1, which means no match, counts as 0. */
   readonly isSearch?: boolean | undefined;
   /**
    * The command has no side effects, so a task that fails is tried on another machine. A task with a pipe is only
-   * requeued for memory. From feature level 36.
+   * requeued for memory.
    */
   readonly repeatable?: boolean | undefined;
   /** Identifies, among those of the submitter, the folder that workers keep between jobs. */
   readonly workspace?: string | undefined;
   /** Present if the inputs are a project: the folder within it in which the command runs. */
   readonly workdir?: string | undefined;
-  /** Packages that a worker installs first. Supported from feature level 35. */
+  /** Packages that a worker installs first. */
   readonly environment?: JobEnvironment | undefined;
   readonly interactive?: (typeof interactiveModes)[number] | undefined;
-  /** A later workflow step takes the results from the workers: `only` there, or `also` besides the submitter. From feature level 34. */
+  /** A later workflow step takes the results from the workers: `only` there, or `also` besides the submitter. */
   readonly handOn?: (typeof handOnModes)[number] | undefined;
   readonly lock: LockName | null;
   /** Additional attempts after a failure, 0 to 100. A lost machine or a refusal does not count as a retry. */
@@ -118,40 +118,34 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly timeoutMs: number | null;
   /** The only machine that may run the job. */
   readonly on: NodeId | null;
-  /** The only machines that may run the job; `on` is then null. Supported from feature level 32. */
+  /** The only machines that may run the job; `on` is then null. */
   readonly among?: readonly NodeId[] | undefined;
-  /** Task i runs on machine i of `among`. Supported from feature level 32. */
+  /** Task i runs on machine i of `among`. */
   readonly eachMachine?: boolean | undefined;
   readonly policy: PlacementPolicy;
   /** Slots the task takes on its machine, 1 or more. */
   readonly slots: number;
-  /** The memory limit per task; a task that exceeds it is killed. Supported from feature level 32. */
+  /** The memory limit per task; a task that exceeds it is killed. */
   readonly memoryBytes?: number | undefined;
-  /** A recipe's first estimate of a task's memory, which is no limit. From feature level 36. */
+  /** A recipe's first estimate of a task's memory, which is no limit. */
   readonly assumedBytes?: number | undefined;
-  /** Absent for normal priority. Supported from feature level 3. */
+  /** Absent for normal priority. */
   readonly priority?: JobPriority | undefined;
-  /**
-   * Requirements on the machine, parsed by `job-requirements.ts`. Supported from feature level 32, as are `notOn` and
-   * `prefer`.
-   */
+  /** Requirements on the machine, parsed by `job-requirements.ts`. */
   readonly needs?: readonly string[] | undefined;
   /** Machines that must not run the job. */
   readonly notOn?: readonly NodeId[] | undefined;
   /** Machine ids and requirements: machines that match any of them are preferred. */
   readonly prefer?: readonly string[] | undefined;
-  /** When the job stops although tasks remain, parsed by `stop-after.ts`. Supported from feature level 32. */
+  /** When the job stops although tasks remain, parsed by `stop-after.ts`. */
   readonly stopAfter?: string | undefined;
-  /** Jobs that must finish before this one starts, encoded by `job-dependencies.ts`. Supported from feature level 32. */
+  /** Jobs that must finish before this one starts, encoded by `job-dependencies.ts`. */
   readonly after?: readonly string[] | undefined;
-  /** Absent if the inputs are small. Supported from feature level 32. */
+  /** Absent if the inputs are small. */
   readonly files?: JobFiles | undefined;
-  /** Absent if the coordinator assigns the tasks. Supported from feature level 32. */
+  /** Absent if the coordinator assigns the tasks. */
   readonly assign?: Assigner | undefined;
-  /**
-   * Each message is completed when its task succeeds, and requeued when the task fails permanently. Supported from
-   * feature level 32.
-   */
+  /** Each message is completed when its task succeeds, and requeued when the task fails permanently. */
   readonly messages?: JobMessages | undefined;
 }
 
@@ -172,11 +166,11 @@ export interface StagedFile {
   readonly modifiedMs: number | null;
   /** Equal for as long as the submitter's file is unchanged, even if its blob is not. Only in a job with a workspace. */
   readonly version?: string | undefined;
-  /** For a result that an earlier command left in the workspace: what this one did to it. From feature level 35. */
+  /** For a result that an earlier command left in the workspace: what this one did to it. */
   readonly leftover?: 'untouched' | 'extended' | undefined;
   /** The command has written this ignored file without having the version that had come back before. */
   readonly lackedEarlier?: true | undefined;
-  /** For a task that was meant to get a piece of this file. From feature level 37. */
+  /** For a task that was meant to get a piece of this file. */
   readonly isWhole?: true | undefined;
 }
 
@@ -199,7 +193,7 @@ export type StagedEntry = StagedFile | StagedLink | StagedFolder;
 
 /**
  * A change that a task made, and for which it returns no content: an input that it `deleted`, or a file that it wrote and that
- * is `withheld`, because it is ignored or no output pattern names it. From feature level 38.
+ * is `withheld`, because it is ignored or no output pattern names it.
  */
 export interface AbsentEntry {
   readonly type: 'deleted' | 'withheld';
@@ -217,14 +211,14 @@ export interface TaskItem {
   readonly line?: string | undefined;
   readonly index: number;
   /**
-   * Values of additional placeholders by name: the columns of a row, or parts of a file's path. Supported from feature
-   * level 32. If absent, such names are not treated as placeholders.
+   * Values of additional placeholders by name: the columns of a row, or parts of a file's path.
+   * If absent, such names are not treated as placeholders.
    */
   readonly named?: Readonly<Record<string, string>> | undefined;
-  /** The further elements of a task that handles several. Supported from feature level 34. */
+  /** The further elements of a task that handles several. */
   readonly more?: readonly Omit<TaskItem, 'inputs' | 'unread' | 'more'>[] | undefined;
   readonly inputs: readonly StagedEntry[];
-  /** Further inputs, whose hashes follow in the task's part of the manifest. Supported from feature level 35. */
+  /** Further inputs, whose hashes follow in the task's part of the manifest. */
   readonly unread?: readonly UnreadFile[] | undefined;
 }
 
@@ -233,7 +227,7 @@ export type UnreadFile = Pick<StagedFile, 'path' | 'bytes'>;
 
 /** The elements of a large job in compact form, without a `TaskItem` each: a range of numbers, or lines in one string. */
 export type FullElementList =
-  /** `digits` is the zero-padded width of `{index}`, from feature level 34. */
+  /** `digits` is the zero-padded width of `{index}`. */
   | {
       readonly type: 'range';
       readonly from: number;
@@ -243,7 +237,7 @@ export type FullElementList =
     }
   | { readonly type: 'lines'; readonly text: string; readonly count: number };
 
-/** A full list or, from feature level 32, the elements at the indexes `places` of one. */
+/** A full list or the elements at the indexes `places` of one. */
 export type CompactElementList =
   | FullElementList
   | { readonly type: 'some'; readonly of: FullElementList; readonly places: readonly number[]; readonly count: number };
@@ -257,36 +251,35 @@ export interface JobManifest {
   readonly shared: readonly StagedEntry[];
   /** The blob that lists `shared` if that list is long, so that later jobs with the same files can reuse it. */
   readonly sharedIn?: ContentHash | undefined;
-  /** The same in several blobs, of which an edit changes one. From feature level 39. */
+  /** The same in several blobs, of which an edit changes one. */
   readonly sharedChunks?: readonly ContentHash[] | undefined;
   /**
    * The standard input of every task: a file among `shared`, or data that the submitter streams while the task runs.
-   * Absent for no input. Supported from feature level 32.
+   * Absent for no input.
    */
   readonly stdin?: 'file' | 'fed' | undefined;
-  /** A client follows the output of the job's only task from the first byte. Older versions ignore this. */
+  /** A client follows the output of the job's only task from the first byte. */
   readonly isFollowed?: boolean | undefined;
   /**
    * The job's `apply` flag, under the name with which it is stored and sent: tasks return their edits of inputs, also
-   * those that no output pattern names. From feature level 38.
+   * those that no output pattern names.
    */
   readonly returnsEdits?: boolean | undefined;
   /** The tasks are a list in a project. What earlier ones have left in a workspace is no result of later ones. */
   readonly isProjectList?: boolean | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
-  /** The submitter has no copy of the inputs, and reads them when a task needs them. Supported from feature level 35. */
+  /** The submitter has no copy of the inputs, and reads them when a task needs them. */
   readonly inPlace?: boolean | undefined;
   /** How to join the results of split files. Only the submitter reads this, if it has lost its own record. */
   readonly splits?: unknown;
   readonly items: readonly TaskItem[];
-  /** Replaces `items`, from feature level 32. */
+  /** Replaces `items`. */
   readonly long?: CompactElementList | undefined;
 }
 
 /**
- * How an attempt ended, as reported by its worker. `peakBytes` is its peak memory if that was observed, from
- * feature level 32.
+ * How an attempt ended, as reported by its worker. `peakBytes` is its peak memory if that was observed.
  */
 export type AttemptOutcome =
   | { readonly type: 'exited'; readonly exitCode: number; readonly peakBytes?: number | undefined }
@@ -294,11 +287,11 @@ export type AttemptOutcome =
   | { readonly type: 'timed-out' }
   | { readonly type: 'cancelled' }
   | { readonly type: 'rejected'; readonly reason: string }
-  /** The worker handed the attempt back, which does not use up a retry. From feature level 34, as is `lost`. */
+  /** The worker handed the attempt back, which does not use up a retry. */
   | {
       readonly type: 'returned';
       readonly reason: string;
-      /** If the process was stopped for lack of memory, the least that it needs. From feature level 36. */
+      /** If the process was stopped for lack of memory, the least that it needs. */
       readonly neededBytes?: number | undefined;
     }
   /** The worker restarted while it was unreachable. */
@@ -314,11 +307,11 @@ export type AttemptOutcome =
       readonly reason: string;
       readonly retryable: boolean;
       readonly exitCode?: number | undefined;
-      /** The process never started, so even an at-most-once task may move to another machine. From feature level 34. */
+      /** The process never started, so even an at-most-once task may move to another machine. */
       readonly unstarted?: boolean | undefined;
-      /** The job's set-up failed, so the command itself did not start. From feature level 36. */
+      /** The job's set-up failed, so the command itself did not start. */
       readonly inSetup?: boolean | undefined;
-      /** The task ran out of memory alone on the best machine, which is not that machine's fault. From feature level 36. */
+      /** The task ran out of memory alone on the best machine, which is not that machine's fault. */
       readonly fitsNowhere?: boolean | undefined;
     };
 
@@ -364,7 +357,6 @@ export interface WorkspaceDetails {
   readonly setupDir: string;
   /** A hash of the set-up command and of the files that it depends on. */
   readonly setupKey: string;
-  /** Releases up to 0.7 ignore this. */
   readonly followed?: FollowedState | undefined;
 }
 

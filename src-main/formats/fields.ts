@@ -32,7 +32,7 @@ export const attemptKeyField = z.object({
   token: branded<FencingToken>(count),
 });
 
-/** A field that older versions leave out, and that is not worth refusing the whole for. */
+/** A field that may be missing, as in older records, and that is not worth refusing the whole for. */
 export const orElse = <Value, const Fallback>(schema: z.ZodMiniType<Value>, fallback: Fallback) =>
   z.catch<z.ZodMiniType<Value | Fallback>>(schema, () => fallback) as z.ZodMiniType<Value | Fallback>;
 export const ifValid = <Value>(schema: z.ZodMiniType<Value>) => z.catch(z.optional(schema), undefined);

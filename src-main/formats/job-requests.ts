@@ -73,7 +73,7 @@ export const jobRequests = {
     // The submitter may be asleep.
     retry: { firstMs: 500, longestMs: 500, triesMax: Infinity },
   }),
-  /** A range of a task's output. Skein 0.1 does not know `raw`, and has the bytes in `base64`. */
+  /** A range of a task's output. The bytes follow the response. */
   readOutput: defineRequest({
     service: 'logs',
     who: anyMember,
@@ -87,7 +87,7 @@ export const jobRequests = {
         waitMs: z.number(),
         otherOffset: ifValid(z.int()),
         hold: flag,
-        raw: flag,
+        raw: z.literal(true),
       }),
     ),
     response: message(
@@ -98,24 +98,19 @@ export const jobRequests = {
         ended: flag,
         dropped: orElse(z.int(), 0),
         codePage: ifValid(z.int()),
-        bytes: z.optional(rangeBytes),
-        base64: z.optional(z.string()),
+        bytes: rangeBytes,
       }),
     ),
   }),
-  /** Skein 0.1 takes only the first tail, and does not say how many it has `taken`. */
   storeTails: defineRequest({
     service: 'tail',
     who: anyMember,
     request: message(tailMessageBytesMax, z.extend(keyedTail, { more: z._default(z.array(keyedTail), []) })),
-    response: message(KiB, z.union([again, z.object({ taken: ifValid(count) })])),
+    response: message(KiB, z.union([again, z.object({ taken: count })])),
     retry: { firstMs: 500, longestMs: 10_000, triesMax: 5 },
   }),
 
-  /**
-   * The submitter fetches the files, and then sends `messages.resultReceipt`. Below feature level 32 it names the blobs that it
-   * wants instead, and they follow on this stream.
-   */
+  /** The submitter accepts with an empty `wanted`, fetches the files, and then sends `messages.resultReceipt`. */
   offerResults: defineRequest({
     service: 'collect',
     who: anyMember,
@@ -131,7 +126,7 @@ export const jobRequests = {
     ),
     response: message(
       outputListBytesMax,
-      z.union([again, z.object({ refused: clipped(300) }), z.object({ wanted: z.array(hashField) })]),
+      z.union([again, z.object({ refused: clipped(300) }), z.object({ wanted: z.tuple([]) })]),
     ),
     // Some offers may have been aborted on the worker's side only.
     perPeerMax: 2 * concurrentResultUploadsMax,
@@ -143,7 +138,6 @@ export const jobRequests = {
     request: message(32 * KiB, z.object({ job: jobIdField, ask: z.literal('page'), from: count })),
     response: message(outputListBytesMax, resultPageSchema),
   }),
-  /** Skein 0.4 knows neither this request nor the next two. */
   listInputs: defineRequest({
     service: 'job-info',
     who: anyMember,

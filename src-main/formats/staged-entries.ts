@@ -13,10 +13,7 @@ const plainMode = 0o644;
 const executableMode = 0o755;
 const pathCharsMax = 4_096;
 
-/**
- * Converts entries to their JSON form. Nodes below feature level 32 read `path`, `hash`, `bytes` and `executable` of
- * each, and reject a list that contains a symlink or a folder.
- */
+/** Converts entries to their JSON form. A list is named by its hash, so the same entries must always give the same text. */
 export function serializeEntries(entries: readonly ResultEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;

@@ -18,7 +18,7 @@ import {
 } from '../../shared/language/message.ts';
 import { parsedBy } from './fields.ts';
 
-/** Beside its English texts, a document may carry their forms here, each under the same path. Older releases ignore it. */
+/** Beside its English texts, a document may carry their forms here, each under the same path. */
 const formsField = '$texts';
 const depthMax = 16;
 

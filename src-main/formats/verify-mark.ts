@@ -1,4 +1,4 @@
-/** Tells a worker to verify a task. It is one of the task's named values, which older workers ignore. */
+/** Tells a worker to verify a task. It is one of the task's named values. */
 import type { TaskItem } from '../../shared/domain/task.ts';
 
 type Named = NonNullable<TaskItem['named']>;

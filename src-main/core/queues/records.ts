@@ -29,7 +29,7 @@ export type QueueMessageState =
 export interface LargeBody {
   readonly hash: ContentHash;
   readonly bytes: number;
-  /** Offset of the body in a blob shared with other messages. Supported from feature level 32 on. */
+  /** Offset of the body in a blob shared with other messages. */
   readonly from?: number | undefined;
   /** The ticket under which those machines retain the blob; unique to one stored blob. */
   readonly ticket: string;
@@ -42,7 +42,7 @@ export interface QueueMessage {
   readonly id: number;
   /** For a large message, only its first line. */
   readonly body: string;
-  /** Absent if `body` is the whole message. Supported from feature level 32 on. */
+  /** Absent if `body` is the whole message. */
   readonly large?: LargeBody | undefined;
   /** Higher priorities are delivered first. */
   readonly priority: number;

@@ -91,7 +91,7 @@ export function restoreSnapshot(text: string, supports = supportedLevel): Result
     : corrupt('a field is missing or of the wrong kind');
 }
 
-/** The `packed` field is omitted while no long job has packed tasks, and so always below feature level 32. */
+/** The `packed` field is omitted while no long job has packed tasks. */
 const serializePackedTasks = (jobs: readonly MutableJob[]): string =>
   jobs.some(({ packed }) => packed.count > 0) ? `,"packed":[${jobs.map(({ packed }) => packed.text()).join(',')}]` : '';
 

@@ -32,7 +32,7 @@ export interface OutputSummary {
 export interface AttemptResult extends AttemptKey {
   readonly outcome: AttemptOutcome;
   readonly outputs: OutputSummary | null;
-  /** How long the process ran, without transfers and waiting. Only feeds estimates. From feature level 35. */
+  /** How long the process ran, without transfers and waiting. Only feeds estimates. */
   readonly ranMs?: number | undefined;
 }
 
@@ -70,20 +70,16 @@ export type TaskCommand =
       readonly taskCount: number;
       readonly manifest: ContentHash;
       /**
-       * The submitter's signature in hex, which workers verify before running a task. Supported and required from
-       * feature level 32 on.
+       * The submitter's signature in hex, which workers verify before running a task.
        */
       readonly signature?: string | undefined;
-      /** Machines already known to lack the job's executable. Supported from feature level 32 on. */
+      /** Machines already known to lack the job's executable. */
       readonly lacking?: readonly NodeId[] | undefined;
-      /**
-       * Reserved with `job-numbered`. Supported from feature level 34 on, as are the next two fields and three
-       * commands.
-       */
+      /** Reserved with `job-numbered`. */
       readonly number?: JobId | undefined;
       readonly attended?: boolean | undefined;
       readonly blocked?: boolean | undefined;
-      /** The submitter's jobs that this one must not evict; see `sparedJobs`. Supported from feature level 36 on. */
+      /** The submitter's jobs that this one must not evict; see `sparedJobs`. */
       readonly undelivered?: readonly JobId[] | undefined;
     }
   /** Reserves a job number. `above` is the highest that the proposer knows: a forced recovery may have lost reservations. */
@@ -99,12 +95,9 @@ export type TaskCommand =
    * next.
    */
   | { readonly type: 'tasks-assigned'; readonly assignments: readonly Assignment[] }
-  /**
-   * A worker pulls tasks of jobs with decentralized assignment. Each is checked like an assignment. Supported from
-   * feature level 32 on.
-   */
+  /** A worker pulls tasks of jobs with decentralized assignment. Each is checked like an assignment. */
   | { readonly type: 'tasks-taken'; readonly session: SessionId; readonly tasks: readonly TakenTask[] }
-  /** Adds a job to its lock's wait queue, or removes it. Supported from feature level 36 on. */
+  /** Adds a job to its lock's wait queue, or removes it. */
   | { readonly type: 'job-lock-queued'; readonly job: JobId; readonly queued: boolean }
   | { readonly type: 'attempts-progressed'; readonly session: SessionId; readonly changes: readonly AttemptProgress[] }
   | { readonly type: 'attempts-finished'; readonly session: SessionId; readonly results: readonly AttemptResult[] }
@@ -123,7 +116,7 @@ export type TaskCommand =
       readonly indices: readonly number[] | null;
       readonly by: string;
     }
-  /** Fails the tasks that these attempts completed, because their results can never be delivered. From feature level 36. */
+  /** Fails the tasks that these attempts completed, because their results can never be delivered. */
   | {
       readonly type: 'results-rejected';
       readonly job: JobId;
@@ -132,5 +125,5 @@ export type TaskCommand =
       readonly reason: string;
     }
   | { readonly type: 'job-deleted'; readonly job: JobId; readonly submitter: NodeId }
-  /** Holds, releases or reprioritises an existing job. Supported from feature level 32 on. */
+  /** Holds, releases or reprioritises an existing job. */
   | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & Omit<JobOverrides, 'automatic'>);

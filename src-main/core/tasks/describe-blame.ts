@@ -24,7 +24,7 @@ const hasRunAndFailed = ({ state, outcome }: Attempt): boolean =>
 export function describeSoleFailing(job: MutableJob | undefined, nameOf: NameOf): readonly Text[] {
   if (job === undefined) return [];
   const node = job.endedAt === null || job.state === 'succeeded' ? null : soleFailingWorker(job);
-  // Below feature level 36, there is no `failedAt`, and a retry avoids no machine.
+  // In the stored jobs of earlier releases, there is no `failedAt`, and a retry avoids no machine.
   if (node === null || tallyOf(job, node).failedAt === undefined || job.counts.failed + job.counts['timed-out'] === 0)
     return [];
   // The tallies leave out an attempt that failed while another was racing it.

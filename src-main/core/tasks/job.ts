@@ -36,7 +36,7 @@ export interface Job {
   readonly rejectedBy: ReadonlyMap<NodeId, string>;
   /** Machines that lack the job's executable. The job is not placed there again until they restart or a user retries it. */
   readonly lacking: ReadonlySet<NodeId>;
-  /** Succeeded and failed tasks per machine; empty below feature level 32. */
+  /** Succeeded and failed tasks per machine. */
   readonly tallies: ReadonlyMap<NodeId, WorkerResultCounts>;
   /** Hold and priority overrides; absent if none were set since submission. */
   readonly arranged?: JobOverrides | undefined;
@@ -102,7 +102,7 @@ export interface Task {
   readonly round?: number | undefined;
   /**
    * Present while a task that has failed is waiting, because its machine may be to blame. A `parked` task is not
-   * assigned; a `trial` goes to another machine. From feature level 36.
+   * assigned; a `trial` goes to another machine.
    */
   readonly doubt?: (typeof taskDoubts)[number] | undefined;
 }
@@ -122,7 +122,7 @@ export interface LiveAttempt {
 export interface WorkerResultCounts {
   readonly done: number;
   readonly failed: number;
-  /** The time of the latest of its first five failures, or of the end of its exclusion. From level 36, as is `standing`. */
+  /** The time of the latest of its first five failures, or of the end of its exclusion. */
   readonly failedAt?: WallTime | undefined;
   /** Present while the machine gets no tasks: `held` until others have shown who is to blame, then `excluded`. */
   readonly standing?: WorkerStanding | undefined;

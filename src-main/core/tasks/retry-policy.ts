@@ -34,7 +34,7 @@ export interface RetryContext {
   readonly failures: number;
   readonly broken: number;
   readonly retries: number;
-  /** Whether the feature level allows trying other machines when one lacks the executable. */
+  /** Whether other machines are tried when one lacks the executable; see `TaskRules`. */
   readonly movesPastMissingExecutable: boolean;
   /** Whether the task may run only on this machine. */
   readonly isBound: boolean;

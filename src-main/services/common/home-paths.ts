@@ -12,7 +12,7 @@ export interface SwarmHome {
   readonly sending: string;
   /** The mail journal: messages until they are read or delivered. */
   readonly mail: string;
-  /** The log of balanced jobs from before feature level 34. */
+  /** The second job log of Skein 0.2, with its balanced jobs. */
   readonly balancedJobLog: string;
   /** Job logs, in one folder per owner. */
   readonly jobLogs: string;

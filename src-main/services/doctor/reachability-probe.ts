@@ -35,7 +35,7 @@ export class ReachabilityProbe {
     }));
   }
 
-  /** Asks connected members to dial this machine and returns their reports. Members on an older version do not respond. */
+  /** Asks connected members to dial this machine and returns their reports. */
   async ask(): Promise<readonly ReachabilityReport[]> {
     const { connected, rpc, clock } = this.#options;
     const answers = connected()

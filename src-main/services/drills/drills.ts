@@ -122,8 +122,7 @@ export class Drills {
   #explainFailure(machine: NodeId, failure: Failure, name: string): Failure {
     if (!this.#options.connected().includes(machine))
       return makeFailure('peer-unreachable', msg('drill.alreadyOffline', { name }), msg('drill.chooseOnlineMachine'));
-    if (failure.code === 'timed-out') return failure;
-    return makeFailure('unsupported-version', msg('drill.peerTooOld', { name }), msg('drill.updateOrPullCable'));
+    return failure;
   }
 
   /** Notifies the witnesses, then disconnects this machine. */

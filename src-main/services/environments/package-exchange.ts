@@ -338,9 +338,7 @@ const withBlobs = (pins: readonly Pin[], blobs: readonly (ContentHash | null)[])
   pins.flatMap((pin, at) => (blobs[at] ? { ...plainPin(pin), hash: blobs[at] } : []));
 
 function unlessFailed<Response extends object>(response: Response): Exclude<Response, Failed> {
-  const { failure, isWrongHash = false }: Partial<Failed> = response;
+  const { failure }: Partial<Failed> = response;
   if (failure === undefined) return response as Exclude<Response, Failed>;
-  throw new FailureError(
-    failure.code === 'corrupt' && !isWrongHash ? { ...failure, code: 'peer-unreachable' } : failure,
-  );
+  throw new FailureError(failure);
 }

@@ -15,7 +15,6 @@ export interface Participant {
   readonly participant: string;
 }
 
-/** Up to Skein 0.5 the command line wrote `inside` and `open` itself, and may take part in the same round. */
 export const barrierKeys = ({ name }: Participant, round = 0) => ({
   all: `barrier/${name}/`,
   inside: `barrier/${name}/in/`,

@@ -29,8 +29,6 @@ export const drill = {
   'drill.unplugOthers': 'unplug another machine',
   'drill.alreadyOffline': '{name} is already offline.',
   'drill.chooseOnlineMachine': 'Choose a machine that is online.',
-  'drill.peerTooOld': '{name} runs an earlier version of Skein, which cannot do that.',
-  'drill.updateOrPullCable': 'Update it, or pull its network cable by hand.',
   'drill.alreadyUnplugged': 'This machine is already unplugged.',
   'drill.plugInFirst': 'Plug it in first: skein peer plug',
   'drill.unplugged': 'This machine was unplugged for {seconds} s at the request of {name}',

@@ -13,7 +13,7 @@ export const swarm = {
   'election.retired': 'after {previous} gave up its vote',
   'election.replaces': 'in place of {previous}',
   'election.ballot': 'Paxos ballot: epoch {epoch}, configuration {config}, round {round}, rank (priority) {rank}.',
-  'election.unreported': '{machine} did not report more. Skein 0.6 and older do not.',
+  'election.unreported': '{machine} did not report more.',
   'swarm.votersChanged': 'Voters are now {names}',
   'swarm.machineOnline': '{machine} is online',
   'swarm.sessionExpired': '{machine} has stopped answering',

@@ -34,8 +34,6 @@ export const drill: Record<keyof typeof english, string> = {
   'drill.unplugOthers': 'den Stecker eines anderen ziehen',
   'drill.alreadyOffline': '{name} ist schon weg.',
   'drill.chooseOnlineMachine': 'Zieh den Stecker eines Rechners, der da ist.',
-  'drill.peerTooOld': '{name} hat eine ältere Version von Skein, die das nicht kann.',
-  'drill.updateOrPullCable': 'Aktualisiere ihn, oder zieh sein Netzwerkkabel von Hand.',
   'drill.alreadyUnplugged': 'Der Stecker dieses Rechners ist schon gezogen.',
   'drill.plugInFirst': 'Beende zuerst seine Übung.',
   'drill.unplugged': 'Der Stecker dieses Rechners wurde für {seconds} s gezogen, auf Wunsch von {name}',

@@ -16,7 +16,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'election.retired': 'Nachdem {previous} seine Stimme abgetreten hatte,',
   'election.replaces': 'Anstelle von {previous}',
   'election.ballot': 'Paxos-Wahlgang: Epoche {epoch}, Konfiguration {config}, Runde {round}, Rang (Priorität) {rank}.',
-  'election.unreported': 'Mehr hat {machine} nicht berichtet. Skein 0.6 und älter tun das nicht.',
+  'election.unreported': 'Mehr hat {machine} nicht berichtet.',
   'swarm.votersChanged': 'Wähler sind jetzt {names}',
   'swarm.machineOnline': '{machine} ist da',
   'swarm.sessionExpired': '{machine} antwortet nicht mehr',

@@ -272,7 +272,7 @@ export class Replicator {
   async #repair(selected: readonly Copy[], othersWanted: (copy: Copy) => number, transfer: Transfer): Promise<void> {
     if (selected.length === 0) return;
     const { rpc, connected } = this.#options;
-    // For a machine that does not answer, such as one on an older release, `holders` stays as it is.
+    // For a machine that does not answer, `holders` stays as it is.
     const answers = await rpc.askAll(requests.listCopies, connected(), { ask: 'list', prefix: '' });
     for (const [node, { versions }] of answers) {
       const versionById = new Map(versions);

@@ -144,8 +144,7 @@ export class TailSender {
     const answer = await rpc
       .ask(requests.storeTails, submitter, { ...first, more }, this.#stopping.signal)
       .catch(fallbackOnFailure(null));
-    if (answer === null || 'again' in answer) return null;
-    return answer.taken === 1 + more.length ? answer.taken : 1;
+    return answer === null || 'again' in answer ? null : 1 + more.length;
   }
 
   async #read({ key, folder }: EndedAttempt): Promise<KeyedTail> {

@@ -124,7 +124,7 @@ export function interleaveOutput(
   };
 }
 
-/** Reads the attempt's order file. Empty if the worker is gone or runs an earlier version. */
+/** Reads the attempt's order file. Empty if the worker is gone or has none. */
 async function readWriteOrder(
   outputReader: OutputReader,
   { key, node }: AttemptLocation,

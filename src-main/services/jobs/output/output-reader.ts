@@ -29,7 +29,7 @@ const waitMsMax = 20_000;
 /** Enough of stderr to contain the last lines of an error. */
 const stderrTailBytes = 4_096;
 
-/** The `order` file records the order in which a process wrote to stdout and stderr. Earlier versions do not have it. */
+/** The `order` file records the order in which a process wrote to stdout and stderr. The stored output of earlier releases may lack it. */
 type OutputFile = 'stdout' | 'stderr' | 'order';
 
 export interface PieceRequest {
@@ -176,27 +176,23 @@ export class OutputReader {
       signal,
       async (exchange) => {
         await exchange.closeWrite();
-        const { base64, bytes = 0, dropped, ...range } = await exchange.read(requests.readOutput.response);
+        const { bytes, dropped, ...range } = await exchange.read(requests.readOutput.response);
         return {
           ...range,
           droppedBytes: dropped,
-          bytes: base64 === undefined ? await exchange.buffer(bytes) : Buffer.from(base64, 'base64'),
+          bytes: await exchange.buffer(bytes),
         };
       },
     );
   }
 
-  /** Answers another machine's request for output. Older versions do not ask for `raw` bytes, and get Base64. */
-  async #serve(
-    { key, raw, ...request }: RequestOf<typeof requests.readOutput>,
-    exchange: Exchange,
-  ): Promise<null | void> {
+  /** Answers another machine's request for output. */
+  async #serve({ key, ...request }: RequestOf<typeof requests.readOutput>, exchange: Exchange): Promise<null | void> {
     const job = this.#options.replica.state().tasks.job(key.job);
     if (job === null || !mayReadJob(job, exchange.peer)) return null;
     const { bytes, droppedBytes: dropped, ...range } = await this.#readLocal(key, withinLimits(request));
-    const content = raw ? { bytes: bytes.length } : { base64: Buffer.from(bytes).toString('base64') };
-    await exchange.send(requests.readOutput.response, { ...range, dropped, ...content });
-    if (raw) await exchange.write(bytes);
+    await exchange.send(requests.readOutput.response, { ...range, dropped, bytes: bytes.length });
+    await exchange.write(bytes);
   }
 
   #attempt(key: AttemptKey): Attempt | null {

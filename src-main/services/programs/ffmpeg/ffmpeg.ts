@@ -35,9 +35,6 @@ export const ffmpegProgram: Program = {
       argv: ['ffmpeg', '-hide_banner', '-encoders'],
       line: ` \\S{6} ${encoders[encoder] ?? encoder} `,
     }),
-    // Skein 0.4 knows these video formats only by the names of their encoders.
-    needed: async (named) =>
-      named.map((feature) => (/^(h264|hevc)$/.test(feature) ? (encoders[feature] ?? feature) : feature)),
   },
   peakMegabytes: (features) => Math.max(50, ...features.map((feature) => encoderMegabytes.get(feature) ?? 0)),
   placeholders: [toneMapPlaceholder],

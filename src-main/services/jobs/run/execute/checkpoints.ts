@@ -38,7 +38,7 @@ const openMsMax = 10_000;
 const startUpMsMax = 300_000;
 
 /**
- * A checkpoint's file list also contains a second checkpoint, below one of these folders, which older versions ignore.
+ * A checkpoint's file list also contains a second checkpoint, below one of these folders.
  * Normally that is the previous checkpoint. While an attempt tries the previous one, it is the newer one.
  */
 const previousFolder = '.skein-previous/';

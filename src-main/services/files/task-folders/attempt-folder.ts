@@ -62,6 +62,8 @@ export interface StoreOutputsOptions {
   readonly hold: BlobPin;
   /** The staged input files; they are returned only if the process changed them. */
   readonly inputs: readonly StagedEntry[];
+  /** How many files may be returned; by default `outputFilesMax`. */
+  readonly limit?: number;
   /** Whether every pattern must match something. */
   readonly needsEveryPattern: boolean;
   /** The process could see nothing outside its folder, so symlinks it created must not return outside files. */
@@ -86,12 +88,21 @@ export interface StoredOutputs {
 export async function storeOutputs(
   folder: AttemptFolder,
   patterns: readonly string[],
-  { store, hold, inputs, needsEveryPattern, isConfined = false, startedAt, reports }: StoreOutputsOptions,
+  {
+    store,
+    hold,
+    limit = outputFilesMax,
+    inputs,
+    needsEveryPattern,
+    isConfined = false,
+    startedAt,
+    reports,
+  }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
   const unreadablePaths: string[] = [];
   const statReader = withPermissionRepair(store.statReader, (path) => unreadablePaths.push(path));
   // Input files do not count towards the limit.
-  const filesMax = outputFilesMax + inputs.length;
+  const filesMax = limit + inputs.length;
   const options = {
     statReader,
     cwd: folder.work,
@@ -116,10 +127,10 @@ export async function storeOutputs(
     startedAt,
     apply: reports?.apply,
   });
-  if (changed.length > outputFilesMax)
+  if (changed.length > limit)
     return fail(
       'limit-reached',
-      msg('files.tooManyResults', { count: changed.length, limit: outputFilesMax }),
+      msg('files.tooManyResults', { count: changed.length, limit }),
       msg('files.packResults'),
     );
 

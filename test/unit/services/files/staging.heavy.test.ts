@@ -9,7 +9,6 @@ import { english } from '../../../../shared/language/message.ts';
 import { openContentStore } from '../../../../src-main/adapters/disk/file-content-store.ts';
 import { readOutput, readTail } from '../../../../src-main/adapters/disk/output-reader.ts';
 import { systemClock } from '../../../../src-main/adapters/system/system-clock.ts';
-import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
 import { concurrentResultUploadsMax } from '../../../../src-main/formats/job-requests.ts';
 import { serializeEntries, stagedFile } from '../../../../src-main/formats/staged-entries.ts';
@@ -224,6 +223,7 @@ describe('files between submitter and worker', () => {
   });
 
   it('come back verified, are placed once their success is in the log, and again after a restart that forgot it', async () => {
+    exchangeOf(worker, theirs);
     collector();
     work = runJob(await putManifest(own));
     const folder = join(root, 'results');
@@ -311,6 +311,7 @@ describe('files between submitter and worker', () => {
   });
 
   it('are accepted only if the job asked for them and the rest are reported, whatever the worker claims', async () => {
+    exchangeOf(worker, theirs);
     collector();
     const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
@@ -334,7 +335,6 @@ describe('files between submitter and worker', () => {
     await uploader().deliver(asked, { entries: small, remarks: [] }, theirs.hold(), never);
     expect([await own.missing(small.map(({ hash }) => hash)), passed]).toEqual([new Set(), [4]]);
     exchangeOf(worker, theirs);
-    replica.state().levels.initialize(supportedLevel);
     const entries = await filesOf(theirs, { 'a.txt': 'right' });
     const stream = await network.of(worker).open(replica.self, 'collect');
     await writeMessage(stream, { key: asked.key, files: serializeEntries(entries), enclosed: btoa('wrong') });
@@ -367,6 +367,7 @@ describe('files between submitter and worker', () => {
   });
 
   it('arrive once the disk has space, and until then their job reports what it waits for', async () => {
+    exchangeOf(worker, theirs);
     let free = 50_000;
     const said: string[] = [];
     collector({

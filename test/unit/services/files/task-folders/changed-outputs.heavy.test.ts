@@ -25,19 +25,19 @@ afterEach(() => rm(root, { recursive: true, force: true }));
 it('counts only the files that a task created, not its inputs, against the output limit', async () => {
   const folder = attemptFolder(root, { job: 2, index: 0, attempt: 1 } as Parameters<typeof attemptFolder>[1]);
   const content = unwrapResult(await store.putBytes(Buffer.from('x')));
-  const inputs = Array.from({ length: 10_001 }, (_, at) =>
+  const inputs = Array.from({ length: 101 }, (_, at) =>
     stagedFile({ path: `in/${at}`, mode: 0o644, modifiedMs: 1_000 }, content),
   );
   const folders = new WorkFolders({ store, clock: new ManualClock(), logger: silentLogger });
   await folders.prepare(folder, { submitter: nodeId('ada'), shared: inputs, own: [] });
   await writeFile(join(folder.work, 'new'), 'new');
-  const options = { store, hold: store.hold(), inputs, needsEveryPattern: true };
+  const options = { store, hold: store.hold(), limit: 100, inputs, needsEveryPattern: true };
   expect(unwrapResult(await storeOutputs(folder, ['*'], options)).entries.map(({ path }) => path)).toEqual(['new']);
   expect(await storeOutputs(folder, ['*'], { ...options, inputs: inputs.slice(0, 1) })).toMatchObject({
     ok: false,
     failure: { code: 'limit-reached' },
   });
-}, 60_000);
+});
 
 it('restores access to folders that a task made unreadable, and returns the other outputs where that fails', async () => {
   const folder = attemptFolder(root, { job: 3, index: 0, attempt: 1 } as Parameters<typeof attemptFolder>[1]);

@@ -1,7 +1,7 @@
 import { noLimits, type AcceptLimits } from '../../../../../shared/domain/accept-limits.ts';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import {
   contentHash,
@@ -20,7 +20,11 @@ import { openContentStore } from '../../../../../src-main/adapters/disk/file-con
 import type { Task } from '../../../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import type { TaskExecutor } from '../../../../../src-main/services/jobs/run/task-executor.ts';
-import { signJob, type SignedJobFields } from '../../../../../src-main/services/jobs/log/job-signature.ts';
+import {
+  JobSignatures,
+  signJob,
+  type SignedJobFields,
+} from '../../../../../src-main/services/jobs/log/job-signature.ts';
 import { supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import type { SessionManager } from '../../../../../src-main/services/replica/session-manager.ts';
 import { startExecutor } from './executor-fixture.ts';
@@ -31,6 +35,10 @@ import { makeTemporaryFolder } from '../../../../../src-main/os/own-folders.ts';
 
 const ttlMs = 20_000;
 const session = sessionId('self#aa.1');
+
+/** The signature of jobs whose submitters have no keys, such as `friend`. */
+const unchecked = 'ab'.repeat(64);
+const { refusalOf } = JobSignatures.prototype;
 
 describe('the executor', () => {
   let root: string;
@@ -59,8 +67,12 @@ describe('the executor', () => {
     root = await makeTemporaryFolder('executor');
     clock = new ManualClock();
     replica = new LocalReplica();
+    replica.state().levels.initialize(supportedLevel);
     store = unwrapResult(await openContentStore(join(root, 'content')));
     programs = new FakeProcessRunner();
+    vi.spyOn(JobSignatures.prototype, 'refusalOf').mockImplementation(function (this: JobSignatures, job, id) {
+      return job.signature === unchecked ? null : refusalOf.call(this, job, id);
+    });
     accepts = { from: 'everyone' };
     limits = noLimits;
     unavailability = null;
@@ -83,6 +95,7 @@ describe('the executor', () => {
 
   afterEach(async () => {
     await executor.stop();
+    vi.restoreAllMocks();
     await rm(root, { recursive: true, force: true, maxRetries: 5 });
   });
 
@@ -93,7 +106,7 @@ describe('the executor', () => {
   }
 
   function submit(submission: SignedJobFields & { readonly signature?: string }): JobId {
-    const accepted = replica.apply({ type: 'job-submitted', ...submission });
+    const accepted = replica.apply({ type: 'job-submitted', signature: unchecked, ...submission });
     if (accepted.type !== 'job-accepted') throw new Error('the job was not accepted');
     return accepted.job;
   }
@@ -193,7 +206,6 @@ describe('the executor', () => {
 
   it('hands back a task that a pause has overtaken, and may still run its job afterwards', async () => {
     const task = await assign();
-    replica.state().levels.initialize(supportedLevel);
     slots = 0;
     await until('it is handed back', () => task().attempts[0]?.outcome !== null);
     expect(task().attempts[0]?.outcome?.type).toBe('returned');
@@ -214,7 +226,7 @@ describe('the executor', () => {
     }
     const other = await assign({ argv: ['ffmpeg'], needs: ['python3>=3'] }, friend);
     await until('it is given back', () => other().attempts[0]?.outcome !== null);
-    expect(other().reason).toContain('python3 of an unknown version is installed');
+    expect(JSON.stringify(other().attempts[0]?.outcome)).toContain('python3 of an unknown version is installed');
     await assign({ argv: ['ffmpeg', '{line}'] }, friend);
     await assign({ argv: ['sh'] });
     await until('both start', () => programs.started.length === 2);
@@ -275,7 +287,7 @@ describe('the executor', () => {
     'fails a task at once with the exit code of a shell when starting its executable gives %s',
     async (code, exitCode) => {
       programs.refusal = { code, message: 'the program x cannot start' };
-      const task = await assign({ retries: 3 });
+      const task = await assign({ argv: ['{line}'], retries: 3 });
       await until('it is over', () => task().state === 'failed');
       expect(task()).toMatchObject({
         reason: 'the program x cannot start',
@@ -287,7 +299,7 @@ describe('the executor', () => {
   it.each([
     ['./s.sh', [], '--input ./s.sh'],
     ["echo 'a b' | wc", [], `sh -c 'echo '\\''a b'\\'' | wc'`],
-    ['nonesuch', ['x'], ''],
+    ['{line}', ['x'], ''],
   ])('suggests a fix when the executable %s is not found', async (program, others, advice) => {
     programs.refusal = { code: 'not-found', message: 'no such program' };
     const task = await assign({ argv: [program, ...others] });
@@ -307,7 +319,6 @@ describe('the executor', () => {
     async (program, reason) => {
       programs.refusal = { code: 'not-found', message: 'no such program' };
       const task = await assign({ argv: [program, 'x'] });
-      replica.state().levels.initialize(supportedLevel);
       await until('it is over', () => task().state === 'failed');
       expect(task()).toMatchObject({ reason, attempts: [{ outcome: { exitCode: 127 } }] });
     },
@@ -327,17 +338,17 @@ describe('the executor', () => {
     const list = { version: 1, submission: 's', shared: [film], items: [{ index: 0, inputs: [] }] };
     const { hash } = unwrapResult(await store.putBytes(Buffer.from(JSON.stringify(list))));
     const task = await assign({ argv: ['ffmpeg', 'film.mov'] }, nodeId('friend'), hash);
-    await until('it is over', () => task().state === 'failed');
-    expect(task().reason).toBe('there is no program ffmpeg on this machine');
+    await until('it is over', () => (task().attempts[0]?.outcome ?? null) !== null);
+    expect(task().attempts[0]?.outcome).toMatchObject({ reason: 'there is no program ffmpeg on this machine' });
   });
 
-  it('waits for the inputs of an offline submitter before giving up the task', async () => {
+  it('waits for the inputs of an offline submitter before it hands the task back', async () => {
     const task = await assign({}, nodeId('friend'), contentHash('f'.repeat(64)));
-    await clock.advance(300_000);
+    await clock.advance(5_000);
     expect(task().attempts[0]?.endedAt).toBeNull();
     await clock.advance(600_000);
     await until('it goes elsewhere', () => task().attempts[0]?.endedAt !== null);
-    expect(task().attempts[0]?.outcome).toMatchObject({ type: 'broken', retryable: true });
+    expect(task().attempts[0]?.outcome).toMatchObject({ type: 'returned' });
   });
 
   it.each([
@@ -386,7 +397,6 @@ describe('the executor', () => {
     const indices = [...Array(20).keys()];
     const spec = { ...plainJob, outputs: [] };
     const job = submit({ submitter: replica.self, spec, taskCount: 20, manifest: await listOf(indices) });
-    replica.state().levels.initialize(supportedLevel);
     const states = () => indices.slice(0, 4).map((index) => replica.state().tasks.task(job, index)?.state);
     offerSlots('other');
     for (const index of [0, 1, 2]) give(job, index);
@@ -427,7 +437,7 @@ describe('the executor', () => {
     expect(task().state).toBe('running');
     replica.release();
     await until('the loss is reported', () => task().attempts[0]?.endedAt !== null);
-    expect(task().attempts[0]?.outcome).toMatchObject({ type: 'broken', retryable: true });
+    expect(task().attempts[0]?.outcome).toMatchObject({ type: 'returned' });
   });
 
   it('does not restart an attempt that has finished locally but is not yet in the log', async () => {
@@ -443,14 +453,9 @@ describe('the executor', () => {
     expect(programs.started.length).toBe(1);
   });
 
-  it('starts a task only once it holds its lock, passes the fencing token, and releases the lock with the attempt', async () => {
+  it('starts a task under its lock, passes the fencing token, and releases the lock with the attempt', async () => {
     const name = lockName('store');
-    const blocker = replica.apply({ type: 'lock-requested', name, session, owner: 'client:x', label: '', wait: true });
     const task = await assign({ lock: name });
-    await until('it waits in line', () => replica.state().locks.get(name)?.waiters.length === 1);
-    expect(programs.started).toEqual([]);
-    if (blocker.type !== 'lock-granted') throw new Error('the lock was not free');
-    replica.apply({ type: 'lock-released', name, session, token: blocker.token });
     await until('the program starts', () => programs.started.length === 1);
     expect(programs.started[0]?.request.env['SKEIN_FENCING_TOKEN']).toBe(
       String(replica.state().locks.get(name)?.holders[0]?.token),
@@ -460,25 +465,21 @@ describe('the executor', () => {
     expect(replica.state().locks.isFree(name)).toBe(true);
   });
 
-  it('checks the policy of the owner again after waiting for a lock', async () => {
+  it('hands back a task that has missed its turn for a lock, instead of waiting in a slot', async () => {
     const name = lockName('store');
-    const blocker = replica.apply({ type: 'lock-requested', name, session, owner: 'client:x', label: '', wait: true });
-    const task = await assign({ lock: name }, nodeId('friend'));
-    await until('it waits in line', () => replica.state().locks.get(name)?.waiters.length === 1);
-    accepts = { from: 'nobody' };
-    if (blocker.type !== 'lock-granted') throw new Error('the lock was not free');
-    replica.apply({ type: 'lock-released', name, session, token: blocker.token });
-    await until('it is refused', () => task().attempts[0]?.outcome !== null);
-    expect(task().attempts[0]?.outcome).toMatchObject({ type: 'rejected' });
-    expect(programs.started).toEqual([]);
-    expect(replica.state().locks.isFree(name)).toBe(true);
+    replica.held = true;
+    const task = await assign({ lock: name });
+    replica.apply({ type: 'job-lock-queued', job: task().job, queued: false });
+    replica.apply({ type: 'lock-requested', name, session, owner: 'client:x', label: '', wait: true });
+    replica.release();
+    await until('it has ended', () => task().attempts[0]?.outcome !== null);
+    expect([task().attempts[0]?.outcome?.type, programs.started]).toEqual(['returned', []]);
   });
 
   it('passes the lock of a cancelled task to the next waiter once its process has exited', async () => {
     const name = lockName('store');
     const task = await assign({ lock: name });
     await until('the program starts', () => programs.started.length === 1);
-    replica.apply({ type: 'level-raised', level: supportedLevel });
     replica.apply({ type: 'tasks-cancelled', job: task().job, indices: null, by: 'me', reason: '' });
     expect(replica.state().locks.get(name)?.delays).toHaveLength(1);
     await until('it has ended', () => executor.running === 0);

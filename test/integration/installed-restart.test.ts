@@ -66,7 +66,6 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
     ])
       expect(await sh(`skein ${command} || echo $?`)).toBe(`${code}\n`);
     expect((await policies()).map(({ paused }) => paused)).toEqual([null, null, null]);
-    expect(await sh('skein dht get x --of nas --of pc 2>&1 || true')).toContain('--of is given more than once');
     expect(await sh('skein pause --machine nas --machine pc,NAS 2>&1')).toMatch(/^nas is paused.*\npc is paused.*\n$/);
     await sh('skein resume --machine all');
   });

@@ -48,8 +48,9 @@ export async function runCli(world: CliEnvironment): Promise<number> {
     const { operands, unknown } = program.parseOptions([...before]);
     await addCommands(program, run, operands[0]);
     inheritSettings(program);
+    const named = commandNamed(program, operands);
     await prepareHelp(program, operands, unknown);
-    const takesCommand = commandNamed(program, operands).usage().includes('-- COMMAND');
+    const takesCommand = named.usage().includes('-- COMMAND');
     await program.parseAsync([...(takesCommand ? before : world.argv)], { from: 'user' });
     return exitCode;
   } catch (error) {
@@ -76,10 +77,14 @@ async function prepareHelp(program: Command, operands: readonly string[], rest: 
     (await import('./help/complete-help.ts')).useCompleteHelp(program);
 }
 
-/** Finds the innermost subcommand that the operands name. */
-function commandNamed(parent: Command, [name, ...rest]: readonly string[]): Command {
-  const child = parent.commands.find((command) => [command.name(), ...command.aliases()].includes(name ?? ''));
-  return child === undefined ? parent : commandNamed(child, rest);
+/** Finds the innermost subcommand that the operands name. Throws if one is unknown, for which commander would show help. */
+function commandNamed(parent: Command, operands: readonly string[], depth = 0): Command {
+  const word = operands[depth];
+  if (word === undefined) return parent;
+  const child = parent.commands.find((command) => [command.name(), ...command.aliases()].includes(word));
+  if (child !== undefined) return commandNamed(child, operands, depth + 1);
+  if (parent.commands.length === 0 || parent.registeredArguments.length > 0) return parent;
+  throw usage(`there is no command “${operands.slice(0, depth + 1).join(' ')}”`, suggestCommand(parent, word));
 }
 
 /**
@@ -119,11 +124,8 @@ function createProgram(world: CliEnvironment): Command {
       getOutHasColors: () => false,
       getErrHasColors: () => false,
     });
-  program.argument('[command]').allowExcessArguments();
-  program.action((word: string | undefined) => {
-    if (word !== undefined) throw usage(`there is no command “${word}”`, suggestCommand(program, word));
-    program.outputHelp();
-  });
+  // `commandNamed` has checked the operands.
+  program.allowExcessArguments().action(() => program.outputHelp());
   return program;
 }
 
@@ -137,20 +139,22 @@ function subcommandTerm(command: Command): string {
 function inheritSettings(parent: Command): void {
   for (const child of parent.commands) {
     child.copyInheritedSettings(parent).helpCommand(false).allowExcessArguments(false);
-    for (const option of child.options) warnOfSecondValue(child, option);
+    for (const option of child.options) refuseSecondValue(option);
     inheritSettings(child);
   }
 }
 
-/** A later value overrides an earlier one, and scripts rely on that. But whoever names two machines, jobs or locks may mean both. */
-function warnOfSecondValue(command: Command, option: Option): void {
-  if (option.parseArg !== undefined || !/<(machine|job|queue)>|--(saved|file|lock|needs) </.test(option.flags)) return;
+/** Flags that name something. Whoever gives two machines, locks or files means both, whereas a later setting overrides an earlier one. */
+const namingFlags = /<(machine|job|queue|file|path|glob|pattern|command|url)>|--(saved|lock|needs|state|text|when) </;
+
+function refuseSecondValue(option: Option): void {
+  if (option.parseArg !== undefined || option.variadic || !namingFlags.test(option.flags)) return;
   option.argParser((value, before: string | undefined) => {
-    if (before !== undefined && before !== value)
-      command
-        .configureOutput()
-        .writeErr?.(`warning: --${option.name()} is given more than once; only the last counts\n`);
-    return value;
+    if (before === undefined || before === value) return value;
+    throw usage(
+      `--${option.name()} is given more than once, but takes only one value`,
+      `Give either “${before}” or “${value}”.`,
+    );
   });
 }
 

@@ -10,7 +10,7 @@ export const machineStatusLabels: Readonly<Record<Kind, Text>> = {
   working: msg('machine.labelWorking'),
   idle: msg('machine.labelIdle'),
   paused: msg('machine.labelPaused'),
-  'maybe-paused': msg('machine.labelMaybePaused'),
+  'maybe-paused': msg('machine.labelNoSlots'),
   unavailable: msg('machine.labelUnavailable'),
   'no-slots': msg('machine.labelNoSlots'),
   connecting: msg('machine.labelConnecting'),

@@ -5,8 +5,8 @@ import { nodeRefSchema, textSchema } from './common-schemas.ts';
 export const machineStatusSchema = z.object({
   /**
    * `paused`, `disk-full`, `faulty` and `no-slots` start no tasks, but may be finishing some. `unavailable` runs only
-   * its own, because of its hours, its battery or its user. `maybe-paused` starts no tasks and has not said why, which
-   * releases up to 0.4 never do. The last four are offline.
+   * its own, because of its hours, its battery or its user. `maybe-paused` is not used.
+   * The last four are offline.
    */
   kind: z.enum([
     'working',

@@ -46,7 +46,7 @@ const machine = z.string().check(z.maxLength(200));
 
 /** What an admin does to other machines. `machine` is a name or an id. */
 export const management = {
-  /** Asks a machine about itself. Null if it is offline, or older than Skein 0.4. */
+  /** Asks a machine about itself. Null if it is offline. */
   about: procedure.input(z.object({ machine })).output(z.object({ info: z.nullable(machineInfoSchema) })),
   /** Calls a procedure on another machine. Fails with `not-authorised` unless this one is an admin and that one allows it. */
   call: procedure

@@ -5,7 +5,7 @@ import { acceptPolicyField } from './owner-policy.ts';
 /** Larger values are outside the range of `Date`. */
 const dateField = timeField.check(z.refine((time) => Math.abs(time) <= 8.64e15));
 
-export const unavailabilityField = z.union([
+const unavailabilityField = z.union([
   z.object({ why: z.enum(['battery', 'person']) }),
   z.object({ why: z.literal('hours'), until: dateField }),
 ]);

@@ -6,7 +6,6 @@ import { blobRequests, blobMessages } from './blob-requests.ts';
 import { environmentRequests } from './environments.ts';
 import { jobLogRequests, jobLogMessages } from './job-log-requests.ts';
 import { jobRequests, jobMessages } from './job-requests.ts';
-import { unavailabilityField } from './machine-report.ts';
 import { activityRowsMax, owedResultsField } from './owed-results.ts';
 import { message } from './request-type.ts';
 import {
@@ -51,8 +50,7 @@ const gossipMessages = {
       members: ifValid(z.string()),
       speed: ifValid(z.object({ core: positive, quota: z.optional(positive) })),
       away: ifValid(z.enum(absences)),
-      rests: ifValid(unavailabilityField),
-      /** The percentage of memory in use. Releases up to 0.4 do not send it. */
+      /** The percentage of memory in use. */
       mem: ifValid(count.check(z.lte(100))),
       sync50: ifValid(amount),
       sync99: ifValid(amount),

@@ -12,10 +12,8 @@ export interface MachineState {
   readonly paused: MachineReport['paused'];
   readonly problem: MachineReport['problem'];
   readonly unavailable: Unavailability | null;
-  /** As set by its owner. Releases up to 0.4 also give 0 while they are paused or their disk is full. */
+  /** As set by its owner. Until the machine has reported, this is also 0 while it is paused or its disk is full. */
   readonly slots: number | null;
-  /** It has not reported whether it is paused, which those releases never do. */
-  readonly mayBePaused?: boolean;
 }
 
 export interface MachineFacts extends MachineState {
@@ -24,7 +22,7 @@ export interface MachineFacts extends MachineState {
 
 /** Something that keeps a machine from starting tasks. `text` is a phrase to follow its name. */
 export interface MachineCondition {
-  readonly kind: Exclude<MachineStatus['kind'], 'idle' | 'working'>;
+  readonly kind: Exclude<MachineStatus['kind'], 'idle' | 'working' | 'maybe-paused'>;
   readonly text: Text;
 }
 
@@ -48,12 +46,7 @@ export function machineConditions(facts: MachineState, now: number): readonly Ma
     const text = until === null ? msg('machine.paused') : msg('machine.pausedUntil', dayAndTime(until, now));
     found.push({ kind: 'paused', text });
   }
-  if (slots === 0)
-    found.push(
-      facts.mayBePaused === true
-        ? { kind: 'maybe-paused', text: msg('machine.maybePaused') }
-        : { kind: 'no-slots', text: msg('machine.noSlots') },
-    );
+  if (slots === 0) found.push({ kind: 'no-slots', text: msg('machine.noSlots') });
   if (unavailable !== null) found.push({ kind: 'unavailable', text: formatUnavailability(unavailable, now) });
   if (presence === 'connecting') found.push({ kind: presence, text: msg('machine.connecting') });
   return found;

@@ -20,7 +20,6 @@ export interface PeerHints {
   load(node: NodeId): { readonly running: number } | null;
   reportOf(node: NodeId): MachineReport | null;
   isManaged(node: NodeId): boolean | undefined;
-  supportsAtMost(node: NodeId): number;
   unavailabilityOf(node: NodeId): Unavailability | null;
   leaseLeftMs(session: SessionId, ttlMs: number): number | null;
   coordinatorSince(): { readonly at: number; readonly reason: Text };

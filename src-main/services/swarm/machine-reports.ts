@@ -38,8 +38,6 @@ export class MachineReports {
   readonly #options: MachineReportsOptions;
   readonly #links = new Map<NodeId, Link>();
   readonly #received = new Map<NodeId, NumberedReport>();
-  /** Whether machines that send no reports, as in release 0.4, allow management. */
-  readonly #managed = new Map<NodeId, boolean>();
   #own: NumberedReport;
   #isRunning = false;
 
@@ -71,10 +69,6 @@ export class MachineReports {
     return node === this.#options.self ? this.#options.own() : (this.#received.get(node)?.report ?? null);
   }
 
-  isManaged(node: NodeId): boolean | undefined {
-    return this.of(node)?.managed ?? this.#managed.get(node);
-  }
-
   /** Called when this machine's report may have changed. */
   announce(): void {
     const report = this.#options.own();
@@ -89,7 +83,7 @@ export class MachineReports {
   }
 
   async #send(node: NodeId): Promise<void> {
-    const { rpc, clock, changed } = this.#options;
+    const { rpc, clock } = this.#options;
     const link = this.#links.get(node) ?? { acknowledged: 0, failures: 0, isSending: false };
     const sent = this.#own;
     if (!this.#isRunning || link.isSending || link.acknowledged === sent.revision) return;
@@ -97,8 +91,6 @@ export class MachineReports {
     link.cancelRetry?.();
     link.isSending = true;
     const response = await rpc.ask(requests.machineReport, node, sent).catch(fallbackOnFailure(null));
-    const mayBeOlder = response === null && link.acknowledged === 0 && this.#isRunning;
-    const info = mayBeOlder ? await rpc.ask(requests.machineInfo, node, {}).catch(fallbackOnFailure(null)) : null;
     link.isSending = false;
     if (this.#links.get(node) !== link) return;
     if (response !== null) {
@@ -106,11 +98,6 @@ export class MachineReports {
       link.failures = 0;
       this.#receive(node, response);
       return this.#send(node);
-    }
-    // The machine may have gone back to an older release.
-    if (info !== null && (this.#received.delete(node) || this.#managed.get(node) !== info.isManaged)) {
-      this.#managed.set(node, info.isManaged);
-      changed();
     }
     link.cancelRetry = clock.setTimer(backoffMs(retry, ++link.failures), () => void this.#send(node));
   }

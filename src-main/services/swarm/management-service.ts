@@ -20,13 +20,11 @@ import { type PeerHolder, requirePeer } from '../common/peer-holder.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { ManagedMachine } from './managed-machine.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
-import type { Replica } from '../replica/replica.ts';
 
 export interface ManagementDependencies {
   readonly self: NodeId;
   readonly signer: Signer;
   readonly membership: MembershipSet;
-  readonly replica: Replica;
   readonly rpc: PeerRpc;
 }
 

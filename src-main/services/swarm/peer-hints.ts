@@ -55,7 +55,7 @@ export interface PeerHintsOptions {
   readonly ownLoad: () => number;
   /** Returns the fraction of the memory that is in use. */
   readonly ownMemory: () => number;
-  readonly reports: Pick<MachineReports, 'of' | 'isManaged' | 'announce'>;
+  readonly reports: Pick<MachineReports, 'of' | 'announce'>;
   readonly ownSpeed: () => MachineSpeed;
   /** This machine's committed slot and, in `sync`, its disk latency. Published for display on other machines. */
   readonly committed: () => number;
@@ -83,7 +83,6 @@ export class HintExchange implements PeerHints {
   readonly #lastSeen = new Map<NodeId, number>();
   readonly #absences = new Map<NodeId, Absence>();
   #absence: Absence | null = null;
-  readonly #unavailability = new Map<NodeId, Unavailability | null>();
   /** When this machine learned of each session's latest renewal. */
   readonly #renewals = new Map<SessionId, Instant>();
   #cancelSample: (() => void) | null = null;
@@ -153,15 +152,9 @@ export class HintExchange implements PeerHints {
     return this.#options.connected().includes(node) ? null : (this.#absences.get(node) ?? null);
   }
 
-  /** Called when this machine's availability has changed. Releases up to 0.4 learn that from the load report. */
-  announceUnavailability(): void {
-    if (this.#published !== null) this.#publish(this.#published);
-  }
-
   /** Returns why a machine is unavailable for other members' tasks, if it announced that. */
   unavailabilityOf(node: NodeId): Unavailability | null {
-    const report = this.reportOf(node);
-    return (report === null ? this.#unavailability.get(node) : report.unavailable) ?? null;
+    return this.reportOf(node)?.unavailable ?? null;
   }
 
   /** Called when this machine's settings have changed. */
@@ -174,12 +167,7 @@ export class HintExchange implements PeerHints {
   }
 
   isManaged(node: NodeId): boolean | undefined {
-    return this.#options.reports.isManaged(node);
-  }
-
-  /** An upper bound of a machine's feature level. One that is too old for the swarm cannot write its version to the log. */
-  supportsAtMost(node: NodeId): number {
-    return this.reportOf(node)?.supports ?? Infinity;
+    return this.reportOf(node)?.managed;
   }
 
   markSeen(node: NodeId): void {
@@ -252,12 +240,10 @@ export class HintExchange implements PeerHints {
   #publish({ speed, load, running, slot, members }: Published): void {
     const sync = roundedSync(this.#options.sync());
     const away = this.#absence === null ? {} : { away: this.#absence };
-    const rest = this.unavailabilityOf(this.#options.self);
-    const rests = rest === null ? {} : { rests: rest };
     // Measured only for a report, because on macOS that starts a process.
     this.#memoryPercent = Math.round(100 * this.#options.ownMemory());
     const usage = { load: roundToHundredths(load), mem: this.#memoryPercent, running };
-    const report = { ...usage, slot, members, speed, ...away, ...rests, ...sync };
+    const report = { ...usage, slot, members, speed, ...away, ...sync };
     this.#options.broadcast.publish(loadTopic, Buffer.from(JSON.stringify(report)));
   }
 
@@ -265,7 +251,7 @@ export class HintExchange implements PeerHints {
     const { clock, isMember, onMembersDigest } = this.#options;
     const report = isMember(from) ? decodeMessage(messages.loadReport, bytes) : undefined;
     if (report === undefined) return;
-    const { load, running, slot, sync50, sync99, members, speed, away, rests = null } = report;
+    const { load, running, slot, sync50, sync99, members, speed, away } = report;
     this.markSeen(from);
     this.#loads.set(from, {
       load: Math.min(1, Math.max(0, load)),
@@ -276,7 +262,6 @@ export class HintExchange implements PeerHints {
     if (speed !== undefined) this.#speeds.set(from, speed);
     if (away === undefined) this.#absences.delete(from);
     else this.#absences.set(from, away);
-    this.#unavailability.set(from, rests);
     if (members !== undefined) onMembersDigest(from, members);
     const sync = sync50 === undefined || sync99 === undefined ? null : { p50Ms: sync50, p99Ms: sync99 };
     if (slot !== undefined) this.#replicas.set(from, { slot, sync, heardAt: clock.now() });

@@ -168,7 +168,6 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   };
   sharing.onChange((rest) => {
     holder.current?.executor.updateSuspension();
-    holder.current?.hints.announceUnavailability();
     announce(
       rest === null
         ? msg('swarm.availableAgain')

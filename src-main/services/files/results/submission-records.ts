@@ -344,7 +344,7 @@ export class SubmissionRecords {
     if (remarks.length === 0) return;
     const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
     for (const remark of remarks)
-      if (notices.add(remark)) await this.#append(manifest, remarkLines(remark), { sync: false });
+      if (notices.add(remark)) await this.#append(manifest, remarkLine(remark), { sync: false });
   }
 
   async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
@@ -432,12 +432,9 @@ function parseRecordLine(line: string): LiveHistory | null {
   return data === undefined ? null : newHistory(data);
 }
 
-/**
- * Each remark is written twice: as a translatable `notice`, and as the English `remark` that releases up to 0.6 read.
- * Later releases read both, and `ResultNotices` drops the repeat.
- */
-const remarkLines = (text: Text): string =>
-  `${noticePrefix}${JSON.stringify(withForms({ text }))}\n${remarkPrefix}${JSON.stringify(text)}`;
+/** A message is stored with its form, so that it can be translated. */
+const remarkLine = (text: Text): string =>
+  isMessage(text) ? noticePrefix + JSON.stringify(withForms({ text })) : remarkPrefix + JSON.stringify(text);
 
 function addReceived(history: LiveHistory, lineOffset: number, name: string, list: ResultList): void {
   history.received.set(name, lineOffset);
@@ -481,7 +478,7 @@ function applyResultEvent(history: LiveHistory, lineOffset: number, event: strin
   if (event.startsWith(postponedPrefix)) history.postponed.add(event.slice(postponedPrefix.length));
 }
 
-/** The two forms of a remark that `remarkLines` writes. */
+/** Records of Skein 0.7 and 0.8 have each remark in both forms. `ResultNotices` drops the repeat. */
 function applyRemarkEvent(history: LiveHistory, event: string): void {
   if (event.startsWith(noticePrefix)) {
     const notice = restoreMessages(payloadOf(event, noticePrefix));

@@ -56,7 +56,6 @@ export function machineState(peer: MachineFactSources, node: NodeId, swarm: Swar
       paused,
       problem,
       slots,
-      mayBePaused: report === null,
       unavailable: peer.hints.unavailabilityOf(node),
     };
   // For an absent machine only the settings are shown, since its problems may be gone when it is back.
@@ -92,8 +91,9 @@ function presenceOf(peer: MachineFactSources, node: NodeId, swarm: SwarmFacts): 
     return hints.absenceOf(node) ?? (wasSeen ? 'unreachable' : 'never-seen');
   }
   const { outdated, coordinator } = swarm.status;
-  const isTooOld =
-    node === peer.self ? outdated !== null : hints.supportsAtMost(node) < Math.max(levels.level, baseLevel);
+  // The report comes first, because a machine that is too old for the swarm cannot write its version to the log.
+  const supports = (hints.reportOf(node) ?? levels.versionOf(node))?.supports ?? Infinity;
+  const isTooOld = node === peer.self ? outdated !== null : supports < Math.max(levels.level, baseLevel);
   if (isTooOld) return 'too-old';
   // Without a coordinator no session opens until there is a job.
   const needsSession = coordinator !== null && peer.membership.member(node)?.role !== 'observer';
@@ -116,7 +116,7 @@ function workOn(
   const needSlots = open
     .filter(({ phase }) => phase.step !== 'returning')
     .sort((a, b) => Number(hasProcess(b.phase)) - Number(hasProcess(a.phase)));
-  // A log without a writer does not record that tasks end, and releases up to 0.4 do not report it.
+  // A log without a writer does not record that tasks end, so only the machine's own reports tell.
   const isStale = open.some(({ attempt }) => peer.jobs.stores.of(attempt.key.job)?.writer === null);
   const returning = isStale && peer.hints.reportOf(node) === null ? 0 : open.length - needSlots.length;
   const countedMax = isStale ? peer.hints.load(node)?.running : undefined;

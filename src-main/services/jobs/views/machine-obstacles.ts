@@ -30,7 +30,7 @@ export interface Candidate {
   readonly role: Role;
   /** Why the scheduler passes it over, for the cases that its settings do not explain. */
   readonly refusal: Text | null;
-  /** False for releases up to 0.4, which do not say why they offer no slots or accept nobody. */
+  /** Without its report, only the log is known, which does not say why it offers no slots or accepts nobody. */
   readonly hasReported: boolean;
   readonly isManaged: boolean;
   readonly isWakeable: boolean;
@@ -102,11 +102,10 @@ function stepAgainst(kind: MachineCondition['kind'], job: PlaceableJob, candidat
       return undefined;
     case 'paused':
       return { action: 'resume', text: msg('machine.resume', { name }), by: 'manager', args: ['resume'] };
-    case 'maybe-paused':
     case 'no-slots':
       return candidate.hasReported
         ? setSlots(job, candidate.worker)
-        : { action: 'repair', text: msg('machine.checkOlder', { name }), by: 'owner' };
+        : { action: 'repair', text: msg('machine.checkSlots', { name }), by: 'owner' };
     case 'unavailable':
       return shareAlways(name);
     case 'disk-full':

@@ -20,7 +20,6 @@ it.each<[Partial<MachineFacts>, string, string | RegExp]>([
   [{ paused, presence: 'connecting' }, 'paused', 'Paused'],
   [{ unavailable: { why: 'person' } }, 'unavailable', 'Own work only while in use'],
   [{ slots: 0 }, 'no-slots', 'Takes no tasks'],
-  [{ slots: 0, mayBePaused: true }, 'maybe-paused', 'Paused or not sharing'],
   [{ presence: 'too-old' }, 'too-old', 'Needs an update'],
 ])('a machine with %j is %s', (changes, kind, text) => {
   const usual = {

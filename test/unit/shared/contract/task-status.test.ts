@@ -78,7 +78,6 @@ function createScene() {
       unavailabilityOf: () => facts.unavailability,
       absenceOf: () => facts.absence,
       reportOf: none,
-      supportsAtMost: () => Infinity,
     },
     jobs: {
       stores: { of: none },

@@ -48,13 +48,15 @@ it('a record lists the outputs of each attempt, despite concurrent writes and af
   }
 });
 
-it('a notice is read back as a value, and older releases find its text', async () => {
+it('a notice is read back as a value, also from a record that has its text as well, or only that', async () => {
   const notice = msg('results.recoveredInto', { folder: 'It failed. Try again: 1.5 s' });
   await records.recordRemarks(manifest, [notice]);
   const shown = async () => (await new SubmissionRecords(home).read(manifest))?.notices.shown;
   expect(await shown()).toEqual([notice]);
 
   const path = join(home, manifest);
+  await appendFile(path, `remark ${JSON.stringify(english(notice))}\n`);
+  expect(await shown()).toEqual([notice]);
   await writeFile(path, (await readFile(path, 'utf8')).replace(/^notice .*\n/m, ''));
   expect(await shown()).toEqual([storedText(english(notice))]);
 });

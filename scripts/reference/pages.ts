@@ -27,7 +27,6 @@ const handWrittenPages = [
   ['administration.md', 'Administration', 'machine statuses, updates, restarts and removal'],
   ['systems.md', 'Operating systems', 'the desktop app on each system, and commands on Windows'],
   ['api.md', 'Clients, locks, queues and services', 'guarantees, outages, HTTP and limits'],
-  ['older-versions.md', 'Older versions', 'update steps, and swarms with mixed versions'],
 ] as const;
 
 export const handWrittenNames: readonly string[] = handWrittenPages.map(([name]) => name);

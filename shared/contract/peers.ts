@@ -144,7 +144,7 @@ export const peers = {
   connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
   /** Returns the load history of machines, for the last day at most. */
   loads,
-  /** Asks each reachable machine for its connections, on every call. Those that are slow, or run 0.6 or older, are left out. */
+  /** Asks each reachable machine for its connections, on every call. Those that are slow are left out. */
   links: procedure.output(z.object({ machines: z.array(machineLinksSchema) })),
   /** The programs that a job can name in `uses`, and how to install them. */
   knownPrograms: procedure.output(z.array(knownProgramSchema)),
@@ -267,10 +267,7 @@ const ownerPolicySchema = z.object({
   when: sharingConditionsSchema,
   /** Whether other machines may wake this one when work is waiting for it. */
   wakes: z.boolean(),
-  /**
-   * Prevents idle sleep while the machine runs tasks or transfers files on mains power. Absent on older nodes, which
-   * lack the feature.
-   */
+  /** Prevents idle sleep while the machine runs tasks or transfers files on mains power. */
   staysAwake: z.boolean(),
   /** While paused, the machine takes no new tasks, regardless of the other settings. */
   paused: pauseSchema,
@@ -316,7 +313,7 @@ const policyFieldsSchema = z.object({
 const policyChangeSchema = z.extend(policyFieldsSchema, {
   /**
    * The values that the caller's edit started from. Of these fields only the difference is applied, so that what others
-   * have changed meanwhile stays. Releases up to 0.4 ignore it.
+   * have changed meanwhile stays.
    */
   base: z.optional(
     z.pick(policyFieldsSchema, { accepts: true, only: true, answers: true, when: true, tags: true, management: true }),
@@ -333,7 +330,7 @@ export const policy = {
   set: procedure.input(policyChangeSchema).output(ownerPolicySchema),
   /**
    * Stops taking new tasks for `forMs` or until `resume`; running tasks continue. Persists across restarts. `until`, a time on
-   * the machine's clock, overrides `forMs`, except in releases up to 0.4.
+   * the machine's clock, overrides `forMs`.
    */
   pause: procedure
     .input(z.object({ forMs: z.nullable(pauseMsSchema), until: z.optional(z.int().check(z.gte(0), z.lte(8.64e15))) }))

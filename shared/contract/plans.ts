@@ -53,7 +53,7 @@ const watchFailureSchema = z.object({ file: z.string(), job: z.number(), task: z
 export type WatchFailure = z.infer<typeof watchFailureSchema>;
 
 export const planSchema = z.object({
-  /** Unique on this machine only. Above 900,000,000, and so never a job's id, unless Skein 0.6 or earlier created the plan. */
+  /** Unique on this machine only. A new plan's is above 900,000,000, and so never a job's id. */
   id: z.number(),
   name: z.string(),
   command: z.string(),

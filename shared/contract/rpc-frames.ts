@@ -12,7 +12,7 @@ export type CallFrame = readonly [id: number, procedure: string, input?: unknown
 /** The kinds of response to a call. `frame` may occur many times; each of the others ends the call. */
 export const responseKinds = { result: 0, failure: 1, frame: 2, end: 3 } as const;
 
-/** Frames with this id are warnings. They belong to no call, so older clients ignore them. */
+/** Frames with this id are warnings. They belong to no call. */
 export const warningId = -1;
 
 export type ResponseFrame = readonly [

@@ -40,7 +40,7 @@ export const eachSchema = z.discriminatedUnion('type', [
   }),
   /**
    * One task per row of a table: CSV as spreadsheets save it, JSON Lines or a JSON array of objects. `{column}` stands for
-   * a cell. With `header: false` the first row is data too. Needs feature level 32.
+   * a cell. With `header: false` the first row is data too.
    */
   z.object({
     type: z.literal('rows'),
@@ -50,12 +50,11 @@ export const eachSchema = z.discriminatedUnion('type', [
   /**
    * One task per message waiting in a queue, with the message as standard input; `{}` is its first line. The
    * message is completed when its task succeeds, and requeued when the task fails permanently or is cancelled.
-   * Needs feature level 32.
    */
   z.object({ type: z.literal('messages'), queue: text(200).check(z.minLength(1)) }),
   /**
    * One task for each machine in `on`, or for every eligible machine; `{machine}` is its name. Offline machines run
-   * their task when they return. Needs feature level 32.
+   * their task when they return.
    */
   z.object({ type: z.literal('machines') }),
 ]);

@@ -46,7 +46,7 @@ export const submissionSchema = z.object({
   /**
    * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
    * submitting machine. A command over files or lines without a placeholder gets the element as its last argument. More
-   * than 100,000 tasks are possible only for lines or a range; they need feature level 32.
+   * than 100,000 tasks are possible only for lines or a range.
    */
   each: z._default(eachSchema, { type: 'once' }),
   /**
@@ -73,7 +73,7 @@ export const submissionSchema = z.object({
   outputs: z._default(z.array(text(4_096)), []),
   /**
    * Without `outputs` or `noOutput`, returns the files that tasks created or changed. The command line and the window
-   * set this. Needs feature level 34; below it no files are returned, with a warning.
+   * set this.
    */
   createdFiles: z.optional(z.boolean()),
   noOutput: z.optional(z.boolean()),
@@ -104,10 +104,7 @@ export const submissionSchema = z.object({
    * `element`, `state`, `reason`, `exitCode`, `machine`, and `files` (local paths).
    */
   resultsTo: z.optional(text(200).check(z.minLength(1))),
-  /**
-   * Jobs that must finish first: `81` must succeed, `81:ended` may end in any way, `81:failed` must not succeed. Needs
-   * feature level 32.
-   */
+  /** Jobs that must finish first: `81` must succeed, `81:ended` may end in any way, `81:failed` must not succeed. */
   after: z.optional(z.array(text(100)).check(z.maxLength(jobDependenciesMax))),
   /**
    * Succeeded jobs of this machine whose results every task gets as inputs, under the names they were delivered with.
@@ -115,43 +112,37 @@ export const submissionSchema = z.object({
    * arrived; `plans.follow` waits for them.
    */
   gather: z.optional(z.array(text(200)).check(z.maxLength(jobDependenciesMax))),
-  /** For a step of `plans.follow`: one task per result of this earlier step, as soon as it exists. Needs feature level 34. */
+  /** For a step of `plans.follow`: one task per result of this earlier step, as soon as it exists. */
   eachResult: z.optional(text(100)),
   /** Filled in by the node for the steps of `plans.follow`. */
   workflow: z.optional(workflowSchema),
   lock: z.optional(text(200)),
   retries: z._default(intInRange(jobFields.retries.kind), 0),
-  /**
-   * Cancels the remaining tasks after `3 failures`, `10%` (of the tasks failed) or `first success`. Needs feature level
-   * 32.
-   */
+  /** Cancels the remaining tasks after `3 failures`, `10%` (of the tasks failed) or `first success`. */
   stopAfter: z.optional(text(40)),
   timeoutMs: z.optional(z.number().check(z.gte(100))),
-  /** Name or id of the machine to run on, or a list of allowed machines. A list needs feature level 32. */
+  /** Name or id of the machine to run on, or a list of allowed machines. */
   on: z.optional(z.union([text(200), z.array(text(200)).check(z.minLength(1), z.maxLength(100))])),
-  /**
-   * Requirements on the machine, such as `gpu, ram>=8G, tag:studio, ffmpeg>=6`. Needs feature level 32, as do `notOn`
-   * and `prefer`.
-   */
+  /** Requirements on the machine, such as `gpu, ram>=8G, tag:studio, ffmpeg>=6`. */
   needs: z.optional(text(2_000)),
   /** Names or ids of machines that must not run the job. */
   notOn: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(100))])),
   /** Machines to prefer while they have capacity, by name, id or requirements as in `needs`. */
   prefer: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(requirementsMax))])),
-  /** Defaults to `fastest` from feature level 32, and to `least-loaded` below it. */
+  /** Defaults to `fastest`. */
   policy: z.optional(z.enum(placementPolicies)),
   slots: z._default(intInRange(jobFields.slots.kind), 1),
-  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. Needs feature level 32. */
+  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. */
   memoryBytes: z.optional(intInRange({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
   ...copiedFieldSchemas,
-  /** Places the job's waiting tasks before or after those of other jobs. Needs feature level 3. */
+  /** Places the job's waiting tasks before or after those of other jobs. */
   priority: z.optional(z.enum(jobPriorities)),
-  /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 32. */
+  /** Which machine assigns the job's tasks to workers; the coordinator by default. */
   assign: z.optional(z.enum(jobFields.assign.kind.words)).check(
     // A stored submission shows the default only by its absence.
     z.overwrite((way) => (way === 'coordinator' ? undefined : way)),
   ),
-  /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 32. */
+  /** The standard input of every task: a local file, or data streamed with `feed` while it runs. */
   stdin: z.optional(
     z.discriminatedUnion('type', [
       z.object({

@@ -198,10 +198,7 @@ export const tasks = {
   previewRetry: procedure
     .input(z.object({ selector: selectorSchema }))
     .output(z.object({ changedInputs: changedInputsSchema })),
-  /**
-   * Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. Needs
-   * feature level 32.
-   */
+  /** Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. */
   arrange: procedure
     .input(
       z.object({
@@ -223,7 +220,7 @@ export const tasks = {
   ),
   /**
    * Removes a finished job of this machine from all lists, and deletes what its tasks printed. Delivered files stay. Without
-   * `force`, fails with `precondition-failed` if results have not been delivered. Needs feature level 35.
+   * `force`, fails with `precondition-failed` if results have not been delivered.
    */
   remove: procedure
     .input(z.object({ selector: selectorSchema, force: z.optional(z.boolean()) }))

@@ -25,7 +25,7 @@ export interface OwnerConsent {
 export interface AcceptLimits {
   /**
    * The allowlist: executables, by the name that a command must use, and saved jobs as written by `savedJobEntry`;
-   * empty allows anything. A version that does not know `saved` reads saved-job entries as executables that nobody has.
+   * empty allows anything.
    */
   readonly only: readonly string[];
   /** The commands of the saved jobs in `only`. */

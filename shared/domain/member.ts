@@ -28,7 +28,7 @@ export interface Grant {
   readonly admin: NodeId;
   /**
    * References to the signer's own grants, and to the revocations of this machine that the grant supersedes. Absent in
-   * grants from older versions.
+   * grants that early releases have stored.
    */
   readonly knows?: readonly string[];
 }
@@ -46,7 +46,7 @@ export interface Revocation {
   readonly admin: NodeId;
   /**
    * References to the signer's own grants, and to the records signed by the removed machine that stay valid; its other
-   * records are void. Absent in revocations from older versions, and when a machine leaves by itself.
+   * records are void. Absent in revocations that early releases have stored, and when a machine leaves by itself.
    */
   readonly knows?: readonly string[];
 }

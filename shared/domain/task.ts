@@ -211,8 +211,8 @@ export interface TaskItem {
   readonly line?: string | undefined;
   readonly index: number;
   /**
-   * Values of additional placeholders by name: the columns of a row, or parts of a file's path.
-   * If absent, such names are not treated as placeholders.
+   * Values of additional placeholders by name: the columns of a row, or parts of a file's path. If absent, such names
+   * are not treated as placeholders.
    */
   readonly named?: Readonly<Record<string, string>> | undefined;
   /** The further elements of a task that handles several. */
@@ -278,9 +278,7 @@ export interface JobManifest {
   readonly long?: CompactElementList | undefined;
 }
 
-/**
- * How an attempt ended, as reported by its worker. `peakBytes` is its peak memory if that was observed.
- */
+/** How an attempt ended, as reported by its worker. `peakBytes` is its peak memory if that was observed. */
 export type AttemptOutcome =
   | { readonly type: 'exited'; readonly exitCode: number; readonly peakBytes?: number | undefined }
   | { readonly type: 'signalled'; readonly signal: string; readonly peakBytes?: number | undefined }
@@ -299,8 +297,8 @@ export type AttemptOutcome =
   /**
    * The attempt could not start or deliver its results: inputs missing, executable not found, disk full. A `retryable`
    * attempt moves to another machine. `exitCode` is the shell's code: 127 for a missing executable, 126 for one that
-   * may not be executed. If such an outcome is also `retryable`, this machine lacks the executable, and from feature
-   * level 32 the job skips the machine.
+   * may not be executed. If such an outcome is also `retryable`, this machine lacks the executable, and the job
+   * skips the machine.
    */
   | {
       readonly type: 'broken';

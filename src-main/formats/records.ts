@@ -457,7 +457,7 @@ export const swarmEntries: readonly HomeEntry[] = [
   { file: 'attempts/', about: 'the working folders and output of tasks that run or ran here' },
   { file: 'tails/', about: 'output tails and standard input of the jobs submitted here' },
   { file: 'shared-books/', about: 'job logs, in one folder for each owner' },
-  { file: 'book/', about: 'the job log of earlier versions' },
+  { file: 'book/', about: 'a job log that the whole swarm shares; no new jobs go there' },
   { file: 'book.damaged/', about: 'that log, if it could not be read' },
   { file: 'pieces/', about: 'temporary files while a file is split or joined' },
   { file: 'sending/', about: 'uploads from the browser; those for jobs stay when the machine leaves' },

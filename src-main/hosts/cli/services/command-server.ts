@@ -90,7 +90,7 @@ async function handleRequest(
 
 /**
  * Whether the caller is a node, which reads the exit code from the trailer; clients behind a forwarded port would
- * ignore it. Nodes of every release send `Host: localhost`, whereas those clients also include their port.
+ * ignore it. Nodes send `Host: localhost`, whereas those clients also include their port.
  */
 const isFromNode = (request: IncomingMessage): boolean => request.headers.host === 'localhost';
 

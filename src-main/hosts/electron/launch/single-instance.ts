@@ -30,12 +30,9 @@ export function claimInstance(launch: AppLaunchOptions, onRequest: (request: Lau
   }
   if (!lockProfile(current, launch)) return false;
   if (former !== null) copyChoices(former, current);
-  const buildFile = buildFileOf(current);
-  writeBuild(buildFile, build);
-  // An older version, started next, would not replace the file.
-  app.on('quit', () => writeBuild(buildFile, ''));
+  writeBuild(buildFileOf(current));
   app.on('second-instance', (_event, _argv, _folder, data) => {
-    // Released versions send no data, or fewer fields.
+    // The data comes from any build of the app that is installed, so it may be incomplete.
     const message = { ...plainLaunch, ...(data as Partial<InstanceMessage> | null) };
     // The same build, started before the file was written, reads it again and repeats its request.
     if (message.successor !== build) onRequest(message);
@@ -63,7 +60,7 @@ function lockProfile(profile: string, launch: AppLaunchOptions): boolean {
   }
 }
 
-/** Empty for Skein 0.5 and older. */
+/** Empty if the running app has not recorded its build. */
 function readBuild(file: string): string {
   try {
     return readFileSync(file, 'utf8');
@@ -73,7 +70,7 @@ function readBuild(file: string): string {
 }
 
 /** The app must start on a full disk too. */
-function writeBuild(file: string, build: string): void {
+function writeBuild(file: string): void {
   try {
     writeFileSync(file, build);
   } catch (error) {

@@ -20,7 +20,7 @@ import type {
 } from '../api/service-interfaces.ts';
 import type { AttachToTask } from '../ports/task-attachment.ts';
 import { createServiceCalls } from '../services/calls/service-calls.ts';
-import { version } from '../services/common/version.ts';
+import { version } from '../../shared/domain/version.ts';
 import { createTakeUpload } from '../services/files/inputs/browser-uploads.ts';
 import { RecentFolders } from '../services/files/inputs/recent-folders.ts';
 import { createResultDownload } from '../services/files/results-service.ts';

@@ -1,7 +1,7 @@
 import { unwrapResult } from '../../shared/domain/failure.ts';
 import { openIdentity } from '../adapters/libp2p/identity.ts';
 import { supportedLevel } from '../core/levels/feature-levels.ts';
-import { version } from '../services/common/version.ts';
+import { version } from '../../shared/domain/version.ts';
 import { PolicyFile } from '../services/swarm/owner-policy.ts';
 import { openMembership } from '../swarm/membership-file.ts';
 import { createSkein, type Skein } from './compose.ts';

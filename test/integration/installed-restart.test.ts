@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildNodeBundle } from '../../scripts/build/build-desktop.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { defaultProgram, NodeProcess, sourceProgram } from '../../scripts/swarm/node-process.ts';
-import { version } from '../../src-main/services/common/version.ts';
+import { version } from '../../shared/domain/version.ts';
 import { UserShell } from './docs/user-shell.ts';
 
 describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120_000 }, () => {

@@ -12,7 +12,7 @@ import { contractHeader, contractVersion } from '../../../shared/contract/versio
 import { failureError } from '../../../shared/domain/failure.ts';
 import { records } from '../../formats/records.ts';
 import type { Logger } from '../../ports/logger.ts';
-import { version } from '../../services/common/version.ts';
+import { version } from '../../../shared/domain/version.ts';
 import { StoredRecord } from '../../store/record.ts';
 import { controlAddress, type ControlAddress } from '../control-address.ts';
 import { homeFiles } from '../home-folder.ts';

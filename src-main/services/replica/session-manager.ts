@@ -11,7 +11,7 @@ import { pause, withBackoff } from '../common/backoff.ts';
 import type { Boot } from '../common/node-record.ts';
 import { mayChangeLevel } from './level-waiter.ts';
 import { noTimeoutMs, type Replica } from './replica.ts';
-import { version } from '../common/version.ts';
+import { version } from '../../../shared/domain/version.ts';
 
 /** The share of the TTL after which an unrenewed lease can no longer be relied on. */
 const trustedShare = 0.7;

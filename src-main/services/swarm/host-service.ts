@@ -2,7 +2,7 @@ import { env, execPath } from 'node:process';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { DesktopActivity } from '../../ports/owner-activity.ts';
-import { version } from '../common/version.ts';
+import { version } from '../../../shared/domain/version.ts';
 import { gpuVariablesOf } from '../../../shared/domain/gpu-variables.ts';
 
 /** The desktop app reports every few seconds, so after this long it has quit. */

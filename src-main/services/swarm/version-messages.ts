@@ -8,7 +8,7 @@ import { membersBelow } from '../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/feature-level-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
-import { version } from '../common/version.ts';
+import { version } from '../../../shared/domain/version.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /** Explains that this machine's version is too old for the swarm, and what to do about it. */

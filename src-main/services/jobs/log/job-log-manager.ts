@@ -5,7 +5,7 @@ import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { RequestOf } from '../../../formats/request-type.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { Exchange } from '../../common/exchange.ts';
-import { version } from '../../common/version.ts';
+import { version } from '../../../../shared/domain/version.ts';
 import { noTimeoutMs } from '../../replica/replica.ts';
 import type { LogService } from './job-log-protocol.ts';
 import { JobLog } from './job-log.ts';

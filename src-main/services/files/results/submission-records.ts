@@ -115,6 +115,7 @@ interface WriteOptions {
 
 const ledgerPrefix = 'ledger ';
 const remarkPrefix = 'remark ';
+const addedPrefix = 'added ';
 const noticePrefix = 'notice ';
 const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
@@ -257,7 +258,7 @@ export class SubmissionRecords {
     const texts = JSON.stringify([{ path: append.name, bytes, digest, head }]);
     await Promise.all([
       this.#record(manifest, appendBegunPrefix + JSON.stringify(append), { sync: true }),
-      this.#record(manifest, `added ${append.task} ${texts}`, { sync: false }),
+      this.#record(manifest, `${addedPrefix}${append.task} ${texts}`, { sync: false }),
     ]);
   }
 

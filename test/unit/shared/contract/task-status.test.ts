@@ -6,6 +6,7 @@ import type { Unavailability } from '../../../../shared/domain/sharing-condition
 import type { PendingResults, TaskActivity } from '../../../../shared/domain/task-activity.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { systemClock } from '../../../../src-main/adapters/system/system-clock.ts';
+import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import type { AttemptKey, AttemptProgress } from '../../../../src-main/core/tasks/commands.ts';
 import type { Job } from '../../../../src-main/core/tasks/job.ts';
 import type { OwedResults } from '../../../../src-main/formats/owed-results.ts';
@@ -77,7 +78,7 @@ function createScene() {
     hints: {
       unavailabilityOf: () => facts.unavailability,
       absenceOf: () => facts.absence,
-      reportOf: none,
+      reportOf: () => ({ supports: supportedLevel }),
     },
     jobs: {
       stores: { of: none },

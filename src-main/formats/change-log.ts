@@ -63,7 +63,7 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('workdir'), path: z.string() }),
   /** Files that the job has left alone, by which its folder can be recognised if nothing else of it is there. */
   z.object({ kind: z.literal('landmarks'), files: z.array(z.object({ path: z.string(), bytes: count })) }),
-  /** When the following changes were made. */
+  /** Orders the following changes among those of all jobs. See `Ordinals`. */
   z.object({ kind: z.literal('time'), at: z.number() }),
   /** The change in the latest line about this path has not happened, not counting the `later` ones that have. */
   z.object({ kind: z.literal('skipped'), path: z.string(), later: z.optional(count) }),

@@ -75,12 +75,14 @@ export const submissionRecordSchema = z.object({
   superseded: ifValid(z.array(z.tuple([z.int(), appendedTextsSchema]))),
   /** The first of the folder's files that the tasks do not get. */
   unseen: ifValid(z.array(z.string())),
-  /** When the run of the workflow began that this job is a step of. */
+  /** The order of the run of the workflow that this job is a step of. */
   workflowStartedAt: ifValid(z.number()),
   /** The links through which results may be written, each with the folder that it led to. */
   linkedInputs: z.optional(z.array(z.tuple([z.string(), z.string()]))),
   /** By this machine's clock, unlike the time in the log. */
   submittedAt: ifValid(z.number()),
+  /** From the ledger's `ordinals`. Absent in the records of releases up to 0.8. */
+  order: ifValid(z.number()),
   /** Absent in the records of releases that had no ledger. */
   newOnly: optionalFlag,
   /** Whether the job is one command, without a list of files, lines or numbers. */
@@ -140,6 +142,8 @@ export const storedPlanSchema = z.object({
   startedBy: ifValid(z.object({ plan: z.int(), dueAt: z.number() })),
   /** When the plan was created; relative times such as "tomorrow" count from here. */
   since: timeField,
+  /** For a step of a workflow: orders its run among others, as `since` does for releases up to 0.8. */
+  order: ifValid(z.number()),
   /** The manifest of the run being submitted, used to check whether the log already has that job. */
   manifest: orElse(hashField, null),
   /** The tasks whose results are passed to later steps, if this step had nothing new to do or its job has left the log. */

@@ -17,7 +17,9 @@ export const ledgerRunSchema = z.object({
   taskCount: count,
   /** By the clock of this machine, where that is known. */
   submittedAt: z.number(),
-  /** For a step of a workflow: when its run began. */
+  /** See `orderOf`. */
+  order: z.optional(z.number()),
+  /** For a step of a workflow: the order of its run. */
   workflowStartedAt: z.optional(z.number()),
   /** The results folder with symbolic links resolved, like the paths of selected files. */
   folder: z.string(),

@@ -43,6 +43,17 @@ function withMessages<Value extends object>(bytesMax: number, schema: z.ZodMiniT
   return { format: { ...json(type.schema), print }, bytesMax };
 }
 
+/** The state of `Ordinals`. */
+const ordinalsRecord = (file: string, about: string) =>
+  defineRecord({
+    file,
+    about,
+    format: json(z.object({ reserved: z.number() })),
+    bytesMax: KiB,
+    ifDamaged: 'ignore',
+    isHint: true,
+  });
+
 /** These stay when the machine leaves a swarm. */
 const machineRecords = {
   identity: defineRecord({
@@ -108,6 +119,11 @@ const machineRecords = {
     bytesMax: 32 * MiB,
     ifDamaged: 'ignore',
   }),
+  jobOrder: ordinalsRecord('.skein-job-order.json', 'a counter that orders your jobs, even if the clock is set back'),
+  changeOrder: ordinalsRecord(
+    '.skein-change-order.json',
+    'a counter that orders the changes to your folders, for undo',
+  ),
   savedJobs: defineRecord({
     file: '.skein-saved-jobs.json',
     about: 'the jobs saved from here that have secrets, which other members do not get',

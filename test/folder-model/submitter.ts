@@ -42,6 +42,8 @@ const logger = { debug() {}, info() {}, warn() {}, error() {} };
 export class Submitter {
   /** The limit for the undo store's copies. */
   roomBytes = Infinity;
+  /** How far the node's clock is ahead of the disk's. */
+  clockAheadMs = 0;
   /** Where the user runs `apply` and `undo`. */
   cwd: string;
   /** The jobs that have left the job log. */
@@ -76,7 +78,7 @@ export class Submitter {
     const home = this.#home;
     const store = unwrapResult(await openContentStore(join(home, 'content')));
     const records = new SubmissionRecords(join(home, 'submissions'));
-    const clock = systemClock;
+    const clock = { ...systemClock, wall: () => wallTime(systemClock.wall() + this.clockAheadMs) };
     const ledger = openLedger({ home, store, clock, logger });
     const makeRoom = async (bytes: number) => bytes === 0 || !disk.isHomeFull;
     const undo = new UndoStore({ home, store, clock, logger, makeRoom, limitBytes: () => this.roomBytes });
@@ -89,6 +91,7 @@ export class Submitter {
       records,
       ledger,
       undo,
+      clock,
       logger,
       manifests: manifests as never,
     });
@@ -102,7 +105,7 @@ export class Submitter {
 
   /** Runs the job's tasks on copies of `folder`, and stores their results. */
   async submit(generated: GeneratedJob, folder: Tree, submittedAt: number): Promise<SubmittedJob> {
-    const { store, records } = this.#node;
+    const { store, records, ledger } = this.#node;
     const { form, tasks, sharedInputs, apply, overwrite, isSentFromElsewhere } = generated;
     const id = jobId(this.#jobs.size + 1);
     const inputAt = (name: string): TreeEntry => {
@@ -142,6 +145,7 @@ export class Submitter {
       differences,
       taskCount: tasks.length,
       submittedAt: wallTime(Math.floor(submittedAt)),
+      knownSince: systemClock.now(),
       manifest: contentHash(hash('sha256', String(id))),
       files: {
         version: 1,
@@ -163,7 +167,8 @@ export class Submitter {
       perTask: false,
       apply,
       overwrite,
-      submittedAt,
+      submittedAt: submittedAt + this.clockAheadMs,
+      order: await ledger.ordinals.next(),
       umask: 0o022,
       heldInputs: !isSentFromElsewhere,
       sentFrom: { folder: isSentFromElsewhere ? '/elsewhere' : this.#folder, except: [] },

@@ -75,8 +75,7 @@ export const tasksPerLongJobMax = 1_000_000;
 export const jobsMax = 1_000;
 /** Finished jobs that stay in a full log because their results are undelivered. */
 export const sparedJobsMax = jobsMax / 2;
-/** Jobs submitted without a majority are numbered from here on. The consensus log counts from 1 and stays below it. */
-export const firstLocalJob = 1_000_000_000;
+export { firstLocalJob } from '../../../shared/domain/job-order.ts';
 
 /** Assignments, progress reports or results in one log entry. */
 export const tasksPerCommandMax = 256;

@@ -8,6 +8,7 @@ import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SourceJob, StoredPlan } from '../../formats/job-records.ts';
 import { parseJobSelector } from '../common/name-resolution.ts';
+import type { Ledger } from '../files/ledger/ledger.ts';
 import type { Replica } from '../replica/replica.ts';
 import { isSameAsStored } from './duplicate-schedules.ts';
 import type { PlanStore } from './plan-store.ts';
@@ -22,6 +23,7 @@ export interface WorkflowStepsOptions {
   readonly self: NodeId;
   readonly store: PlanStore;
   readonly replica: Replica;
+  readonly peer: () => { readonly ledger: Pick<Ledger, 'ordinals'> };
   /** Whether a finished job's results are still being downloaded. */
   readonly isDelivering: (job: JobId) => boolean;
 }
@@ -90,6 +92,7 @@ export class WorkflowSteps {
     for (const plan of sameNamed)
       if (plan.shown.name !== '' && plan.startedBy === undefined && this.readiness(plan)?.type === 'missed')
         await store.remove(plan.shown.id);
+    const order = await this.#options.peer().ledger.ordinals.next();
     const plans = await store.addAll((first) =>
       prepared.map(({ name: shownName, text, submission }, index) => ({
         shown: {
@@ -106,6 +109,7 @@ export class WorkflowSteps {
         },
         submission,
         since,
+        order,
         manifest: null,
         handOn: handOn[index],
         ...ofSchedule,
@@ -202,7 +206,7 @@ export class WorkflowSteps {
       ...submission.workflow,
       ...(handOn && { handOn }),
       ...(handed && { gathered: handed }),
-      startedAt: Math.min(...group.map(({ since }) => since)),
+      startedAt: Math.min(...group.map(({ order, since }) => order ?? since)),
       jobNames: group.flatMap((plan) => plan.submission.name ?? []),
       upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
     };

@@ -14,7 +14,7 @@ import { KeyedMutex } from '../../common/concurrency.ts';
 interface Candidate {
   readonly job: JobId;
   readonly isInterrupted: boolean;
-  readonly changedAt: number;
+  readonly order: number;
 }
 
 /** The job whose undo was interrupted, or else the job that last changed the real path `cwd`. Null if there is none. */
@@ -24,8 +24,7 @@ export async function latestChangeIn(cwd: string, undo: UndoStore, store: Conten
     const history = await FolderHistory.read(log);
     if (history.undo === 'ended' || changedPaths(history).length === 0) continue;
     const isInterrupted = history.undo === 'started';
-    const changedAt = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
-    const candidate = { job, isInterrupted, changedAt };
+    const candidate = { job, isInterrupted, order: history.lastChange ?? writtenAt };
     if (latest !== null && !takesPrecedence(candidate, latest)) continue;
 
     const located = await locateFolder(log, history, store, { cwd, isJobGuessed: true });
@@ -37,7 +36,7 @@ export async function latestChangeIn(cwd: string, undo: UndoStore, store: Conten
 
 function takesPrecedence(candidate: Candidate, other: Candidate): boolean {
   if (candidate.isInterrupted !== other.isInterrupted) return candidate.isInterrupted;
-  return candidate.changedAt >= other.changedAt;
+  return candidate.order >= other.order;
 }
 
 /** Whether files that an earlier undo had to leave can be restored now, for example because a later job has been undone since. */

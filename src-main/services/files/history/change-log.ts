@@ -2,9 +2,9 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { type JobId, jobId } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
 import { type ChangeLine, changeLineSchema, type ParkedFiles } from '../../../formats/change-log.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
 import type { LineLog } from '../../../store/line-log.ts';
+import type { Ordinals } from '../../../store/ordinals.ts';
 import type { StoredRecord } from '../../../store/record.ts';
 
 /** The folder in Skein's home that holds one job's copies for undo, and accounts for their size. */
@@ -20,7 +20,7 @@ export interface CopiesFolder {
 
 interface ChangeLogOptions {
   readonly files: UserFiles;
-  readonly clock: Clock;
+  readonly ordinals: Ordinals;
   readonly lines: LineLog;
   readonly copies: CopiesFolder;
   readonly parked: StoredRecord<ParkedFiles>;
@@ -68,10 +68,10 @@ export class ChangeLog {
   /** With `sync`, the lines are on disk when this resolves. Throws on disk errors. */
   async add(lines: readonly ChangeLine[], { sync = false } = {}): Promise<void> {
     if (lines.length === 0) return;
-    const { files, clock } = this.#options;
+    const { files, ordinals } = this.#options;
     const preamble: ChangeLine[] = this.#hasHeader ? [] : [await this.#header()];
     const changesFolder = lines.some(({ kind }) => kind === 'placed' || kind === 'appended');
-    if (changesFolder) preamble.push({ kind: 'time', at: clock.wall() });
+    if (changesFolder) preamble.push({ kind: 'time', at: await ordinals.next() });
     const text = [...preamble, ...lines].map((line) => JSON.stringify(line)).join('\n');
     await this.#options.lines.append(text, sync);
     this.#hasHeader = true;
@@ -86,6 +86,13 @@ export class ChangeLog {
       const { data } = changeLineSchema.safeParse(parseJson(line.toString('utf8')));
       if (data !== undefined) yield data;
     }
+  }
+
+  /** The ordinal of the job's last change to its folder. Undefined if it has made none, and in the logs of release 0.7. */
+  async lastChange(): Promise<number | undefined> {
+    let ordinal: number | undefined;
+    for await (const line of this.read()) if (line.kind === 'time') ordinal = line.at;
+    return ordinal;
   }
 
   async #header(): Promise<ChangeLine> {

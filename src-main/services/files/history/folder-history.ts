@@ -43,8 +43,8 @@ export class FolderHistory {
   landmarks: LineOf<'landmarks'>['files'] = [];
   /** The subfolder in which the job's command ran. */
   workdir = '.';
-  /** When the job last changed the folder. Release 0.7 did not log that. */
-  changedAt: number | undefined;
+  /** See `ChangeLog.lastChange`. */
+  lastChange: number | undefined;
   undo: 'none' | LineOf<'undo'>['state'] = 'none';
   hasSucceeded = false;
 
@@ -105,7 +105,7 @@ export class FolderHistory {
         this.workdir = line.path;
         return;
       case 'time':
-        this.changedAt = line.at;
+        this.lastChange = line.at;
         return;
       case 'undo':
         this.undo = line.state;

@@ -15,6 +15,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { LineLog } from '../../../store/line-log.ts';
+import { Ordinals } from '../../../store/ordinals.ts';
 import { listKeys, StoredRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { runIdOf } from '../ledger/runs.ts';
@@ -56,6 +57,7 @@ export interface UndoStoreOptions {
 export class UndoStore {
   readonly #options: UndoStoreOptions;
   readonly #folder: string;
+  readonly #ordinals: Ordinals;
   /** The size of each log's copies, by the log's name. Complete only after `#measureOnce`. */
   readonly #copyBytesByLog = new Map<string, number>();
   #bytes = 0;
@@ -65,6 +67,8 @@ export class UndoStore {
   constructor(options: UndoStoreOptions) {
     this.#options = options;
     this.#folder = dirname(join(options.home, lineLogs.changes.file));
+    const { home, logger, clock } = options;
+    this.#ordinals = new Ordinals(new StoredRecord(records.changeOrder, home, { logger }), clock);
   }
 
   get bytes(): number {
@@ -76,15 +80,16 @@ export class UndoStore {
     return this.#open(`${job}-${runIdOf(manifest)}`, folder);
   }
 
-  /** The latest log of each job number. */
+  /** The latest log of each job number. Numbers start again in each swarm. */
   async list(): Promise<readonly StoredLog[]> {
-    const latest = new Map<JobId, StoredLog>();
-    const names = (await listOwn(this.#folder)).filter(isLogName);
-    for (const { name, modifiedAt } of await this.#oldestFirst(names)) {
-      const log = this.#open(name, unknownFolder);
-      latest.set(log.job, { job: log.job, log, writtenAt: modifiedAt });
-    }
-    return [...latest.values()];
+    const logs = await this.#oldestFirst((await listOwn(this.#folder)).filter(isLogName));
+    const latest: StoredLog[] = [];
+    for (const sameNumber of Map.groupBy(logs, ({ name }) => Number.parseInt(name)).values())
+      for (const { name, modifiedAt } of (await this.#byLastChange(sameNumber)).slice(-1)) {
+        const log = this.#open(name, unknownFolder);
+        latest.push({ job: log.job, log, writtenAt: modifiedAt });
+      }
+    return latest;
   }
 
   /** The logs that have parked files, which must be put back after a crash. */
@@ -126,15 +131,15 @@ export class UndoStore {
     if (bytes <= 0) return 0;
     const before = this.#bytes;
     const freed = (): number => before - this.#bytes;
-    for (const { name } of await this.#oldestFirst([...this.#copyBytesByLog.keys()]))
+    for (const { name } of await this.#byLastChange(await this.#oldestFirst([...this.#copyBytesByLog.keys()])))
       if (freed() < bytes) await this.#expireCopies(name);
     return freed();
   }
 
   #open(name: string, folder: string): ChangeLog {
-    const { store, clock } = this.#options;
+    const { store } = this.#options;
     return new ChangeLog(folder, {
-      clock,
+      ordinals: this.#ordinals,
       files: store.userFiles,
       lines: new LineLog(lineLogs.changes, this.#folder, name),
       parked: new StoredRecord(records.parkedFiles, this.#folder, { key: name }),
@@ -202,6 +207,19 @@ export class UndoStore {
       this.#options.logger.warn('could not measure the copies for undo', { reason: String(error) }),
     );
     return this.#measured;
+  }
+
+  /** Sorts logs by their last change to their folder, oldest first. Unlike their modification times, that does not depend on the clock. */
+  async #byLastChange(logs: readonly DatedLog[]): Promise<readonly DatedLog[]> {
+    if (logs.length < 2) return logs;
+    const ordered: (DatedLog & { readonly order: number })[] = [];
+    for (const log of logs) {
+      const lastChange = await this.#open(log.name, unknownFolder)
+        .lastChange()
+        .catch(() => undefined);
+      ordered.push({ ...log, order: lastChange ?? log.modifiedAt });
+    }
+    return ordered.sort((one, other) => one.order - other.order);
   }
 
   /** Sorts logs by their modification time. */

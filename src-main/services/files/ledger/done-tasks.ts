@@ -1,9 +1,10 @@
 import type { JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { ledgerInputsSchema, type LedgerTask, type Run } from '../../../formats/ledger.ts';
 import { readVerifyMark } from '../../../formats/verify-mark.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
+import type { Ordinals } from '../../../store/ordinals.ts';
 import type { LedgerTables, TableId } from './ledger-tables.ts';
+import { newestRunFirst, orderOf } from './runs.ts';
 import { keys, newRunEntries, readRuns, readTasks } from './table-entries.ts';
 
 /** Identifies a task's *element*: the file, line or row that it was run for, or else its index. */
@@ -77,11 +78,11 @@ const keysOf = (
  */
 export class DoneTasks {
   readonly #tables: LedgerTables;
-  readonly #clock: Clock;
+  readonly #ordinals: Ordinals;
 
-  constructor(tables: LedgerTables, clock: Clock) {
+  constructor(tables: LedgerTables, ordinals: Ordinals) {
     this.#tables = tables;
-    this.#clock = clock;
+    this.#ordinals = ordinals;
   }
 
   /** For each element, the recorded successes that may apply to this folder, newest first. */
@@ -98,7 +99,7 @@ export class DoneTasks {
         for (const [index, taskKeys] of keysByElement.entries())
           found[index]?.push(...taskKeys.flatMap((key) => tasks.get(key) ?? []));
       });
-    return found.map((tasks) => tasks.sort((one, other) => other.run.submittedAt - one.run.submittedAt));
+    return found.map((tasks) => tasks.sort(newestRunFirst));
   }
 
   /** Whether the command has any task without results on record. */
@@ -130,10 +131,12 @@ export class DoneTasks {
         const taskKeys = keyed.map(({ key }) => key);
         const recorded = await this.#read(id, table, taskKeys);
         const entries = newRunEntries(table, keyed);
+        const latestOrder = await this.#ordinals.latest();
         for (const { key, run, shared, mayExpire: _, ...task } of keyed) {
-          const recordedAt = recorded.get(key)?.run.submittedAt ?? 0;
-          // A recorded time in the future comes from a wrong clock, and must not block newer entries.
-          if (recordedAt > run.submittedAt && recordedAt <= this.#clock.wall()) continue;
+          const recordedRun = recorded.get(key)?.run;
+          const recordedOrder = recordedRun === undefined ? 0 : orderOf(recordedRun);
+          // An order that has not been given out yet is a time from a wrong clock, and must not block newer entries.
+          if (recordedOrder > orderOf(run) && recordedOrder <= latestOrder) continue;
 
           const inputsKey = keys.inputs(shared?.hash ?? '');
           if (shared !== undefined && !table.has(inputsKey) && !entries.has(inputsKey)) {

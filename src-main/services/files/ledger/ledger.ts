@@ -1,3 +1,6 @@
+import { records } from '../../../formats/records.ts';
+import { Ordinals } from '../../../store/ordinals.ts';
+import { StoredRecord } from '../../../store/record.ts';
 import { DoneTasks } from './done-tasks.ts';
 import { KnownDisks } from './known-disks.ts';
 import { LedgerTables, type LedgerOptions } from './ledger-tables.ts';
@@ -12,14 +15,19 @@ export interface Ledger {
   readonly files: PlacedFiles;
   readonly tasks: DoneTasks;
   readonly disks: KnownDisks;
+  /** Gives each job and each run of a workflow its place among the others. */
+  readonly ordinals: Ordinals;
   close(): Promise<void>;
 }
 
 export function openLedger(options: LedgerOptions): Ledger {
   const tables = new LedgerTables(options);
+  const { home, logger, clock } = options;
+  const ordinals = new Ordinals(new StoredRecord(records.jobOrder, home, { logger }), clock);
   return {
+    ordinals,
     files: new PlacedFiles(tables, options.store),
-    tasks: new DoneTasks(tables, options.clock),
+    tasks: new DoneTasks(tables, ordinals),
     disks: new KnownDisks(tables),
     close: () => tables.close(),
   };

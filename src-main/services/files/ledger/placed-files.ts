@@ -18,7 +18,14 @@ import type { KeyedLog } from '../../../store/keyed-log.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
 import { conflictName } from '../paths/name-suffix.ts';
 import type { LedgerTables } from './ledger-tables.ts';
-import { formatProducer, isUnmodifiedResult, targetOf, type PlacedResult, type TaskResult } from './runs.ts';
+import {
+  formatProducer,
+  isUnmodifiedResult,
+  newestRunFirst,
+  targetOf,
+  type PlacedResult,
+  type TaskResult,
+} from './runs.ts';
 import { keys, newRunEntries, readFiles, readRuns } from './table-entries.ts';
 
 /** Several commands may take turns at writing one path. The latest results of this many are remembered. */
@@ -204,8 +211,6 @@ function groupByAncestor(paths: Iterable<string>): ReadonlyMap<string, readonly 
   }
   return byAncestor;
 }
-
-const newestRunFirst = (one: TaskResult, other: TaskResult): number => other.run.submittedAt - one.run.submittedAt;
 
 const isSameResult = (one: TaskResult, other: TaskResult): boolean =>
   one.run.id === other.run.id && one.task === other.task && one.entry.modifiedMs === other.entry.modifiedMs;

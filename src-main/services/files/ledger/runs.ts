@@ -44,6 +44,12 @@ export const shortHash = (text: string): string => hash('sha256', text, 'buffer'
 
 export const runIdOf = (manifest: ContentHash): string => manifest.slice(0, 12);
 
+/** Higher for a later run. Releases up to 0.8 had only the time. */
+export const orderOf = ({ order, submittedAt }: Run): number => order ?? submittedAt;
+
+export const newestRunFirst = (one: { readonly run: Run }, other: { readonly run: Run }): number =>
+  orderOf(other.run) - orderOf(one.run);
+
 /** A key that is equal for paths that the file system treats as the same. */
 export const pathKey = (path: string): string => foldPath(path, process.platform);
 
@@ -92,6 +98,7 @@ export async function runOf(
     job: id,
     taskCount,
     submittedAt: record.submittedAt ?? submittedAt,
+    order: record.order,
     folder,
     workflowStartedAt: record.workflowStartedAt,
     ...identityOf(spec),

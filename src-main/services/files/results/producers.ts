@@ -11,7 +11,7 @@ import type { Run } from '../../../formats/ledger.ts';
 import type { PathStat } from '../../../ports/user-files.ts';
 import type { PathState } from '../history/read-paths.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import { formatProducer, hashOfArgv, type PlacedResult } from '../ledger/runs.ts';
+import { formatProducer, hashOfArgv, orderOf, type PlacedResult } from '../ledger/runs.ts';
 import type { Producer } from './file-facts.ts';
 import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
 
@@ -83,7 +83,7 @@ export class Producers {
     if (areDifferentRuns && result.run.name === run.name)
       return producerStartedAt > startedAt ? 'later-run' : 'earlier-run';
 
-    if (isSameCommand && result.run.submittedAt > run.submittedAt) return 'later-run';
+    if (isSameCommand && orderOf(result.run) > orderOf(run)) return 'later-run';
     return isSameTask ? 'earlier-run' : 'other-job';
   }
 

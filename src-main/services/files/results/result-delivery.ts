@@ -477,6 +477,7 @@ export class ResultDelivery {
       manifest,
       spec,
       submittedAt,
+      knownSince: this.#options.clock.now(),
       stateMachine: new JobDelivery(),
       record: null,
       waitReason: '',

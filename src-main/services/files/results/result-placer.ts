@@ -8,8 +8,10 @@ import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids
 import type { JobManifest, JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { Instant } from '../../../core/machine/time.ts';
 import type { Run } from '../../../formats/ledger.ts';
 import { filesOf, isAbsent, presentEntries } from '../../../formats/staged-entries.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -42,6 +44,8 @@ import { spellingOf } from './result-spelling.ts';
 import type { FollowedFiles } from '../projects/followed-files.ts';
 
 const nodeUmask = process.umask();
+/** The wall clock may fall this far behind the monotonic one before it counts as set back. */
+const clockToleranceMs = 1_000;
 
 /** A job that this machine submitted. */
 export interface ResultsJob {
@@ -51,6 +55,8 @@ export interface ResultsJob {
   readonly spec: JobSpec;
   readonly submittedAt: WallTime;
   readonly record: SubmissionHistory;
+  /** When this process learned of the job. */
+  readonly knownSince?: Instant;
 }
 
 export interface EndedTask {
@@ -95,6 +101,7 @@ export interface ResultPlacerOptions {
   readonly ledger: Ledger;
   readonly followedFiles: Pick<FollowedFiles, 'recordReturned'>;
   readonly undo: UndoStore;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -107,6 +114,7 @@ export class ResultPlacer {
   readonly #store: ContentStore;
   readonly #ledger: Ledger;
   readonly #followedFiles: ResultPlacerOptions['followedFiles'];
+  readonly #clock: Clock;
   readonly #logger: Logger;
   /** Locks on the paths that are being changed, keyed by the lower-case real path. */
   readonly locks = new KeyedMutex();
@@ -118,13 +126,14 @@ export class ResultPlacer {
   readonly #producers: Producers;
   readonly #taskFolderNames = new WeakMap<JobManifest, readonly string[]>();
 
-  constructor({ store, records, manifests, ledger, followedFiles, undo, logger }: ResultPlacerOptions) {
+  constructor({ store, records, manifests, ledger, followedFiles, undo, clock, logger }: ResultPlacerOptions) {
     this.#followedFiles = followedFiles;
     this.#undo = undo;
     this.#store = store;
     this.#manifests = manifests;
     this.#records = records;
     this.#ledger = ledger;
+    this.#clock = clock;
     this.#logger = logger;
     this.interruptedAppends = new InterruptedAppends(records, store, this.locks);
     this.#producers = new Producers(ledger, records);
@@ -224,6 +233,7 @@ export class ResultPlacer {
       given,
       entries,
       folder: run.folder,
+      submittedAt: this.#submissionTimeOf(job),
       absent: returned.filter(isAbsent),
       versionOf: (entry) => changes.versionOf(entry),
     });
@@ -265,7 +275,7 @@ export class ResultPlacer {
       wereInputsInFolder: subfolder === null && record.heldInputs === true && spec.state === undefined,
       linkedInputs: new Map(record.linkedInputs),
       state: taskCount === 1 ? spec.state : undefined,
-      submittedAt: record.submittedAt ?? Infinity,
+      submittedAt: this.#submissionTimeOf(job),
       umask: record.umask ?? nodeUmask,
       platform: process.platform,
       hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
@@ -281,6 +291,16 @@ export class ResultPlacer {
       deliveredAmong: (paths) => this.#producers.deliveredAmong(paths),
       producersOf: (files) => this.#producers.of(files, { job, run: delivery.run, item, index: task.index }),
     };
+  }
+
+  /**
+   * The time after which a change to a file counts as made since the job's submission. If the clock has been set back, such files have
+   * earlier times than the record's, so the time is counted back from now.
+   */
+  #submissionTimeOf({ record, knownSince = this.#clock.now() }: ResultsJob): number {
+    if (record.submittedAt === undefined) return Infinity;
+    const ageMs = this.#clock.now() - knownSince;
+    return Math.min(record.submittedAt, this.#clock.wall() - ageMs + clockToleranceMs);
   }
 
   /**

@@ -31,6 +31,8 @@ interface DifferenceOptions {
   readonly folder: string;
   /** The subfolder for the task's results; null if they go directly into `folder`. */
   readonly subfolder: string | null;
+  /** A file that has changed after this time may differ from the input that was read from it. */
+  readonly submittedAt: number;
   readonly given: GivenFiles;
   readonly entries: readonly StagedEntry[];
   /** The entries of the result list that name deleted or withheld files. */
@@ -78,7 +80,7 @@ export class TaskDifference {
     const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
     difference.#versions = await givenVersions([...new Set([...difference.deleted, ...returned, ...aliases])], {
       store,
-      submittedAt: job.record.submittedAt ?? Infinity,
+      submittedAt: options.submittedAt,
       pathOf: (name) => join(folder, name),
     });
     if (subfolder !== null) return difference;

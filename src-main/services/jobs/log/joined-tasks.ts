@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import { firstLocalJob } from '../../../core/machine/limits.ts';
+import { newestFirst } from '../../../../shared/domain/job-order.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { ExpectedRunTime } from '../../../core/tasks/run-times.ts';
 import { noResources, addResources, type TaskResources } from '../../../core/tasks/task-resources.ts';
@@ -13,19 +13,20 @@ export class JoinedTasks implements TaskTableView {
     this.#tables = tables;
   }
 
-  /** All jobs, newest first. Ids from the consensus log decide the order where they exist, since clocks may differ. */
+  /** All jobs, newest first. */
   jobs(): readonly Job[] {
-    const all = this.#tables.flatMap((table) => table.jobs());
-    const numbered = all.filter(({ id }) => id < firstLocalJob).sort((left, right) => right.id - left.id);
-    const local = all
-      .filter(({ id }) => id >= firstLocalJob)
-      .sort((left, right) => right.submittedAt - left.submittedAt);
-    const jobs: Job[] = [];
-    for (const job of numbered) {
-      while ((local[0]?.submittedAt ?? 0) > job.submittedAt) jobs.push(...local.splice(0, 1));
-      jobs.push(job);
-    }
-    return [...jobs, ...local];
+    // A log has its jobs in the order of their submission, even if its writer's clock was set back between two of them.
+    const correctedTimes = new Map<Job, number>();
+    const all = this.#tables.flatMap((table) => {
+      const oldestFirst = table.jobs().toReversed();
+      let time = -Infinity;
+      for (const job of oldestFirst) {
+        time = Math.max(time + 1, job.submittedAt);
+        if (time !== job.submittedAt) correctedTimes.set(job, time);
+      }
+      return oldestFirst;
+    });
+    return newestFirst(all, (job) => correctedTimes.get(job) ?? job.submittedAt);
   }
 
   job(...[id]: Parameters<TaskTableView['job']>): ReturnType<TaskTableView['job']> {

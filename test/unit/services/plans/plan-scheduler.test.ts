@@ -32,6 +32,8 @@ const arriving = new Set<number>();
 const deferred = new Map<number, Failure | null>();
 
 const unpluggedMountOf = vi.fn(async () => undefined);
+let lastOrdinal = 0;
+const ordinals = { next: async () => ++lastOrdinal };
 const stateOf = vi.fn((): { remarks: string[] } | null => null);
 
 /** Creates and starts the scheduler, as a node does at start-up. */
@@ -41,7 +43,7 @@ async function start(): Promise<void> {
       readList: () => expect.unreachable('no step hands on results'),
       release: () => expect.unreachable('nothing is held'),
     },
-    peer: () => ({ ledger: { disks: { unpluggedMountOf } }, delivery: { stateOf } }) as never,
+    peer: () => ({ ledger: { disks: { unpluggedMountOf }, ordinals }, delivery: { stateOf } }) as never,
     self: replica.self,
     replica,
     clock,
@@ -387,6 +389,7 @@ describe('workflow steps', () => {
     await plans.addWorkflow(gather);
     await expect.poll(stepStates).toEqual(['going']);
     expect(submitted[0]?.workflow?.upstream).toEqual([{ reused: [{ job: 7 }], isGathered: true }]);
+    expect(submitted[0]?.workflow?.startedAt, 'runs are ordered without the clock').toBe(lastOrdinal);
     expect((await plans.addWorkflow(gather)).plans[0]?.step?.after).toEqual([{ job: 1, end: 'succeeded' }]);
   });
 

@@ -16,6 +16,7 @@ import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
+import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
@@ -55,6 +56,7 @@ const noProjectFiles = (): ProjectFiles => ({
 });
 
 export interface WorkspacePlanDependencies extends OutlookDependencies {
+  readonly clock: Clock;
   readonly store: ContentStore;
   readonly runTool: RunTool;
   readonly projectIndexes: ProjectIndexes;
@@ -102,7 +104,7 @@ export async function withWorkspace(
     : { entries: allEntries, remarks: [] };
 
   const workspaceId = workspaceIdOf(cwd, project === undefined ? setup : '');
-  const secretRemarks = sentSecretsRemark(entries, lastJobIn(peer, workspaceId));
+  const secretRemarks = sentSecretsRemark(entries, lastJobIn(peer, workspaceId), peer.clock.wall());
   // Ignored files do not come back by default, so those that the command appends to become outputs.
   const appendedPaths = noOutput === true || isList ? [] : (plan.appended?.kept ?? []);
   const addedOutputs = appendedPaths.filter(
@@ -160,8 +162,9 @@ const workspaceIdOf = (cwd: string, setup: string | undefined): string =>
   createHash('sha256').update(`${cwd}\0${setup}`).digest('hex').slice(0, 16);
 
 /** Warns of sent files whose names suggest secrets. The last job has already warned of those that are unchanged since. */
-function sentSecretsRemark(entries: readonly SelectedEntry[], lastJob: Job | undefined): readonly Text[] {
-  const warnedAt = lastJob?.submittedAt ?? 0;
+function sentSecretsRemark(entries: readonly SelectedEntry[], lastJob: Job | undefined, now: number): readonly Text[] {
+  // If the clock has been set back, a new file may seem older than that job.
+  const warnedAt = lastJob !== undefined && lastJob.submittedAt <= now ? lastJob.submittedAt : 0;
   const secrets = entries
     .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
     .map(({ path }) => path);

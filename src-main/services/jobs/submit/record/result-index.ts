@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Run } from '../../../../formats/ledger.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { conflictNamesOf } from '../../../files/ledger/placed-files.ts';
-import { isUnmodifiedResult, targetOf, type PlacedResult } from '../../../files/ledger/runs.ts';
+import { isUnmodifiedResult, orderOf, targetOf, type PlacedResult } from '../../../files/ledger/runs.ts';
 import type { ResultLookupDependencies } from './recorded-results.ts';
 
 /** The suffix added to a result's name when that name is already taken. */
@@ -96,7 +96,7 @@ export async function findSuperseded(
       ?.find((candidate) => isUnmodifiedResult(candidate, file) && targetOf(candidate) !== file.absolute);
     return (
       result !== undefined &&
-      rivalsOf(file).some((rival) => rival.run.submittedAt > result.run.submittedAt && hasOwnName(rival))
+      rivalsOf(file).some((rival) => orderOf(rival.run) > orderOf(result.run) && hasOwnName(rival))
     );
   };
   return new Set(renamedFiles.filter(isSuperseded));

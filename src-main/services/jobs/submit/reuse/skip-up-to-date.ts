@@ -23,6 +23,7 @@ import { isDeleted } from '../../../../core/tasks/job.ts';
 import type { AppendedFiles } from '../../../../formats/job-records.ts';
 import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import type { Clock } from '../../../../ports/clock.ts';
 import { digestsOfLines } from '../../../files/changes/superseded-lines.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import {
@@ -36,6 +37,8 @@ import {
   hashOfArgv,
   identityOf,
   isUnmodifiedResult,
+  newestRunFirst,
+  orderOf,
   runIdOf,
   targetOf,
   type TaskResult,
@@ -62,6 +65,7 @@ const isLog = (path: string): boolean => path.endsWith('.log');
 
 export interface UpToDateDependencies extends ResultLookupDependencies {
   readonly recorder: Pick<JobRecorder, 'catchUp'>;
+  readonly clock: Clock;
 }
 
 /** The key under which the ledger files a plan's tasks: their command and their results folder. */
@@ -135,7 +139,7 @@ const skippedRemark = (skippedCount: number): Text =>
 class UpToDateCheck {
   /** The lines that outdated tasks appended to tables last time and will now replace, by position. */
   readonly supersededLines = new Map<number, AppendedTexts>();
-  readonly #dependencies: ResultLookupDependencies;
+  readonly #dependencies: UpToDateDependencies;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
   #plannedArgvHashes: ReadonlySet<string> | undefined;
@@ -144,7 +148,7 @@ class UpToDateCheck {
   /** Caches `#isSharedListUnchanged` by the hash of the list, because many earlier tasks have the same one. */
   readonly #sharedVerdicts = new Map<string | undefined, Promise<boolean>>();
 
-  constructor(dependencies: ResultLookupDependencies, plan: SubmissionPlan, work: Work) {
+  constructor(dependencies: UpToDateDependencies, plan: SubmissionPlan, work: Work) {
     this.#dependencies = dependencies;
     this.#plan = plan;
     this.#work = work;
@@ -152,16 +156,14 @@ class UpToDateCheck {
 
   /** The earlier tasks that have been found to be up to date, newest run first. */
   get reused(): ReusedTasks {
-    return [...this.#reused.values()]
-      .sort((one, other) => other.run.submittedAt - one.run.submittedAt)
-      .map(({ run, tasks }, index) => ({
-        job: run.job,
-        run: run.id,
-        // Without `tasks`, all tasks of the run are meant.
-        ...(tasks.size < run.taskCount && { tasks: [...tasks] }),
-        // `work` is the same for all runs, so the format has it only in the first entry.
-        ...(index === 0 && { work: this.#work }),
-      }));
+    return [...this.#reused.values()].sort(newestRunFirst).map(({ run, tasks }, index) => ({
+      job: run.job,
+      run: run.id,
+      // Without `tasks`, all tasks of the run are meant.
+      ...(tasks.size < run.taskCount && { tasks: [...tasks] }),
+      // `work` is the same for all runs, so the format has it only in the first entry.
+      ...(index === 0 && { work: this.#work }),
+    }));
   }
 
   /**
@@ -346,7 +348,7 @@ class UpToDateCheck {
   ): Promise<boolean> {
     const { store } = this.#dependencies;
     const appendedFiles = this.#plan.appended;
-    for await (const { path, now: selectedEntry } of inputDifferences(selected, sent, store, run.submittedAt)) {
+    for await (const { path, now: selectedEntry } of inputDifferences(selected, sent, store, this.#sentAt(run))) {
       const isRead = isReadByCommand(appendedFiles, path);
       // `merged` means that the command line shows that the tasks append to this file.
       const isKnownAppendTarget = appendRuleFor(appendedFiles, path) === 'merged';
@@ -366,6 +368,11 @@ class UpToDateCheck {
       if (!isUneditedOwnResult && !isOnlyAppendedTo) return false;
     }
     return true;
+  }
+
+  /** A file that has not changed since this time is as the run got it. Once the clock has been set back, no file's times prove that. */
+  #sentAt({ submittedAt }: Run): number {
+    return submittedAt <= this.#dependencies.clock.wall() ? submittedAt : -Infinity;
   }
 
   /**
@@ -399,7 +406,7 @@ class UpToDateCheck {
     const hasConflictName = file.absolute !== occupant.absolute;
     if (ownResults.wasInput(occupant) && otherResults.has(occupant)) return hasConflictName;
     const otherResult = otherResults.find(occupant);
-    return otherResult === undefined || otherResult.run.submittedAt < result.run.submittedAt;
+    return otherResult === undefined || orderOf(otherResult.run) < orderOf(result.run);
   }
 
   /**
@@ -412,8 +419,7 @@ class UpToDateCheck {
     // Files are compared by their content instead, and a long plan has no items to compare.
     const listsRowsOrLines = items[0]?.file === null;
     if (!listsRowsOrLines) return false;
-    const isLater = ({ command, submittedAt }: Run): boolean =>
-      command === run.command && submittedAt > run.submittedAt;
+    const isLater = (other: Run): boolean => other.command === run.command && orderOf(other) > orderOf(run);
     const argvHash = (await ResultIndex.of(this.#dependencies, [file], isLater)).find(file)?.argv;
     this.#plannedArgvHashes ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
     return argvHash !== undefined && !this.#plannedArgvHashes.has(argvHash);

@@ -46,6 +46,7 @@ export async function storeSubmission(
   const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, submitter: peer.self });
   const { sharedIn, sharedChunks } = (await peer.manifests.read(manifest)) ?? {};
   const { folder, overwrite, resultsTo } = plan;
+  const order = await peer.ledger.ordinals.next();
   await Promise.all([
     peer.submissions.write(manifest, {
       folder,
@@ -65,6 +66,7 @@ export async function storeSubmission(
       unseen: plan.unseen?.slice(),
       workflowStartedAt: plan.workflowStartedAt,
       submittedAt: peer.clock.wall(),
+      order,
       newOnly,
       isSingle: submission.each.type === 'once' && plan.taskCount === 1,
       umask: submission.umask,

@@ -19,11 +19,12 @@ async function home() {
   return {
     open,
     /** Gives a job ten bytes of copies. Returns the path of its log, which a crash may have kept from being written. */
-    async keepCopy(job: number, ageDays: number, { hasLog = true } = {}): Promise<string> {
+    async keepCopy(job: number, ageDays: number, { hasLog = true, changesFolder = false } = {}): Promise<string> {
       const log = open().logOf(jobId(job), contentHash('7'.repeat(64)), root);
       await log.copies.reserve(10, 10);
       await writeFile(join(log.copies.path, 'copy'), '0123456789');
       if (hasLog) await log.add([{ kind: 'succeeded' }]);
+      if (changesFolder) await log.add([{ kind: 'placed', task: 0, path: 'a', before: null, after: null }]);
       const path = join(dirname(log.copies.path), basename(log.copies.path, '.copies'));
       await setAge(hasLog ? path : log.copies.path, ageDays);
       return path;
@@ -48,6 +49,14 @@ describe('the copies for undo', () => {
     const undo = open(10);
     await undo.tidy();
     expect([await jobsWithCopies(), undo.bytes]).toEqual([[1], 10]);
+  });
+
+  it('give way in the order of the changes, although the clock was set back between them', async () => {
+    const { open, keepCopy, jobsWithCopies } = await home();
+    await keepCopy(1, 1, { changesFolder: true });
+    await keepCopy(2, 3, { changesFolder: true });
+    await open(10).tidy();
+    expect(await jobsWithCopies()).toEqual([2]);
   });
 
   it('are outlived by their log for a week', async () => {

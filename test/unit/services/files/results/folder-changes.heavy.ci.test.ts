@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { pieceBytes } from '../../../../../src-main/core/machine/limits.ts';
+import { instant } from '../../../../../src-main/core/machine/time.ts';
 import type { ChangeAction } from '../../../../../src-main/services/files/results/folder-changes.ts';
 import { tick } from '../../../../folder-model/faulty-disk.ts';
 import { type GeneratedJob, type Operation, remove, rotation } from '../../../../folder-model/generated-jobs.ts';
@@ -82,6 +83,11 @@ async function finish(job: SubmittedJob): Promise<SubmittedJob> {
 
 const run = async (tasks: Tasks, options?: JobOptions) => finish(await submit(tasks, options));
 
+async function restart(): Promise<void> {
+  await submitter.stop();
+  await submitter.start();
+}
+
 const summaryOf = async (job: SubmittedJob): Promise<string> => (await submitter.summaryOf(job)).text;
 
 /** Returns the paths that were left, each with the reason. */
@@ -146,11 +152,6 @@ describe('an append that is interrupted', () => {
     spy.mockRestore();
   }
 
-  async function restart(): Promise<void> {
-    await submitter.stop();
-    await submitter.start();
-  }
-
   beforeEach(() => save({ list: '0\n' }));
 
   it('is cut off when the node starts', async () => {
@@ -209,6 +210,38 @@ describe('an append that is interrupted', () => {
     await submitter.deliver(job, 0);
     await interrupt(job, '', 'error', 1);
     expect([await change(job, 'undo'), files()]).toEqual([[], { list: '0\n' }]);
+  });
+});
+
+describe('after the clock was set back', () => {
+  const hourMs = 3_600_000;
+  const named = { form: 'named', sharedInputs: [] } as const;
+
+  it.each(['while the node runs', 'before a restart'])('%s, undo takes the latest change', async (when) => {
+    submitter.clockAheadMs = hourMs;
+    await run([[write('first', '1')]]);
+    submitter.clockAheadMs = 0;
+    if (when === 'before a restart') await restart();
+    const second = await run([[write('second', '2')]]);
+    expect(await submitter.latestChange()).toBe(second.id);
+  });
+
+  it('the result of the latest run gets the plain name', async () => {
+    submitter.clockAheadMs = hourMs;
+    await run([[write('out', 'old')]], named);
+    submitter.clockAheadMs = 0;
+    await restart();
+    await run([[write('out', 'new')]], named);
+    expect(files()).toEqual({ out: 'new', 'out (from job 1)': 'old' });
+  });
+
+  it('a job does not overwrite what the user has saved since its submission', async () => {
+    submitter.clockAheadMs = hourMs;
+    const job = await submit([[write('out', 'result')]], { ...named, overwrite: true });
+    submitter.clockAheadMs = 0;
+    await save({ out: 'mine' });
+    await finish({ ...job, knownSince: instant(job.knownSince! - 5_000) });
+    expect(files()).toEqual({ out: 'mine', 'out (from job 1)': 'result' });
   });
 });
 

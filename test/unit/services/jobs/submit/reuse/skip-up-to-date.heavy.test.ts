@@ -109,7 +109,7 @@ async function recordFinishedJob(
 
 const remainingPlan = (about: Partial<SubmissionPlan>): Promise<SubmissionPlan> =>
   skipUpToDateTasks(
-    { ...peer(), recorder },
+    { ...peer(), recorder, clock: systemClock },
     {
       spec: plainJob,
       inputBytes: 0,

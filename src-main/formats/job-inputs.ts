@@ -6,7 +6,12 @@ export const splitFileSchema = z.object({
   /** The tasks of its pieces. */
   first: z.int(),
   count: z.int(),
-  source: z.object({ absolute: z.string(), bytes: z.number(), modifiedMs: z.number() }),
+  source: z.object({
+    absolute: z.string(),
+    bytes: z.number(),
+    modifiedMs: z.number(),
+    changedMs: z.optional(z.number()),
+  }),
   /** The header that was repeated in every piece of a table. */
   header: z.optional(z.string()),
   /** The number of lines below that header. */

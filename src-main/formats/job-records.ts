@@ -126,7 +126,15 @@ export type Hook = z.infer<typeof hookSchema>;
 export const hookFailureSchema = z.object({ manifest: z.string(), text: textField(), at: z.number() });
 export type HookFailure = z.infer<typeof hookFailureSchema>;
 
-const seenSchema = byName(z.object({ stamp: z.string(), job: z.optional(z.number()) }));
+const seenSchema = byName(
+  z.object({
+    stamp: z.string(),
+    job: z.optional(z.number()),
+    /** For a watched file that a job got: its ctime, and soon afterwards its hash. See `HiddenEdits`. */
+    changedMs: z.optional(z.number()),
+    hash: z.optional(hashField),
+  }),
+);
 /** The elements of a feed that need no further task: in which version they were seen, and the job that got them. */
 export type Seen = z.infer<typeof seenSchema>;
 const batchSchema = z.object({ submission: submissionSchema, seen: seenSchema });

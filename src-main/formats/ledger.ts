@@ -1,7 +1,7 @@
 /** The entries of the ledger, which records the tasks that have succeeded and the files that they have delivered. */
 import * as z from 'zod/mini';
 import { addedTextSchema } from './change-log.ts';
-import { count } from './fields.ts';
+import { count, hashField } from './fields.ts';
 import { entriesField } from './staged-entries.ts';
 
 export const ledgerInputsSchema = entriesField(Infinity);
@@ -43,6 +43,8 @@ export const ledgerFileSchema = z.object({
       isPacked: z.optional(z.boolean()),
       isAppended: z.optional(z.boolean()),
       wasInput: z.boolean(),
+      /** The file's ctime just after its delivery. Only for a result that replaced an input. */
+      changedMs: z.optional(z.number()),
       argv: z.string(),
       hasElement: z.boolean(),
     }),
@@ -60,7 +62,9 @@ export const ledgerTaskSchema = z.object({
   shared: z.optional(z.string()),
   inputs: z.optional(ledgerInputsSchema),
   /** The file that the task's piece was cut from. */
-  source: z.optional(z.object({ bytes: count, modifiedMs: z.number() })),
+  source: z.optional(
+    z.object({ bytes: count, modifiedMs: z.number(), changedMs: z.optional(z.number()), hash: z.optional(hashField) }),
+  ),
   /** `pending` before they are in the folder, `discarded` with `noOutput`, and `unknown` if they cannot be relied on. */
   results: z.union([z.enum(['pending', 'discarded', 'unknown']), entriesField(Infinity)]),
   /** The outputs that the task declared by name, and did not create. */

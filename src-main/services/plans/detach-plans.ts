@@ -48,6 +48,6 @@ function withoutJobs(plan: StoredPlan, unfinished: readonly number[]): StoredPla
     batch: undefined,
     sources: undefined,
     isDetached: true,
-    seen: seen && Object.fromEntries(done.map(([file, { stamp }]) => [file, { stamp }])),
+    seen: seen && Object.fromEntries(done.map(([file, { job: _, ...entry }]) => [file, entry])),
   };
 }

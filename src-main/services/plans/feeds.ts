@@ -31,7 +31,7 @@ export const hasFeed = ({ shown, submission }: Pick<StoredPlan, 'shown' | 'submi
 /** The change that marks the elements of a plan's current batch as done. */
 export function withBatchSeen(plan: StoredPlan | null, job?: number): Pick<StoredPlan, 'seen' | 'batch'> {
   if (plan?.batch === undefined) return {};
-  const added = Object.entries(plan.batch.seen).map(([key, { stamp }]) => [key, { stamp, job }] as const);
+  const added = Object.entries(plan.batch.seen).map(([key, entry]) => [key, { ...entry, job }] as const);
   return { batch: undefined, seen: { ...plan.seen, ...Object.fromEntries(added) } };
 }
 

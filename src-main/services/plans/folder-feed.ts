@@ -33,6 +33,7 @@ import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
 import { findWrittenFiles } from '../jobs/submit/guess/written-files.ts';
 import type { Feed } from './feeds.ts';
+import { HiddenEdits } from './hidden-edits.ts';
 import { isRunUnfinished } from './run-state.ts';
 
 /** A file counts as complete once it has not changed for this long and no process is writing it. */
@@ -60,6 +61,12 @@ export interface FolderFeedOptions {
 
 export const stampsOf = (files: readonly SelectedFile[]): Seen =>
   Object.fromEntries(files.map((file) => [file.absolute, { stamp: formatStamp(file, 'portable') }]));
+
+/** Only files that a job reads anyway get a ctime, since that has them hashed. Others may be placeholders of a cloud drive. */
+const stampsForJob = (files: readonly SelectedFile[]): Seen =>
+  Object.fromEntries(
+    files.map((file) => [file.absolute, { stamp: formatStamp(file, 'portable'), changedMs: file.changedMs }]),
+  );
 
 /** The files that a watch covers now, without those in a separate folder for its results. Throws a FailureError. */
 export async function watchedFiles(
@@ -96,6 +103,7 @@ export const watchRoot = (cwd: string, pattern: string): string => resolve(cwd, 
 export class FolderFeed implements Feed {
   readonly #options: FolderFeedOptions;
   readonly #watcher: FSWatcher;
+  readonly #hiddenEdits = new HiddenEdits(() => this.#options.peer().store);
   /** Since when each unprocessed file has looked the same, by this machine's clock: that of a share may differ. */
   #settling = new Map<string, { readonly look: string; readonly since: number }>();
 
@@ -115,6 +123,7 @@ export class FolderFeed implements Feed {
   }
 
   close(): void {
+    this.#hiddenEdits.close();
     void this.#watcher.close();
   }
 
@@ -132,7 +141,10 @@ export class FolderFeed implements Feed {
       return [];
     });
     const listingMs = clock.now() - startedAt;
-    const changed = files.filter((file) => seen[file.absolute]?.stamp !== formatStamp(file, 'portable'));
+    const { edited, confirmed, isPending } = this.#hiddenEdits.review(files, seen);
+    const changed = files.filter(
+      (file) => edited.has(file) || seen[file.absolute]?.stamp !== formatStamp(file, 'portable'),
+    );
     const complete = await this.#complete(changed);
     const own = await this.#ownResults(plan, complete);
     const ready = complete.filter((file) => !own.has(file));
@@ -140,21 +152,21 @@ export class FolderFeed implements Feed {
     const watch = { waiting: changed.length - complete.length, failed: await this.#failures(plan), error };
     const isBloated = files.length > 0 && Object.keys(seen).length > files.length + vanishedMax;
     const removed = await this.#removedByJobs(plan, files);
-    if (own.size > 0 || isBloated || removed.size > 0) {
+    if (own.size > 0 || isBloated || removed.size > 0 || Object.keys(confirmed).length > 0) {
       const kept = isBloated
         ? Object.fromEntries(files.flatMap(({ absolute }) => (seen[absolute] ? [[absolute, seen[absolute]]] : [])))
         : Object.fromEntries(Object.entries(seen).filter(([path]) => !removed.has(path)));
-      await update(shown.id, { watch }, { seen: { ...kept, ...stampsOf([...own]) } });
+      await update(shown.id, { watch }, { seen: { ...kept, ...confirmed, ...stampsOf([...own]) } });
     } else if (JSON.stringify(watch) !== JSON.stringify(shown.watch)) await update(shown.id, { watch });
 
     const cwd = await realFolder(submission.cwd);
     const each = { type: 'files' as const, globs: ready.map(({ absolute }) => pathWithin(cwd, absolute) ?? absolute) };
-    const isBusy = changed.length > 0 || shown.runs.some(isRunUnfinished);
+    const isBusy = changed.length > 0 || isPending || shown.runs.some(isRunUnfinished);
     return {
       batch:
         ready.length === 0
           ? null
-          : { submission: { ...submission, each, mayReadInPlace: true }, seen: stampsOf(ready) },
+          : { submission: { ...submission, each, mayReadInPlace: true }, seen: stampsForJob(ready) },
       againMs: isBusy ? Math.max(settleMs / 2, 5 * listingMs) : Math.max(scanMs, 100 * listingMs),
     };
   }

@@ -132,10 +132,21 @@ export class PlacedFiles {
   /** Records results, which must all be of one run. */
   async add(results: readonly PlacedResult[], arrival: Arrival): Promise<void> {
     const folder = results[0]?.run.folder ?? '';
-    for (const batch of inBatches(results, batchSize))
+    for (const batch of inBatches(results, batchSize)) {
+      const stamped = arrival === 'plain' ? await this.#withChangeTimes(batch) : batch;
       await this.#tables.write({ kind: 'folder', of: folder }, (table) =>
-        this.#entriesFor(table, folder, batch, arrival),
+        this.#entriesFor(table, folder, stamped, arrival),
       );
+    }
+  }
+
+  /** Adds `changedMs` to the results that have just replaced their inputs. Each `newOnly` run has to tell those from the user's edits. */
+  async #withChangeTimes(results: readonly PlacedResult[]): Promise<readonly PlacedResult[]> {
+    const inPlace = results.filter(({ wasInput }) => wasInput);
+    if (inPlace.length === 0) return results;
+    const stats = await this.#store.statReader.stat(inPlace.map(targetOf)).catch(() => []);
+    const times = new Map(inPlace.map((result, index) => [result, stats[index]?.changedMs]));
+    return results.map((result) => ({ ...result, changedMs: times.get(result) }));
   }
 
   /** The table entries that record a batch of results. */

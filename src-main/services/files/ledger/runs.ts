@@ -28,6 +28,8 @@ export interface TaskResult {
 export interface PlacedResult extends TaskResult {
   /** Whether the task also had an input file of this name. */
   readonly wasInput: boolean;
+  /** The file's ctime just after its delivery, if it replaced an input. While that stays, the file need not be read. */
+  readonly changedMs?: number | undefined;
   /** See `hashOfArgv`. Empty if the manifest had left the store. */
   readonly argv: string;
   /** Whether the task was run for a file, a line or a row. */

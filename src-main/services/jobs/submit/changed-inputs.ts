@@ -49,7 +49,8 @@ export async function changedInputs(
 
   // The tasks' own inputs are not compared in two cases. A piece always differs from the file that it was cut from.
   // An input that is read in place has no old version: if it has changed, its task fails and says so.
-  const isSplit = ((await peer.submissions.read(job.manifest))?.splits?.length ?? 0) > 0;
+  const { splits = [], submittedAt: sentAt = Infinity } = (await peer.submissions.read(job.manifest)) ?? {};
+  const isSplit = splits.length > 0;
   const taskInputs: StagedEntry[] = [];
   if (!isSplit && manifest.inPlace !== true)
     for (const [position, item] of retried)
@@ -78,7 +79,7 @@ export async function changedInputs(
       selected.filter((entry) => entry.type === 'file'),
       (run) => isSameJob(run, identityOf(job.spec)),
     );
-    for await (const { path, now } of inputDifferences(selected, sent, peer.store)) {
+    for await (const { path, now } of inputDifferences(selected, sent, peer.store, sentAt)) {
       const wasWrittenByJob =
         now?.type === 'file' && (results.has(now) || appendRuleFor(plan.appended, path) === 'merged');
       if (!wasWrittenByJob) paths.add(path);

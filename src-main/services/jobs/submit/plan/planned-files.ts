@@ -54,7 +54,7 @@ export async function* inputDifferences(
   selected: readonly SelectedEntry[],
   sent: readonly StagedEntry[],
   store: ContentStore,
-  sentAt = Infinity,
+  sentAt: number,
 ): AsyncGenerator<Difference, undefined> {
   const before = new Map(sent.filter(({ type }) => type !== 'folder').map((entry) => [composed(entry.path), entry]));
   for (const now of selected) {

@@ -139,8 +139,8 @@ export async function withPieces(
       previousCut: startsEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
     });
 
-    const { absolute, bytes, modifiedMs } = file;
-    const splitBase = { first: items.length, source: { absolute, bytes, modifiedMs }, isInPlace };
+    const { absolute, bytes, modifiedMs, changedMs } = file;
+    const splitBase = { first: items.length, source: { absolute, bytes, modifiedMs, changedMs }, isInPlace };
     const outline = await cut.outline;
     if (outline === null) {
       // Without a prediction of the pieces, wait for the cut. It returns no pieces if the file stays whole.

@@ -11,6 +11,7 @@ import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
 import { literalOutputs } from './expected-outputs.ts';
 import type { RecordedResults, ResultLookupDependencies } from './recorded-results.ts';
+import { describeSource } from './split-source.ts';
 
 /** Writes what a job has done so far to the ledger, and syncs it. Repeating this is harmless. Throws on disk errors. */
 export async function recordJob(
@@ -32,7 +33,7 @@ export async function recordJob(
     hold.keep(smallFilesOf(inputs).map(({ hash }) => hash));
   }
 
-  const describe = isComparable ? await taskDescriber(peer, recorded, manifest) : null;
+  const describe = isComparable ? await taskDescriber(peer, recorded, manifest, signal) : null;
   for (const batch of recorded.tasks()) {
     signal.throwIfAborted();
     const outcomes = await Promise.all(
@@ -71,6 +72,7 @@ async function taskDescriber(
   { store, submissions }: ResultLookupDependencies,
   recorded: RecordedResults,
   manifest: JobManifest,
+  signal: AbortSignal,
 ) {
   const { job, run, record, spec } = recorded;
   const keyOf = elementKeys(spec);
@@ -111,7 +113,7 @@ async function taskDescriber(
         shared,
         mayExpire,
         results: isDiscarded ? 'discarded' : results,
-        ...(split && { source: { bytes: split.source.bytes, modifiedMs: split.source.modifiedMs } }),
+        ...(split && { source: await describeSource(split, store, signal) }),
         ...(inputs.length > 0 && { inputs }),
         ...(missing.length > 0 && { missing }),
         ...(appended.length > 0 && { appended }),

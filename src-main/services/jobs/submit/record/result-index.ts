@@ -4,9 +4,11 @@
  */
 import { join } from 'node:path';
 import type { Run } from '../../../../formats/ledger.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { conflictNamesOf } from '../../../files/ledger/placed-files.ts';
 import { isUnmodifiedResult, orderOf, targetOf, type PlacedResult } from '../../../files/ledger/runs.ts';
+import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import type { ResultLookupDependencies } from './recorded-results.ts';
 
 /** The suffix added to a result's name when that name is already taken. */
@@ -44,6 +46,17 @@ export class ResultIndex {
   /** Whether a file is an unmodified result of an earlier job. */
   has(file: SelectedFile): boolean {
     return this.#byPath.get(file.absolute)?.some((result) => isUnmodifiedResult(result, file)) === true;
+  }
+
+  /** Like `has`, but also notices an edit that has kept the file's size and modification time. It may have to read the file. */
+  async hasContentOf(file: SelectedFile, store: ContentStore): Promise<boolean> {
+    for (const result of this.#byPath.get(file.absolute) ?? []) {
+      if (!isUnmodifiedResult(result, file)) continue;
+      // A packed result has no hash of its own to compare with.
+      if (result.changedMs === file.changedMs || result.isPacked === true) return true;
+      if (await isSameFile(file.absolute, result.entry, store)) return true;
+    }
+    return false;
   }
 
   /** Whether a job has delivered a result to the file's path, whatever has become of it. */

@@ -14,7 +14,6 @@ import { setImmediate } from 'node:timers/promises';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, makeFailure } from '../../../../../shared/domain/failure.ts';
-import { hasSameSizeAndTime } from '../../../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -55,6 +54,7 @@ import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submissi
 import type { JobRecorder } from '../record/job-recorder.ts';
 import { locateResult, type ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
+import { isSameSource } from '../record/split-source.ts';
 import { composed, decomposed } from '../../../../os/composed-names.ts';
 
 /** How many tasks are checked concurrently. */
@@ -260,9 +260,10 @@ class UpToDateCheck {
   ): Promise<boolean> {
     if (!(await this.#isSharedListUnchanged(sharedList, run))) return false;
 
-    // If the task worked on a piece of a split file, `source` has the size and time of the whole file.
+    // If the task worked on a piece of a split file, `source` describes the whole file.
     if (source !== undefined) {
-      if (!planned?.file || !hasSameSizeAndTime(source, planned.file)) return false;
+      const { store } = this.#dependencies;
+      if (!planned?.file || !(await isSameSource(planned.file, source, store, this.#sentAt(run)))) return false;
     } else if (planned !== undefined && !(await this.#areInputsUnchanged(filesOfItem(planned), inputs, run)))
       return false;
 
@@ -362,7 +363,7 @@ class UpToDateCheck {
         [file],
         ({ command }) => command === this.#work.command,
       );
-      const isUneditedOwnResult = ownResults.has(file);
+      const isUneditedOwnResult = await ownResults.hasContentOf(file, store);
       // The ledger also knows of appends that the command line does not show, such as those of a script.
       const isOnlyAppendedTo = ownResults.wasAppended(file) && !isRead;
       if (!isUneditedOwnResult && !isOnlyAppendedTo) return false;

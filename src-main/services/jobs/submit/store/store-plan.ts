@@ -143,7 +143,10 @@ export async function storePlan(
     ...(plan.long === undefined ? {} : { long: plan.long }),
     // Other members have no need to know where the files are.
     ...(plan.splits && {
-      splits: plan.splits.map((split) => ({ ...split, source: { ...split.source, absolute: '' } })),
+      splits: plan.splits.map((split) => ({
+        ...split,
+        source: { ...split.source, absolute: '', changedMs: undefined },
+      })),
     }),
     items: plan.items.map((item, position): TaskItem => ({
       index: item.index,

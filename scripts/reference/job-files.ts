@@ -51,7 +51,7 @@ export function jobFilesPage(program: Command): string {
       ]),
     );
   return blocks(
-    'A [job file](../jobs.md#job-files) is YAML or JSON. Except for those under Structure, its keys are long flags of ' +
+    'A [job file](../jobs.md#job-files) is YAML or JSON, with up to 4 MiB, about 100,000 values and 16 levels of nesting. Except for those under Structure, its keys are long flags of ' +
       '[skein submit](commands.md#skein-submit). Paths are relative to the file’s folder. Unlike `--env`, the key `env` ' +
       'never takes a value from your environment.',
     '## Structure',

@@ -4,9 +4,6 @@ import { nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-s
 import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
 import { submissionSchema } from './submission.ts';
 
-/** Limit on the text of a job file. Longer lists belong in a separate file. */
-const textCharsMax = 4_194_304;
-
 /** The schedule of a job that does not run immediately, in the submitter's local time. */
 const deferralSchema = z.object({
   when: z.pick(scheduleTimeSchema, { type: true, text: true }),
@@ -58,7 +55,8 @@ export const jobFiles = {
   read: procedure
     .input(
       z.object({
-        text: z.string().check(z.maxLength(textCharsMax)),
+        /** At most 4 MiB. Longer lists belong in a separate file. */
+        text: z.string(),
         /** The folder that relative paths are resolved against. */
         folder: z.string().check(z.maxLength(4_096)),
         /** The name of the job file in error messages. */

@@ -6,7 +6,7 @@ import { procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.
 import { submissionSchema } from './submission.ts';
 
 /** The maximum number of steps in a workflow. */
-const stepsMax = 100;
+export const stepsMax = 100;
 
 const text = (charsMax: number) => z.string().check(z.minLength(1), z.maxLength(charsMax));
 

@@ -39,11 +39,16 @@ const withoutSecrets = (url: string): string => url.replace(/\/\/[^/]+@/, '//').
 
 /** Throws if a file cannot be understood. */
 export async function readNetworkSettings(): Promise<NetworkSettings> {
-  const { parse } = await import('yaml');
+  const { parseYaml } = await import('../common/yaml-document.ts');
+  const parse = (text: string): unknown => {
+    const document = parseYaml(text, { allowsRepeatedKeys: true });
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    return document.toJS();
+  };
   const texts = await Promise.all(settingsFiles().map((path) => readFile(path, 'utf8')));
   const files = texts
     .map((text) => text.replace(/\$\{(\w+)\}/g, (all, name: string) => process.env[name] ?? all))
-    .map((text) => fileSchema.parse(parse(text, { uniqueKeys: false, logLevel: 'error' }) ?? {}));
+    .map((text) => fileSchema.parse(parse(text) ?? {}));
   const proxies = new Map(files.toReversed().flatMap((file) => Object.entries(file.proxy_servers ?? {})));
   const tls = await tlsOptions(variable('SSL_VERIFY') ?? files.find((file) => file.ssl_verify)?.ssl_verify ?? '');
   const mirrors = JSON.stringify([variable('CHANNEL_ALIAS'), files]).match(/https?:\/\/[^"]+/g) ?? [];

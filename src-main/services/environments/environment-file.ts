@@ -95,9 +95,10 @@ export async function parseEnvironmentFile(text: string, fileName: string): Prom
 
 /** Turns a dependency with conda-lock's `# [win]` into mamba's `sel(win):`. Other such comments are added to `ignored`. */
 async function readYaml(text: string, ignored: string[]): Promise<unknown> {
-  const { parseDocument, visit, isScalar, LineCounter } = await import('yaml');
+  const { visit, isScalar, LineCounter } = await import('yaml');
+  const { parseYaml } = await import('../common/yaml-document.ts');
   const lineCounter = new LineCounter();
-  const document = parseDocument(text, { schema: 'failsafe', logLevel: 'error', lineCounter });
+  const document = parseYaml(text, { schema: 'failsafe', lineCounter });
   if (document.errors.length > 0) return null;
   const selectors = text.split('\n').map((line) => /^\s*[^\s#].*?\s#\s*\[([^\]]+)\]/.exec(line.slice(0, 1_000))?.[1]);
   const dependencies = document.get('dependencies');
@@ -112,6 +113,5 @@ async function readYaml(text: string, ignored: string[]): Promise<unknown> {
     },
   });
   ignored.push(...selectors.flatMap((selector) => (selector === undefined ? [] : `[${selector}]`)));
-  // This throws for an alias that contains itself.
-  return JSON.parse(JSON.stringify(document.toJS()));
+  return document.toJS();
 }

@@ -38,7 +38,6 @@ export function entryAsSwitch(entry: JobFileEntry): true | undefined {
 
 export function entryAsString({ key, value }: JobFileEntry): string {
   if (typeof value === 'string') return value;
-  if (value === null) return '';
   // YAML parses an unquoted {stem} as a mapping.
   const [name = '', ...more] = isMap(value) ? Object.keys(value) : [];
   if (name !== '' && more.length === 0)
@@ -47,6 +46,6 @@ export function entryAsString({ key, value }: JobFileEntry): string {
 }
 
 const isMap = (value: JobFileValue): value is { readonly [key: string]: JobFileValue } =>
-  typeof value === 'object' && value !== null && !isList(value);
+  typeof value === 'object' && !isList(value);
 
 const isList = (value: JobFileValue): value is readonly JobFileValue[] => Array.isArray(value);

@@ -46,17 +46,17 @@ export function createJobFilesService(
     },
     save: async ({ name, text, replace, shareSecrets }, call) => {
       const { replica, membership, self } = requirePeer(holder);
-      try {
-        describeJobFile(text);
-      } catch (error) {
-        blamePasting(text, lineLocatorFor(undefined), error);
-      }
       if (Buffer.byteLength(text) > kvValueBytesMax)
         throw failureError(
           'limit-reached',
           msg('jobFile.savedJobTooLarge', { max: kvValueBytesMax / 1_024 }),
           msg('jobFile.keepListsInFiles'),
         );
+      try {
+        describeJobFile(text);
+      } catch (error) {
+        blamePasting(text, lineLocatorFor(undefined), error);
+      }
       const { shared, warnings } = shareSecrets === true ? { shared: text, warnings: [] } : withholdSecrets(text);
       const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));

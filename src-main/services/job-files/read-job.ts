@@ -1,10 +1,11 @@
 import { basename, extname, isAbsolute } from 'node:path';
 import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
 import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
-import { workflowStepSchema } from '../../../shared/contract/plans.ts';
+import { stepsMax, workflowStepSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/submission.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
+import { checkJobFileSize } from '../../../shared/domain/job-file-size.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { programNameIn } from '../../../shared/domain/program-use.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
@@ -43,8 +44,10 @@ export interface ParsedJobs {
 }
 
 /** Parses a job or workflow from YAML or JSON. Throws `bad-input`, naming the line and the key. */
-export const parseJobFile = (source: JobFileSource): Promise<ParsedJobs> =>
-  parseJobs(source).catch((error: unknown) => blamePasting(source.text, lineLocatorFor(source.name), error));
+export async function parseJobFile(source: JobFileSource): Promise<ParsedJobs> {
+  checkJobFileSize(source.text, source.name);
+  return parseJobs(source).catch((error: unknown) => blamePasting(source.text, lineLocatorFor(source.name), error));
+}
 
 async function parseJobs({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
   if (!isAbsolute(folder)) throw usageError(msg('jobFile.folderNotAbsolute', { folder }), msg('jobFile.giveFullPath'));
@@ -114,6 +117,8 @@ async function readSteps(
       msg('jobFile.topLevelIsShared'),
     );
   if (steps.length === 0) throw usageError(msg('jobFile.noSteps', { place: place(line) }), msg('jobFile.nameEachStep'));
+  if (steps.length > stepsMax)
+    throw usageError(msg('jobFile.tooManySteps', { place: place(line), max: stepsMax }), msg('jobFile.omitFields'));
   const all: ParsedStep[] = [];
   for (const { key: name, line: own, entries } of steps) {
     if (!workflowStepSchema.shape.name.safeParse(name).success || name === '')

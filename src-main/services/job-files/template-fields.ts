@@ -10,6 +10,8 @@ import { entryAsString, entryAsStrings, entryAsArgv } from './entry-values.ts';
 /** The built-in placeholders, which fields cannot be named after. */
 const reservedNames = ['file', 'name', 'stem', 'ext', 'dir', 'noext', 'line', 'index', 'machine', 'results'];
 const fieldsMax = 50;
+/** A long value in many placeholders could make a small file huge. */
+const filledCharsMax = 16 * 1_024 ** 2;
 
 /** Parses a job file's `fields` section: the parameters that users fill in. Throws `bad-input`, naming the line. */
 export function parseTemplateFields(entries: readonly JobFileEntry[], locate: LineLocator): readonly TemplateField[] {
@@ -89,14 +91,20 @@ export function fillTemplateFields(
       msg('jobFile.fieldNeedsValue', { name: missing.name, detail: missing.about === '' ? '' : `: ${missing.about}` }),
       msg('jobFile.fieldExample', { name: missing.name }),
     );
-  const valueOf = (name: string): string | undefined => values.get(name) ?? undefined;
+  let filledChars = 0;
+  const valueOf = (name: string): string | undefined => {
+    const value = values.get(name) ?? undefined;
+    filledChars += value?.length ?? 0;
+    if (filledChars > filledCharsMax) throw usageError(msg('jobFile.fieldsTooLarge'), msg('jobFile.simplify'));
+    return value;
+  };
   const fill = (text: string): string => replaceBraces(text, valueOf);
   const fillEntry = (entry: JobFileEntry, holdsCommand: boolean): JobFileEntry => ({
     ...entry,
     value:
       holdsCommand && entry.key === 'command'
         ? readEntry(entry, locate, (command) => fillCommandFields(entryAsArgv(command), valueOf))
-        : fillValue(entry.value, fill),
+        : readEntry(entry, locate, ({ value }) => fillValue(value, fill)),
     entries: entry.entries.map((part) =>
       holdsCommand && entry.key === 'steps'
         ? { ...part, entries: part.entries.map((own) => fillEntry(own, true)) }
@@ -122,7 +130,6 @@ const fillCommandFields = (argv: readonly string[], valueOf: (name: string) => s
 
 function fillValue(value: JobFileValue, fill: (text: string) => string): JobFileValue {
   if (typeof value === 'string') return fill(value);
-  if (value === null) return null;
   if (isList(value)) return value.map((one) => fillValue(one, fill));
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, fillValue(one, fill)]));
 }

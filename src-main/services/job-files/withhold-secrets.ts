@@ -1,8 +1,9 @@
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { distinctTexts, english, joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { replaceBraces } from '../common/placeholders.ts';
 import { holdsSecret, isSecretVariable } from '../common/secret-text.ts';
+import { parseYaml } from '../common/yaml-document.ts';
 import { describeJobFile } from './read-job.ts';
 
 type Mapping = Map<string, unknown>;
@@ -18,9 +19,7 @@ const isSecretCommand = (command: string): boolean =>
 /** Returns the version of a job file that other members may read, and what to tell its author. Throws `bad-input`. */
 export function withholdSecrets(text: string): { readonly shared: string; readonly warnings: Text[] } {
   const { fields } = describeJobFile(text);
-  const file = asMapping(
-    parse(text.replace(/\r\n?/g, '\n'), { schema: 'failsafe', mapAsMap: true, logLevel: 'silent' }),
-  );
+  const file = asMapping(parseYaml(text.replace(/\r\n?/g, '\n'), { schema: 'failsafe' }).toJS({ mapAsMap: true }));
   const jobs = [file, ...asMapping(file.get('steps')).values()].map(asMapping);
   const withheld = new Set<Text>();
   const usedBySecrets = new Set<string>();

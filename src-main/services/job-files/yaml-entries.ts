@@ -1,25 +1,25 @@
 import {
+  isAlias,
   isCollection,
   isMap,
   isScalar,
   isSeq,
   LineCounter,
-  parseDocument,
   visit,
   type Document,
   type Node,
   type YAMLError,
-  type YAMLMap,
 } from 'yaml';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
 import { english, isSameText, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { parseYaml, YamlLimitError } from '../common/yaml-document.ts';
 
 /**
- * A value in a job file; null for a key without a value. Scalars stay strings as written, so `1.10` does not become
+ * A value in a job file; empty for a key without a value. Scalars stay strings as written, so `1.10` does not become
  * 1.1.
  */
-export type JobFileValue = string | null | readonly JobFileValue[] | { readonly [key: string]: JobFileValue };
+export type JobFileValue = string | readonly JobFileValue[] | { readonly [key: string]: JobFileValue };
 
 export interface JobFileEntry {
   readonly key: string;
@@ -32,6 +32,9 @@ export interface JobFileEntry {
   readonly itemLines?: readonly number[];
 }
 
+/** How much of a value an error message shows. */
+const shownCharsMax = 100;
+
 /** Formats a line number as the location prefix of an error message. */
 export type LineLocator = (line: number) => Text;
 
@@ -42,9 +45,9 @@ export const lineLocatorFor = (name: string | undefined): LineLocator =>
 export function parseJobFileEntries(source: string, locate: LineLocator): readonly JobFileEntry[] {
   const text = source.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
   const lines = new LineCounter();
-  const document = parseDocument(text, { schema: 'failsafe', lineCounter: lines, prettyErrors: false });
   const lineAt = (offset: number): number => Math.max(1, lines.linePos(offset).line);
   const lineOf = (node: Node | null): number => lineAt(node?.range?.[0] ?? 0);
+  const document = parseWithinLimits(text, lines, (offset) => locate(lineAt(offset)));
   const [error] = document.errors;
   if (error !== undefined) {
     const line = lineAt(errorOffset(error, document, text));
@@ -55,22 +58,34 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
       msg('jobFile.notAJob', { place: locate(lineOf(document.contents)) }),
       msg('jobFile.oneKeyPerLine'),
     );
-  const entriesOfMap = (map: YAMLMap<Node, Node | null>): readonly JobFileEntry[] =>
-    map.items.map(({ key, value }) => {
-      const line = lineOf(key);
-      // Read nested values first, so that an error names the innermost line.
-      const entries = isMap<Node, Node | null>(value) ? entriesOfMap(value) : [];
-      const items = isSeq<Node>(value) ? value.items : [];
-      for (const item of items) valueOf(item, document, locate(lineOf(item)));
-      return {
-        key: isScalar(key) ? String(key.value) : key.toString(),
-        line,
-        entries,
-        itemLines: items.map(lineOf),
-        value: valueOf(value, document, locate(line)),
-      };
-    });
-  return entriesOfMap(document.contents);
+  const sourceOf = (node: Node): string => text.slice(node.range?.[0], node.range?.[1]).slice(0, shownCharsMax);
+  const read = (node: Node | null): Pick<JobFileEntry, 'value' | 'entries'> => {
+    if (isAlias(node))
+      throw usageError(
+        msg('jobFile.undefinedAlias', { place: locate(lineOf(node)), alias: sourceOf(node) }),
+        quoteHint,
+      );
+    if (isSeq<Node>(node)) return { value: node.items.map((item) => read(item).value), entries: [] };
+    if (!isMap<Node, Node | null>(node))
+      return { value: isScalar<string | null>(node) ? (node.value ?? '') : '', entries: [] };
+    const entries = node.items.map(({ key, value }) => ({
+      key: isScalar(key) ? String(key.value) : sourceOf(key),
+      line: lineOf(key),
+      itemLines: isSeq<Node>(value) ? value.items.map(lineOf) : [],
+      ...read(value),
+    }));
+    return { value: Object.fromEntries(entries.map(({ key, value }) => [key, value])), entries };
+  };
+  return read(document.contents).entries;
+}
+
+function parseWithinLimits(text: string, lineCounter: LineCounter, placeOf: (offset: number) => Text): Document {
+  try {
+    return parseYaml(text, { schema: 'failsafe', lineCounter });
+  } catch (error) {
+    if (!(error instanceof YamlLimitError)) throw error;
+    throw usageError(phrase`${placeOf(error.offset)}: ${sentence(error.reason)}`, msg('jobFile.simplify'));
+  }
 }
 
 /** The offset of the mistake behind a syntax error, which the parser may notice lines later or blame on the line before. */
@@ -141,15 +156,6 @@ function addLocation(error: unknown, locate: (message: Text) => Text): unknown {
     { ...error.failure, message: phrase`${locate(message)}: ${sentence(message)}` },
     { cause: error },
   );
-}
-
-function valueOf(node: Node | null, document: Document, locate: Text): JobFileValue {
-  try {
-    return (node?.toJS(document) ?? '') as JobFileValue;
-  } catch {
-    // A YAML alias (`*name`) that is undefined or would expand without bound.
-    throw usageError(msg('jobFile.undefinedAlias', { place: locate, alias: node?.toString() ?? '' }), quoteHint);
-  }
 }
 
 const quoteHint = msg('jobFile.quoteSpecialValues', { signs: '* { [ & ! % @ `' });

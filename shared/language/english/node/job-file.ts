@@ -8,6 +8,15 @@ export const jobFile = {
   'jobFile.keysAreFlags': 'Keys are “command” and the long flags of “skein submit”.',
   'jobFile.didYouMean': 'Did you mean “{suggestion}”?',
   'jobFile.savedJobTooLarge': 'A saved job may have {max} KiB.',
+  'jobFile.tooLarge': '{name} is too large: a job file may have {max} MiB.',
+  'jobFile.moveListToFile': 'Put a long list in a file of its own, and name that file in each-line or each-row.',
+  'jobFile.simplify':
+    'Check that this is the right file. A long list belongs in a file of its own, which each-line or each-row names.',
+  'jobFile.tooManySteps': '{place}: there are more than {max} steps.',
+  'jobFile.fieldsTooLarge': 'the job becomes too large when its fields are filled in',
+  'yaml.tooLong': 'the text has more than about {max} values, lines or brackets',
+  'yaml.tooDeep': 'values are nested more than {max} levels deep',
+  'yaml.tooManyCopies': 'aliases (*name) repeat too much of the text',
   'jobFile.keepListsInFiles': 'Keep long lists in files.',
   'jobFile.secretsWithheld':
     'Other members get this job without what may be secret: {names}. To include it, save it with --share-secrets.',

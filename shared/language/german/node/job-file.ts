@@ -10,6 +10,16 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.keysAreFlags': 'Fülle das Formular aus, um die Schlüssel eines Auftrags zu sehen.',
   'jobFile.didYouMean': 'Meinst du „{suggestion}“?',
   'jobFile.savedJobTooLarge': 'Ein gespeicherter Auftrag darf {max} KiB haben.',
+  'jobFile.tooLarge': '<t>{name}</t> ist zu groß: Eine Auftragsdatei darf {max} MiB haben.',
+  'jobFile.moveListToFile':
+    'Schreib eine lange Liste in eine eigene Datei und nenne diese bei each-line oder each-row.',
+  'jobFile.simplify':
+    'Prüfe, ob das die richtige Datei ist. Eine lange Liste gehört in eine eigene Datei, die each-line oder each-row nennt.',
+  'jobFile.tooManySteps': '<t>{place}</t>: Es gibt mehr als {max} Schritte.',
+  'jobFile.fieldsTooLarge': 'der Auftrag wird zu groß, wenn seine Felder ausgefüllt werden',
+  'yaml.tooLong': 'der Text hat mehr als etwa {max} Werte, Zeilen oder Klammern',
+  'yaml.tooDeep': 'Werte sind mehr als {max} Ebenen tief verschachtelt',
+  'yaml.tooManyCopies': 'Aliase (*name) wiederholen zu viel vom Text',
   'jobFile.keepListsInFiles': 'Schreib lange Listen in Dateien.',
   'jobFile.secretsWithheld': 'Andere Mitglieder erhalten diesen Auftrag ohne das, was geheim sein könnte: {names}.',
   'jobFile.keysShared': 'Jedes Mitglied kann diesen gespeicherten Auftrag lesen, auch: {keys}.',

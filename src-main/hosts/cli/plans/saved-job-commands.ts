@@ -1,5 +1,6 @@
 import { basename, extname, resolve } from 'node:path';
 import type { Command } from 'commander';
+import { checkJobFileSize } from '../../../../shared/domain/job-file-size.ts';
 import type { SavedJob } from '../../../../shared/contract/job-files.ts';
 import { listBytesMax, decodeListFile, readListFile } from '../../../os/read-list-file.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -52,6 +53,7 @@ async function save(context: CliContext, flags: SaveFlags, file: string): Promis
     file === '-'
       ? await decodeListFile(await readStdinBytes(context, 'save', listBytesMax), source)
       : await readListFile(resolve(context.world.cwd, file), source);
+  checkJobFileSize(text, file === '-' ? undefined : file);
   const name = flags.as ?? (file === '-' ? 'job' : basename(file, extname(file)));
   const { client } = await context.node();
   const { replace = false, shareSecrets } = flags;

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { checkJobFileSize } from '../../../../shared/domain/job-file-size.ts';
 import type { Submitted } from '../../../../shared/contract/submit-job.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { inProject } from '../../../os/project-paths.ts';
@@ -147,7 +148,8 @@ async function readDefaults(context: CliContext, folder: string): Promise<Partia
   const name = 'skein.yaml';
   if (!existsSync(join(folder, name))) return {};
   const text = await readListFile(join(folder, name), { name, source: name, encoding: undefined });
-  if (!/^\s*[^#\s]/m.test(text)) return {};
+  checkJobFileSize(text, name);
+  if (!/^[^\S\n]*[^#\s]/m.test(text)) return {};
   const argv = commandArgv(context);
   const { steps, later } = await (
     await context.node()

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { checkJobFileSize } from '../../../../shared/domain/job-file-size.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { isWorkflow, parseScheduleOptions, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { systemFolders } from '../../../../shared/domain/system-folders.ts';
@@ -123,6 +124,7 @@ async function readSource(
   { text, folder, name, title = name }: Source,
   values: Readonly<Record<string, string>>,
 ): Promise<ParsedJobFile> {
+  checkJobFileSize(text, name);
   const { cwd } = context.world;
   const argv = commandArgv(context);
   const { each, origin, ...overrides } = await parseSubmissionFlags(context, flags);

@@ -1,7 +1,8 @@
 /** A studio's OpenColorIO configuration, which the variable `OCIO` names. */
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { isNode, isScalar, parseDocument, visit } from 'yaml';
+import { isNode, isScalar, isSeq, visit } from 'yaml';
+import { parseYaml } from '../../common/yaml-document.ts';
 import { isAtLeast } from './blender-version.ts';
 import { toPortable, type ProjectLayout } from './project-paths.ts';
 import type { FoundReference, SceneFiles } from './scene-files.ts';
@@ -28,20 +29,22 @@ export async function findColourConfig(
   // Such a configuration is built into OpenColorIO.
   if (named.startsWith('ocio://')) return { ...none, envIn: () => envWith(named) };
   const config = resolve(folder, named);
-  const text = await readFile(config, 'utf8').catch(() => null);
-  if (text === null) return { ...none, unreadable: [config] };
+  // An archive contains its LUTs.
+  const document = await readFile(config, 'utf8')
+    .then((text) => parseYaml(config.endsWith('.ocioz') ? '' : text))
+    .catch(() => null);
+  if (document === null) return { ...none, unreadable: [config] };
   const searched = ['.'];
   const luts = new Set<string>();
-  // An archive contains its LUTs.
-  visit(parseDocument(config.endsWith('.ocioz') ? '' : text), {
+  visit(document, {
     Pair(_, { key, value }, parents) {
       // In other transforms, `src` is a colour space.
       const parent = parents.at(-1);
       const isFile = isNode(parent) && parent.tag === 'FileTransform';
       const name = isScalar(key) ? key.value : null;
       if (name === 'src' && isFile && isScalar(value)) luts.add(String(value.value));
-      if (name === 'search_path' && isNode(value))
-        searched.push(...[value.toJSON()].flat().flatMap((each) => String(each).split(':')));
+      const searchPaths = name !== 'search_path' ? [] : isSeq(value) ? value.items : [value];
+      for (const path of searchPaths) if (isScalar(path)) searched.push(...String(path.value).split(':'));
     },
   });
   const find = (path: string): Promise<FoundReference> =>

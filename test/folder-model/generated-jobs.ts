@@ -138,6 +138,12 @@ export class JobGenerator {
       () => [rename(this.#pick(['docs', 'photos', 'docs/old']), `folder${this.#count++}`)],
       () => [remove(this.#pick(['docs', 'photos', 'docs/old']))],
       () => [this.#append('run.log')],
+      () => {
+        const name = `sealed${this.#count++}`;
+        const fill = this.#chance(0.5) ? this.#write(`${name}/deep/z.txt`) : rename(file(), `${name}/z.txt`);
+        return [fill, seal(`${name}/deep`), seal(name)];
+      },
+      () => [this.#write(`photos/n${this.#count++}.txt`), seal('photos')],
       () => [this.#write('Case.txt'), this.#write('case.txt')],
     ];
     const ignored = filesIn(folder).filter((name) => !files.includes(name));
@@ -226,6 +232,14 @@ const onFile = (text: string, name: string, change: (tree: Tree, entry: TreeEntr
 
 const chmod = (name: string, mode: number): Operation =>
   onFile(`chmod ${mode.toString(8)} ${name}`, name, (tree, entry) => tree.set(name, { ...entry, mode }));
+
+const seal = (name: string): Operation => ({
+  text: `make ${name} read-only`,
+  run(tree) {
+    const entry = tree.get(name);
+    if (entry?.type === 'folder') tree.set(name, { ...entry, mode: entry.mode & 0o555 });
+  },
+});
 
 const link = (name: string): Operation => ({
   text: `link ${name}`,

@@ -1,5 +1,6 @@
 /** F1 to F5 of docs/invariants.md. Each check throws if its invariant is broken. */
 import assert from 'node:assert/strict';
+import { posix } from 'node:path';
 import type { ChangeOutcome } from '../../src-main/services/files/results/folder-changes.ts';
 import { disk } from './faulty-disk.ts';
 import { afterRunning } from './generated-jobs.ts';
@@ -8,6 +9,7 @@ import {
   differingNames,
   filesIn,
   isBelow,
+  isReadOnly,
   isSameEntry,
   textsIn,
   type Tree,
@@ -70,7 +72,7 @@ function isNamed(name: string, { notices, remarks }: Summary): boolean {
   const isListed = ({ names, count }: (typeof problems)[number]): boolean =>
     names.some((path) => isRelated(path, name)) || (count > names.length && name > names.at(-1)!);
   const isRemarked = (remark: string): boolean => {
-    const parts = remark.includes('is in the way') ? name.split('/') : name.split('/').slice(-1);
+    const parts = /is in the way|is not writable/.test(remark) ? name.split('/') : name.split('/').slice(-1);
     return parts.some((part) => fold(remark).includes(fold(part)));
   };
   return problems.some(isListed) || remarks.some(isRemarked);
@@ -122,6 +124,13 @@ function isPlainRename(name: string, entry: TreeEntry, before: Tree, local: Tree
   const hasOtherSpelling = (one: string, tree: Tree) =>
     [...tree.keys()].some((path) => path !== one && fold(path) === fold(one));
   if (hasOtherSpelling(oldName, local) || hasOtherSpelling(name, before)) return false;
+  // A file is not moved into or out of a read-only folder.
+  const folders = [
+    before.get(posix.dirname(oldName)),
+    local.get(posix.dirname(oldName)),
+    local.get(posix.dirname(name)),
+  ];
+  if (folders.some((folder) => folder !== undefined && isReadOnly(folder))) return false;
   const isUnedited = before.get(oldName)?.text === entry.text;
   return isUnedited && !local.has(oldName) && !before.has(name) && isUnique(before) && isUnique(local);
 }
@@ -142,6 +151,24 @@ export function checkNothingHidden(job: SubmittedJob, after: Tree, summary: Summ
       if (entry === null) assert(now === undefined, `F4: the deletion of ${name} is neither done nor named`);
       else assert(hasContent(now, entry), `F4: the result ${name} is neither here nor named`);
     }
+}
+
+/** A file is called deleted only if it was gone before the delivery, or the user has `touched` it. */
+export function checkNoFalseDeletion({ remarks }: Summary, before: Tree, touched: readonly string[]): void {
+  for (const remark of remarks) {
+    const [, name] = /^(.+) was deleted or moved while/.exec(remark) ?? [];
+    if (name !== undefined && before.has(name))
+      assert(
+        touched.some((path) => isRelated(path, name)),
+        `F4: ${name} is called deleted, but is still there`,
+      );
+  }
+}
+
+/** Undo leaves a path for lack of permission only if a folder was read-only `before` the job. */
+export function checkNotLockedOut(before: Tree, outcome: ChangeOutcome | null): void {
+  if ([...before.values()].some((entry) => entry.type === 'folder' && isReadOnly(entry))) return;
+  for (const { name, reason } of outcome?.left ?? []) assert(reason !== 'unwritable', `F3: undo may not write ${name}`);
 }
 
 /** Lines that were appended may be among those of other tasks. */
@@ -165,7 +192,7 @@ export function checkRestored(
     (one?.type !== 'file' || Math.abs(one.modifiedMs - other!.modifiedMs) < 1);
   for (const name of differingNames(folded(before), folded(after), touched.length === 0 ? isSameFile : isSameEntry))
     assert(
-      [...touched, ...named].some((path) => isRelated(path, name) || isSavedBeside(name, after)),
+      [...touched, ...named].some((path) => isRelated(path, name) || isSavedBeside(name, folded(after))),
       `F3: ${name} is not as it was, and is not named: ${JSON.stringify([before.get(name), after.get(name)])}`,
     );
 }

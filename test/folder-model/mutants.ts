@@ -85,6 +85,11 @@ export const mutants: Readonly<Record<string, Mutant>> = {
     from: 'if (written < part.bytes) {',
     to: 'if (false) {',
   },
+  'cannot change a folder that its job has made read-only': {
+    file: 'writer/read-only-folders.ts',
+    from: 'await setModes(ownerWrite);',
+    to: '',
+  },
   'restores a file without its attributes': {
     file: 'writer/stage-files.ts',
     from: 'sourcePath === undefined ? [] : [sourcePath]',

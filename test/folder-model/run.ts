@@ -1,5 +1,5 @@
 /**
- * Runs the model of a user's folder: `node test/folder-model/run.ts [--from N] [--seeds N] [--mutant NAME]`. It prints the transcript
+ * Runs the model of a user's folder: `node test/folder-model/run.ts [--from N] [--seeds N] [--mutant NAME] [--unprivileged]`. It prints the transcript
  * of the first seed that breaks an invariant, and as its last line a report in JSON.
  */
 import { tmpdir } from 'node:os';
@@ -12,6 +12,7 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '200' },
     mutant: { type: 'string' },
+    unprivileged: { type: 'boolean', default: false },
   },
 });
 if (values.mutant !== undefined) installMutant(values.mutant);
@@ -20,6 +21,7 @@ process.umask(0o022);
 // These are imported only now, so that the mutant is in them.
 const { interceptDisk, realFs } = await import('./faulty-disk.ts');
 const { Scenario } = await import('./scenario.ts');
+const { readTree } = await import('./tree.ts');
 const { deletionRules, resultRules } = await import('../../src-main/core/delivery/file-fate.ts');
 
 const unreached = new Set([...resultRules, ...deletionRules]);
@@ -34,8 +36,15 @@ for (const rule of unreached) {
   Object.assign(rule, { holds: recordingHolds });
 }
 
-const base = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), 'skein-folder-model-')));
 await interceptDisk();
+// Root may write anywhere. It gives that up only now, since another user may be unable to read the sources.
+if (values.unprivileged && process.getuid?.() === 0) {
+  const nobody = 65_534;
+  process.setgroups?.([]);
+  process.setgid?.(nobody);
+  process.setuid?.(nobody);
+}
+const base = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), 'skein-folder-model-')));
 let broken: { seed: number; message: string } | null = null;
 for (let seed = Number(values.from); seed < Number(values.from) + Number(values.seeds) && broken === null; seed++) {
   const root = join(base, String(seed));
@@ -45,6 +54,7 @@ for (let seed = Number(values.from); seed < Number(values.from) + Number(values.
     console.log(`${scenario.transcript.join('\n')}\n${error.stack}`);
     broken = { seed, message: error.message.split('\n')[0] ?? '' };
   });
+  for (const [name, { type }] of readTree(root)) if (type === 'folder') realFs.chmodSync(join(root, name), 0o700);
   realFs.rmSync(root, { recursive: true, force: true });
 }
 realFs.rmSync(base, { recursive: true, force: true });

@@ -129,6 +129,7 @@ export class Scenario {
     });
     const summary = await this.#submitter.summaryOf(job);
     const after = this.#check(submission, before, started, !job.generated.apply && this.#hasLackedRoom, summary.text);
+    invariants.checkNoFalseDeletion(summary, before, invariants.touchedSince(this.#user, submitted));
     const isUndisturbed = this.#disturbances === disturbances;
     if (summary.isSuccess && job.generated.apply && isUndisturbed && !job.generated.isSentFromElsewhere)
       invariants.checkLocalResult(job, before, after, summary);
@@ -178,6 +179,7 @@ export class Scenario {
   async #undo(delivered: Delivered): Promise<boolean> {
     const outcome = await this.#change(delivered, 'undo');
     if (outcome === undefined) return false;
+    if (this.#disturbances === 0) invariants.checkNotLockedOut(delivered.before, outcome);
     const touched = invariants.touchedSince(this.#user, delivered.started);
     const isUnlogged = this.transcript.some((event) => event.startsWith('full home'));
     if (!isUnlogged)

@@ -50,6 +50,8 @@ export function writeEntry(root: string, name: string, { type, text, mode, modif
 
 export const isBelow = (name: string, folder: string): boolean => name.startsWith(`${folder}/`);
 
+export const isReadOnly = ({ mode }: TreeEntry): boolean => (mode & 0o200) === 0;
+
 export const filesIn = (tree: Tree): string[] => [...tree].flatMap(([name, { type }]) => (type === 'file' ? name : []));
 
 /** Each line that the user writes is unique, such as `user 17`. */

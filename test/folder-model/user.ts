@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { chance, pick } from '../simulator/random-streams.ts';
 import { realFs as fs, spelled, tick } from './faulty-disk.ts';
-import { filesIn, readTree, textsIn, userLinesIn, writeEntry } from './tree.ts';
+import { filesIn, isReadOnly, readTree, textsIn, userLinesIn, writeEntry } from './tree.ts';
 
 export const longAgo = 1_600_000_000_000;
 
@@ -38,6 +38,10 @@ export class User {
     if (chance(this.#random, 0.5)) add('docs/empty.txt', 'file', '', fileModes);
     if (chance(this.#random, 0.2)) add('data.db', 'file', `SQLite format 3\0${this.#newLine()}`, fileModes);
     if (fs.existsSync(`${this.#folder}/data.db`)) add('data.db-wal', 'file', this.#newLine(), fileModes);
+    if (!chance(this.#random, 0.2)) return;
+    add('archive', 'folder', '', [0o755]);
+    add('archive/g.txt', 'file', this.#newLine(), fileModes);
+    fs.chmodSync(`${this.#folder}/archive`, 0o555);
   }
 
   /**
@@ -52,7 +56,8 @@ export class User {
       ({ length }) => length,
     );
     const name = pick(this.#random, candidates[chance(this.#random, 0.85) ? 0 : 1] ?? candidates[0]!);
-    if (before.get(posix.dirname(name))?.type !== 'folder' && name.includes('/')) return;
+    const parent = before.get(posix.dirname(name));
+    if (name.includes('/') && (parent?.type !== 'folder' || isReadOnly(parent))) return;
     if (name.includes('/') && mayKeepTime && chance(this.#random, 0.1)) return this.#renameFolder(posix.dirname(name));
     const ways = ['save', 'save', 'write in place', 'delete', 'rename', ...(mayKeepTime ? ['keep the time'] : [])];
     const way = before.get(name)?.type === 'file' ? pick(this.#random, ways) : 'save';
@@ -69,6 +74,8 @@ export class User {
   #renameFolder(name: string): void {
     // Skein's temporary files would move along, out of its sight.
     if ([...readTree(this.#folder, name).keys()].some((entry) => entry.includes('.skein-'))) return;
+    const parent = readTree(this.#folder).get(posix.dirname(name));
+    if (parent !== undefined && isReadOnly(parent)) return;
     const newName = `moved-${++this.actions}`;
     for (const entry of [name, newName]) this.touched.set(entry, this.actions);
     this.#record(`user: rename the folder ${name}`);

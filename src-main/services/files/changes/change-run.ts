@@ -13,10 +13,11 @@ import type { KeyedMutex } from '../../common/concurrency.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
 import { type PathState, hasVersion, likelyHash, readPaths, unreadable } from '../history/read-paths.ts';
+import { foldName } from '../manifests/portable-paths.ts';
 import { readdir } from '../paths/read-only-fs.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
 import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
-import type { Outcome, RenameStep, Step } from '../writer/steps.ts';
+import type { Outcome, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
 import { ChangeReport } from './change-report.ts';
 
 /** If a path still changes between being read and being written after this many passes, it is reported as changed. */
@@ -49,6 +50,8 @@ export class ChangeRun {
   readonly #assumed = new Set<string>();
   /** The versions that the simulated steps of a preview have given their paths. */
   readonly #previewed = new Map<string, Version | null>();
+  /** The steps with which a preview has replaced files, by their folded names. */
+  readonly #previewedReplacements = new Map<string, ReplaceStep>();
   /** Whether a step of the current pass found its path changed since it was read. */
   #needsAnotherPass = false;
 
@@ -57,7 +60,7 @@ export class ChangeRun {
     this.history = history;
     this.store = store;
     this.isPreview = isPreview;
-    this.writer = new FolderWriter(log, store);
+    this.writer = new FolderWriter(log, store, (name) => this.history.paths.get(name)?.results.at(-1));
     this.#mutex = mutex;
   }
 
@@ -102,7 +105,12 @@ export class ChangeRun {
   /** What the latest `read` found at a path. A path that has not been read, or lies behind a link, counts as unreadable. */
   found(name: string): PathState {
     const previewed = this.#previewed.get(name);
-    return previewed === undefined ? (this.#found.get(name) ?? unreadable) : { stat: null, version: previewed };
+    if (previewed !== undefined) return { stat: null, version: previewed };
+    const found = this.#found.get(name) ?? unreadable;
+    // On a disk that ignores letter case, the file may have been replaced under another spelling.
+    const replacement = this.isPreview && found.stat ? this.#previewedReplacements.get(foldName(name)) : undefined;
+    const isReplaced = replacement !== undefined && replacement.expected.stat?.inode === found.stat?.inode;
+    return isReplaced ? { stat: null, version: replacement.to } : found;
   }
 
   /** Whether the latest `read` found this version at a path. Null asks whether the path is free. */
@@ -198,6 +206,7 @@ export class ChangeRun {
     for (const line of step.lines) this.history.add(line);
     if (!this.isPreview || step.type === 'respell') return;
     this.#previewed.set(step.name, 'to' in step ? step.to : null);
+    if (step.type === 'replace') this.#previewedReplacements.set(foldName(step.name), step);
   }
 
   #recordArrival(step: RenameStep, lines: readonly ChangeLine[]): void {

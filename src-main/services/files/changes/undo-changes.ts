@@ -7,6 +7,7 @@ import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts
 import { succeeds } from '../../common/succeeds.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import { describeText, hasSameMetadata, isSameVersion } from '../history/versions.ts';
+import { isLeftUnlocked } from '../writer/read-only-folders.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 import { byDepth, finishFolders, stepTo, undoLine } from './change-steps.ts';
@@ -187,7 +188,10 @@ function metadataToRestore(run: ChangeRun, newName: string, { original }: PathHi
 
 /** Whether the job changed only a path's permissions or time, and the path still has the values that the job set. */
 function hasJobsMetadata(current: Version | null, { original, results }: PathHistory): boolean {
-  const matchesResult = results.some((result) => isSameVersion(result, original) && hasSameMetadata(current, result));
+  const matchesResult = results.some(
+    (result) =>
+      isSameVersion(result, original) && (hasSameMetadata(current, result) || isLeftUnlocked(current, result)),
+  );
   return matchesResult && !hasSameMetadata(current, original);
 }
 

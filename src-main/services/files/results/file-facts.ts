@@ -176,6 +176,7 @@ async function findingsOf(
     isRecent,
     isFromHere:
       policy.wereInputsInFolder === true &&
+      !result.isDiverted &&
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),

@@ -40,7 +40,7 @@ export class JobChangeLog {
 
   private constructor(log: ChangeLog, store: ContentStore) {
     this.log = log;
-    this.writer = new FolderWriter(log, store);
+    this.writer = new FolderWriter(log, store, (name) => this.writtenAt(name)?.lastVersion);
   }
 
   /** A log that cannot be read counts as empty. `workdir` is the subfolder in which the job's command runs. */

@@ -48,6 +48,8 @@ export interface LocatedResult {
   /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
   readonly isNameTaken: boolean;
   readonly isHomeSetting: boolean;
+  /** Whether one of its folders could not be used, so that `path` is in a folder beside that one. */
+  readonly isDiverted: boolean;
   /** The permission bits that the default ACL of the result's folder allows; undefined if it has none. */
   readonly defaultAclBits: number | undefined;
 }
@@ -102,7 +104,16 @@ export class ResultPaths {
     const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
     const isNameTaken = !this.#claimName(localName, entry.path);
     const defaultAclBits = await this.defaultAclBitsFor(path);
-    return { entry, localName, path, isNameTaken, isHomeSetting: this.#isHomeSetting(path), defaultAclBits };
+    const isDiverted = path !== join(this.#root, localName);
+    return {
+      entry,
+      localName,
+      path,
+      isNameTaken,
+      isDiverted,
+      isHomeSetting: this.#isHomeSetting(path),
+      defaultAclBits,
+    };
   }
 
   /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
@@ -176,7 +187,7 @@ export class ResultPaths {
 
   /**
    * Creates the folder if it is missing. Returns false if the path is a file, a symlink that was not an input, or a
-   * read-only folder, as an earlier result may be.
+   * folder that was read-only before this job.
    */
   async #tryUseFolder(path: string, name: string): Promise<boolean> {
     const target = this.#rules.linkedInputs?.get(path);
@@ -184,7 +195,8 @@ export class ResultPaths {
     const found = await lstat(toFsPath(isLinked ? target : path)).catch(() => this.#makeFolder(path, name));
     if (!found.isDirectory()) return false;
     const isOwnWritableFolder = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
-    return isOwnWritableFolder || succeeds(access(toFsPath(path), constants.W_OK | constants.X_OK));
+    if (isOwnWritableFolder || this.#rules.changes.hasMadeReadOnly(path, found.mode)) return true;
+    return succeeds(access(toFsPath(path), constants.W_OK | constants.X_OK));
   }
 
   async #makeFolder(path: string, name: string): Promise<Stats> {

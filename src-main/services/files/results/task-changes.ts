@@ -8,6 +8,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import type { PathState } from '../history/read-paths.ts';
 import { entryVersion, isSameVersion } from '../history/versions.ts';
 import type { Outcomes } from '../writer/folder-writer.ts';
+import { isReadOnlyByJob } from '../writer/read-only-folders.ts';
 import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 
@@ -63,6 +64,11 @@ export class TaskChanges {
 
   isWrittenByThisTask(path: string): boolean {
     return this.#options.job.writtenAt(this.nameOf(path))?.task === this.#options.task;
+  }
+
+  /** Whether the job itself has made the folder with this mode read-only, so that the writer may still change it. */
+  hasMadeReadOnly(path: string, mode: number): boolean {
+    return isReadOnlyByJob(mode, this.#options.job.writtenAt(this.nameOf(path))?.lastVersion);
   }
 
   isAsJobLeftIt(path: string, found: PathState): boolean {

@@ -31,6 +31,7 @@ import { Copies } from './copies.ts';
 import { finalOperation } from './final-operation.ts';
 import { findSources, type WantedFile } from './find-sources.ts';
 import { putBackParkedFiles, rotateFiles } from './parked-files.ts';
+import { type JobsVersion, unlockFolders } from './read-only-folders.ts';
 import { stageFiles } from './stage-files.ts';
 import type { Outcome, RenameStep, Step } from './steps.ts';
 import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
@@ -46,8 +47,10 @@ export class FolderWriter {
   readonly copies: Copies;
   readonly #log: ChangeLog;
   readonly #store: ContentStore;
+  readonly #jobsVersion: JobsVersion;
 
-  constructor(log: ChangeLog, store: ContentStore) {
+  constructor(log: ChangeLog, store: ContentStore, jobsVersion: JobsVersion = () => undefined) {
+    this.#jobsVersion = jobsVersion;
     this.#log = log;
     this.#store = store;
     this.copies = new Copies(log, store);
@@ -55,6 +58,11 @@ export class FolderWriter {
 
   /** Takes the steps in order. See `PlacingOptions` for `retainedBlobs`. Throws a FailureError if a changed folder cannot be synced. */
   async run(steps: readonly Step[], retainedBlobs?: PlacingOptions['retainedBlobs']): Promise<Outcomes> {
+    await using _ = await unlockFolders(steps, {
+      log: this.#log,
+      files: this.#store.userFiles,
+      jobsVersion: this.#jobsVersion,
+    });
     const outcomes = new Map<Step, Outcome>();
     const pendingSteps = steps.map((step) => pendingStep(this.#log, step));
     for (const batch of inBatches(pendingSteps, batchBytes, weightOf)) {

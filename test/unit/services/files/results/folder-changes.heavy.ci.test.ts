@@ -245,6 +245,18 @@ describe('after the clock was set back', () => {
   });
 });
 
+describe.skipIf(process.platform === 'win32')('a folder that is not usable here', () => {
+  it('does not make its files count as deleted', async () => {
+    await save({ 'etc/a': 'old' });
+    const job = await submit([[write('etc/a', 'new')]], { form: 'project' });
+    await fs.rename(join(folder, 'etc'), join(root, 'etc'));
+    await fs.symlink(join(root, 'etc'), join(folder, 'etc'));
+    await finish(job);
+    expect(files()).toEqual({ 'etc (from job 1)/a': 'new' });
+    expect(await summaryOf(job)).not.toContain('deleted');
+  });
+});
+
 describe('a file that a task has deleted', () => {
   it('stays if another task has edited it', async () => {
     await save({ a: 'old' });

@@ -393,7 +393,10 @@ export default {
       severity: 'error',
       comment: 'its phases are safe only in the order in which FolderWriter runs them',
       from: { path: '^src-main/', pathNot: '^src-main/services/files/writer/' },
-      to: { path: '^src-main/services/files/writer/', pathNot: '/(folder-writer|steps|create-folder)\\.ts$' },
+      to: {
+        path: '^src-main/services/files/writer/',
+        pathNot: '/(folder-writer|steps|create-folder|interrupted-append)\\.ts$',
+      },
     },
     {
       name: 'frozen-rules-only-in-core',

@@ -62,7 +62,7 @@ export function parseYaml(
   assert(document !== undefined, 'the composer is told to make a document');
   if (second !== undefined)
     document.errors.push(
-      new YAMLParseError([second.range[0], second.range[1]], 'MULTIPLE_DOCS', 'Source contains multiple documents'),
+      new YAMLParseError([second.range[0], second.range[1]], 'MULTIPLE_DOCS', english(msg('yaml.severalDocuments'))),
     );
   const expansion = new Expansion(allowsRepeatedKeys === true ? [] : document.errors);
   expansion.expand(document.contents);
@@ -173,7 +173,9 @@ class Expansion {
     for (const key of keys.filter(isScalar)) {
       const [start = 0, end = 0] = key.range ?? [];
       if (seen.has(key.value))
-        return void this.#errors.push(new YAMLParseError([start, end], 'DUPLICATE_KEY', 'Map keys must be unique'));
+        return void this.#errors.push(
+          new YAMLParseError([start, end], 'DUPLICATE_KEY', english(msg('yaml.repeatedKey'))),
+        );
       seen.add(key.value);
     }
   }

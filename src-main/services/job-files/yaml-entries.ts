@@ -11,7 +11,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
-import { english, isSameText, phrase, type Text } from '../../../shared/language/message.ts';
+import { english, isSameText, phrase, storedText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseYaml, YamlLimitError } from '../common/yaml-document.ts';
 
@@ -51,7 +51,10 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
   const [error] = document.errors;
   if (error !== undefined) {
     const line = lineAt(errorOffset(error, document, text));
-    throw usageError(phrase`${locate(line)}: ${sentence(error.message)}`, hintFor(text.split('\n')[line - 1] ?? ''));
+    throw usageError(
+      phrase`${locate(line)}: ${sentence(storedText(error.message))}`,
+      hintFor(text.split('\n')[line - 1] ?? ''),
+    );
   }
   if (!isMap<Node, Node | null>(document.contents))
     throw usageError(

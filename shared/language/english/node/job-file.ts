@@ -15,6 +15,8 @@ export const jobFile = {
   'jobFile.tooManySteps': '{place}: there are more than {max} steps.',
   'jobFile.fieldsTooLarge': 'the job becomes too large when its fields are filled in',
   'yaml.tooLong': 'the text has more than about {max} values, lines or brackets',
+  'yaml.severalDocuments': 'a second document begins here, but only one is allowed',
+  'yaml.repeatedKey': 'this key is given twice',
   'yaml.tooDeep': 'values are nested more than {max} levels deep',
   'yaml.tooManyCopies': 'aliases (*name) repeat too much of the text',
   'jobFile.keepListsInFiles': 'Keep long lists in files.',

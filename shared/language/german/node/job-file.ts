@@ -18,6 +18,8 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.tooManySteps': '<t>{place}</t>: Es gibt mehr als {max} Schritte.',
   'jobFile.fieldsTooLarge': 'der Auftrag wird zu groß, wenn seine Felder ausgefüllt werden',
   'yaml.tooLong': 'der Text hat mehr als etwa {max} Werte, Zeilen oder Klammern',
+  'yaml.severalDocuments': 'hier beginnt ein zweites Dokument, aber nur eines ist erlaubt',
+  'yaml.repeatedKey': 'dieser Schlüssel ist doppelt angegeben',
   'yaml.tooDeep': 'Werte sind mehr als {max} Ebenen tief verschachtelt',
   'yaml.tooManyCopies': 'Aliase (*name) wiederholen zu viel vom Text',
   'jobFile.keepListsInFiles': 'Schreib lange Listen in Dateien.',

@@ -69,3 +69,17 @@ export function hasSameMetadata(one: Version | null, other: Version | null): boo
   const isTimeUnknown = one.modifiedMs === null || other.modifiedMs === null;
   return one.mode === other.mode && (isTimeUnknown || Math.abs((one.modifiedMs ?? 0) - (other.modifiedMs ?? 0)) < 1);
 }
+
+export const ownerWrite = 0o200;
+
+export const isReadOnlyFolder = (
+  version: Version | null | undefined,
+): version is Extract<Version, { type: 'folder' }> => version?.type === 'folder' && (version.mode & ownerWrite) === 0;
+
+/** Whether the folder with this `mode` is read-only because the job has given it that `version`. */
+export const isReadOnlyByJob = (mode: number, version: Version | null | undefined): boolean =>
+  isReadOnlyFolder(version) && version.mode === (mode & 0o777);
+
+/** Whether a folder is the job's read-only `version`, as a crash leaves it while the writer has made it writable. */
+export const isLeftUnlocked = (current: Version | null, version: Version | null): boolean =>
+  current?.type === 'folder' && isReadOnlyFolder(version) && current.mode === (version.mode | ownerWrite);

@@ -6,9 +6,8 @@ import type { AddedText, ChangeLine, LineOf, Version } from '../../../formats/ch
 import type { PlacingOptions } from '../../../ports/content-store.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { PathState } from '../history/read-paths.ts';
-import { entryVersion, isSameVersion } from '../history/versions.ts';
+import { entryVersion, isReadOnlyByJob, isSameVersion } from '../history/versions.ts';
 import type { Outcomes } from '../writer/folder-writer.ts';
-import { isReadOnlyByJob } from '../writer/read-only-folders.ts';
 import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 

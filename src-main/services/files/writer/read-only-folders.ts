@@ -6,23 +6,11 @@ import { posix } from 'node:path';
 import type { Version } from '../../../formats/change-log.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
 import type { ChangeLog } from '../history/change-log.ts';
+import { isReadOnlyByJob, isReadOnlyFolder, ownerWrite } from '../history/versions.ts';
 import type { Step } from './steps.ts';
 
 /** The version that the job has last given a path; undefined if it has not written it. */
 export type JobsVersion = (name: string) => Version | null | undefined;
-
-const ownerWrite = 0o200;
-
-const isReadOnlyFolder = (version: ReturnType<JobsVersion>): version is Extract<Version, { type: 'folder' }> =>
-  version?.type === 'folder' && (version.mode & ownerWrite) === 0;
-
-/** Whether the folder with this `mode` is read-only because the job has given it that `version`. */
-export const isReadOnlyByJob = (mode: number, version: ReturnType<JobsVersion>): boolean =>
-  isReadOnlyFolder(version) && version.mode === (mode & 0o777);
-
-/** Whether a folder is the job's read-only `version` as a crash in `unlockFolders` leaves it. */
-export const isLeftUnlocked = (current: Version | null, version: Version | null): boolean =>
-  current?.type === 'folder' && isReadOnlyFolder(version) && current.mode === (version.mode | ownerWrite);
 
 /** Makes the folders of these steps writable until the result is disposed. */
 export async function unlockFolders(

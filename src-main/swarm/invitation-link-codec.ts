@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { base32 } from 'multiformats/bases/base32';
 import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
-import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import type { NodeId, WallTime } from '../../shared/domain/ids.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -17,18 +17,13 @@ export interface InvitationLink {
   readonly secret: string;
   /** Encoded in the link in whole seconds. */
   readonly expiresAt: WallTime;
-  /** Present only in older links. */
-  readonly swarm?: SwarmId;
 }
 
 const prefix = 'skein://join/';
 const linkCharsMax = 4_096;
 const checksumBytes = 4;
 
-/**
- * All bytes that may appear inside a JSON string. The payload is wrapped as `["…"]`, so that versions that know only
- * the older JSON links report a newer version instead of a damaged link.
- */
+/** All bytes that may appear inside a JSON string. They are the digits of the payload, which is wrapped as `["…"]`. */
 const quotable = Uint8Array.from({ length: 256 }, (_, byte) => byte).filter(
   (byte) => byte >= 0x20 && byte !== 0x22 && byte !== 0x5c,
 );
@@ -61,10 +56,7 @@ export function decodeLinkPayload(link: string): Result<Buffer> {
   return isIntact ? ok(content) : malformedInvitation(msg('join.badLinkChecksum'));
 }
 
-/**
- * Returns the bytes that were passed to `encodeInvitationLink`; null for the payload of an older link, or an invalid
- * one.
- */
+/** Returns the bytes that were passed to `encodeInvitationLink`; null if the payload has another form. */
 export function unquoteLinkPayload(content: Buffer): Buffer | null {
   const digits = Array.from(content.subarray(2, -2), (byte) => quotable.indexOf(byte));
   if (content.toString('latin1', 0, 2) !== '["' || digits.includes(-1)) return null;
@@ -74,12 +66,6 @@ export function unquoteLinkPayload(content: Buffer): Buffer | null {
 
 const checksumOf = (content: Uint8Array): Buffer =>
   createHash('sha256').update('skein-invitation-1').update(content).digest().subarray(0, checksumBytes);
-
-export const newerInvitationFailure: { ok: false; failure: Failure } = fail(
-  'unsupported-version',
-  msg('join.invitationTooNew'),
-  msg('join.updateAndReuseLink'),
-);
 
 export const malformedInvitation = (why: Text): { ok: false; failure: Failure } =>
   fail('invitation-malformed', msg('join.invalidInvitation', { why }), msg('join.copyLinkAgain'));

@@ -1,5 +1,5 @@
 import { assert } from '../../shared/assert.ts';
-import { ok, type Result } from '../../shared/domain/failure.ts';
+import { fail, ok, type Result } from '../../shared/domain/failure.ts';
 import { wallTime, type SwarmId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { msg } from '../../shared/language/msg.ts';
@@ -8,11 +8,9 @@ import {
   decodeLinkPayload,
   malformedInvitation,
   encodeInvitationLink,
-  newerInvitationFailure,
   unquoteLinkPayload,
   type InvitationLink,
 } from './invitation-link-codec.ts';
-import { parseLegacyInvitation } from './legacy-invitation.ts';
 import { nodeIdOf, publicKeyOf } from './signature.ts';
 
 /** The inviter's full record of an invitation. */
@@ -35,15 +33,17 @@ export function formatInvitation({ inviter, addresses, secret, expiresAt }: Invi
 }
 
 /**
- * Parses a link. Fails with `invitation-malformed`, or `unsupported-version` for a link from a newer version. Never
- * throws.
+ * Parses a link. Fails with `invitation-malformed`, or `unsupported-version` for a link in another format. Never throws.
  */
 export function parseInvitation(link: string): Result<InvitationLink> {
   const content = decodeLinkPayload(link);
   if (!content.ok) return content;
   const bytes = unquoteLinkPayload(content.value);
-  if (bytes === null) return parseLegacyInvitation(content.value);
-  if (bytes[0] !== version) return newerInvitationFailure;
+  // The checksum is right, so Skein wrote this link, and only the first format had no wrapper.
+  if (bytes === null)
+    return fail('unsupported-version', msg('join.invitationTooOld'), msg('join.updateAndInviteAgain'));
+  if (bytes[0] !== version)
+    return fail('unsupported-version', msg('join.invitationTooNew'), msg('join.updateAndReuseLink'));
   const addresses = unpackAddresses(bytes.subarray(53));
   if (addresses === null) return malformedInvitation(msg('join.badLinkContents'));
   return ok({

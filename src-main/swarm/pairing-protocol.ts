@@ -3,15 +3,13 @@ import { failureCodes, type Failure } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
-import { storedText, type Text } from '../../shared/language/message.ts';
-import { msg } from '../../shared/language/msg.ts';
+import { storedText } from '../../shared/language/message.ts';
 import { isDisplayName, isRole } from './signed-records.ts';
 import { bytesToVerificationWords } from './verification-words.ts';
 
 /**
  * The messages of the pairing protocol, over a channel that has already authenticated both ids: joiner `hello` →
- * inviter `commitment` → joiner `proof` with its nonce → inviter `reveal`, then `admitted` or `refused`. Older versions
- * send the joiner's nonce in `hello`, and `challenge` with the inviter's nonce instead of `commitment` and `reveal`.
+ * inviter `commitment` → joiner `proof` with its nonce → inviter `reveal`, then `admitted` or `refused`.
  */
 export type PairingMessage =
   /** When pairing without a link: describes the swarm that the joiner would enter. */
@@ -27,13 +25,11 @@ export type PairingMessage =
       readonly type: 'hello';
       /** Absent if the joiner learns the swarm id only from the inviter. */
       readonly swarm?: string | undefined;
-      readonly nonce?: string;
       readonly name: string;
       readonly os: string;
     }
   | { readonly type: 'commitment'; readonly commitment: string; readonly swarm?: string }
-  | { readonly type: 'challenge'; readonly nonce: string }
-  | { readonly type: 'proof'; readonly proof: string; readonly nonce?: string }
+  | { readonly type: 'proof'; readonly proof: string; readonly nonce: string }
   | { readonly type: 'reveal'; readonly nonce: string }
   /** When pairing without a link: the joiner's user has also confirmed that the words match. */
   | { readonly type: 'agreed' }
@@ -50,10 +46,7 @@ export interface Transcript {
   readonly swarm: SwarmId;
   readonly inviter: NodeId;
   readonly joiner: NodeId;
-  /**
-   * In proofs, this is what the inviter has disclosed so far: the commitment to its nonce or, with older versions, the
-   * nonce itself.
-   */
+  /** In proofs, this is the commitment to the nonce, which the inviter has not revealed yet. */
   readonly inviterNonce: string;
   readonly joinerNonce: string;
 }
@@ -96,12 +89,7 @@ export function proofsMatch(left: string, right: string): boolean {
 /** The verification words that users compare on the two screens. */
 export interface WordComparison {
   readonly words: readonly string[];
-  /** Why matching words prove less than usual. */
-  readonly caution?: Text;
 }
-
-/** Shown if the other side does not support commitments, which could also be a downgrade by a man in the middle. */
-export const legacyPeerCaution = msg('join.legacyPairingWarning');
 
 /** Derives the four verification words that both screens show. They match only if there is no man in the middle. */
 export const comparisonWords = (secret: string, transcript: Transcript): readonly string[] =>
@@ -123,11 +111,10 @@ export function decodePairing(bytes: Uint8Array): PairingMessage | null {
   const fields = bytes.length <= pairingMessageBytesMax ? parseJson(Buffer.from(bytes).toString('utf8')) : null;
   if (!isObject(fields)) return null;
   const { type, swarm, swarmName, role, nonce, name, os, commitment, proof, membership, addresses, failure } = fields;
-  const own = isHex(nonce, 32) ? { nonce } : {};
   const named = isHex(swarm, 64) ? { swarm } : {};
   switch (type) {
     case 'hello':
-      return isDisplayName(name) && isOs(os) ? { type, ...named, name, os, ...own } : null;
+      return isDisplayName(name) && isOs(os) ? { type, ...named, name, os } : null;
     case 'offer':
       return isHex(swarm, 64) && isDisplayName(swarmName) && isRole(role) && isDisplayName(name) && isOs(os)
         ? { type, swarm, swarmName, role, name, os }
@@ -136,11 +123,10 @@ export function decodePairing(bytes: Uint8Array): PairingMessage | null {
       return { type };
     case 'commitment':
       return isHex(commitment, 64) ? { type, commitment, ...named } : null;
-    case 'challenge':
     case 'reveal':
       return isHex(nonce, 32) ? { type, nonce } : null;
     case 'proof':
-      return isHex(proof, 64) ? { type, proof, ...own } : null;
+      return isHex(proof, 64) && isHex(nonce, 32) ? { type, proof, nonce } : null;
     case 'admitted':
       return isHex(proof, 64) && typeof membership === 'string' && isAddresses(addresses)
         ? { type, proof, membership, addresses }

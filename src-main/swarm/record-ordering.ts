@@ -34,8 +34,8 @@ export interface RecordCausality {
 }
 
 /**
- * Derives causality from each record's `knows` list. Records from older versions have none, so their dates and serials
- * are used instead.
+ * Derives causality from each record's `knows` list. For stored records that have none, dates and serials are
+ * used instead.
  */
 export function buildRecordCausality(records: readonly MembershipRecord[]): RecordCausality {
   const lists = new Map<string, Set<string>>();

@@ -22,7 +22,7 @@ interface Countersignature {
   readonly signature: string;
 }
 
-/** An order as it is sent and stored. Older versions read only `text` and `signature`, and ignore the other fields. */
+/** An order as it is sent and stored. `signature` covers only `text`. */
 export interface RecoveryRecord extends SignedRecord {
   readonly confirmations: readonly Countersignature[];
   readonly objections: readonly Countersignature[];

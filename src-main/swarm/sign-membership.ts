@@ -22,8 +22,8 @@ export interface SignerKnowledge extends Pick<ResolvedMembership, 'valid'> {
 }
 
 /**
- * How far a revocation advances the serial. Older versions supersede a revocation by a higher serial alone, and must
- * not do so by accident.
+ * How far a revocation advances the serial. A stored grant without `knows` supersedes a revocation by a higher serial
+ * alone, and must not do so by accident.
  */
 const serialsAhead = 8;
 /** The maximum jump of a record's date. A century lets even a swarm founded with a clock at 1970 reach the present. */
@@ -85,7 +85,7 @@ const highestSerial = (member: NodeId, { records }: SignerKnowledge): number =>
   );
 
 /**
- * Returns a date after all valid records, because older versions order records by date. The jump is capped, so that a
+ * Returns a date after all valid records, because stored records without `knows` are ordered by date. The jump is capped, so that a
  * wrong clock cannot exhaust the date range. Leave records and void records do not advance the date.
  */
 function nextIssueTime({ genesis, valid }: SignerKnowledge, now: WallTime): WallTime {

@@ -58,6 +58,6 @@ export function validRecords(
   }
 }
 
-/** Older versions also demote an admin by granting a lesser role. */
+/** A stored grant without `knows` also demotes an admin, if it has a lesser role. */
 const endsAdminRole = (record: MembershipRecord): boolean =>
   isRemoval(record) || (record.kind === 'grant' && record.body.knows === undefined && record.body.role !== 'admin');

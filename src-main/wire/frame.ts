@@ -120,8 +120,7 @@ export function decodeFrame(bytes: Uint8Array): Result<Frame> {
       if (count === messagesPerFrameMax) throw new Malformed('limit-reached', 'a frame has too many messages');
       const message = readMessage(reader);
       if (message === null) passedOver += 1;
-      else if (message.type !== 'pass-on' && message.type !== 'passed-on' && message.type !== 'tally')
-        messages.push(message);
+      else messages.push(message);
     }
     return { messages, passedOver };
   });

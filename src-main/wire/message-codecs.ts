@@ -230,11 +230,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
       renewals: list(3, uint53(), membersMax),
     }),
   ],
-  // Older versions relay heartbeats through voters in these messages, which `decodeFrame` drops. Their coordinator sends the
-  // heartbeat directly to every machine that has not answered after 400 ms.
-  'pass-on': [60, extensibleMessage('PassOn', {})],
-  'passed-on': [61, extensibleMessage('PassedOn', {})],
-  tally: [62, extensibleMessage('Tally', {})],
+  // Reserved: 60 to 62.
 });
 
-true satisfies SameType<Exclude<Infer<typeof nodeMessage>, { type: 'pass-on' | 'passed-on' | 'tally' }>, NodeMessage>;
+true satisfies SameType<Infer<typeof nodeMessage>, NodeMessage>;

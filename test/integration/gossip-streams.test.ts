@@ -6,7 +6,7 @@ import { gossipBytesMax } from '../../src-main/adapters/libp2p/limits.ts';
 import { checkBodySize } from '../../src-main/services/topics/post-codec.ts';
 import { connectedPair, TestSwarm, until, type TestMember } from './libp2p-swarm.ts';
 
-const releasedFrameBytesMax = 64 * 1_024;
+const frameBytesMax = 64 * 1_024;
 let swarm: TestSwarm;
 let sender: TestMember;
 let receiver: TestMember;
@@ -41,14 +41,14 @@ function gossipStream(direction: Stream['direction']): Stream {
   return found;
 }
 
-test('no frame exceeds what released versions accept, and an oversized message is refused', async () => {
+test('no frame exceeds 64 KiB, and an oversized message is refused', async () => {
   const send = vi.spyOn(gossipStream('outbound'), 'send');
-  for (const bytes of [gossipBytesMax + 1, releasedFrameBytesMax])
+  for (const bytes of [gossipBytesMax + 1, frameBytesMax])
     sender?.network.broadcast.publish('news', new Uint8Array(bytes));
   await gossipFlows(gossipBytesMax);
   const largest = Math.max(...send.mock.calls.map(([frame]) => frame.byteLength));
   expect(largest).toBeGreaterThan(gossipBytesMax);
-  expect(largest).toBeLessThan(releasedFrameBytesMax - 512);
+  expect(largest).toBeLessThan(frameBytesMax - 512);
   expect(() => checkBodySize('\u0001'.repeat(10_850))).toThrow('65102 bytes');
   expect(() => checkBodySize('語'.repeat(12_000))).not.toThrow();
 });

@@ -12,11 +12,7 @@ import type { Inviter } from '../../src-main/adapters/libp2p/inviter.ts';
 import { joinWithLink } from '../../src-main/adapters/libp2p/join.ts';
 import type { JoinRequest } from '../../src-main/adapters/libp2p/pairing-admission.ts';
 import { PairingChannel } from '../../src-main/adapters/libp2p/pairing-channel.ts';
-import {
-  createPairingNode,
-  olderPairingProtocol,
-  pairingProtocol,
-} from '../../src-main/adapters/libp2p/pairing-node.ts';
+import { createPairingNode, pairingProtocol } from '../../src-main/adapters/libp2p/pairing-node.ts';
 import { formatInvitation } from '../../src-main/swarm/invitation.ts';
 import type { Invitation } from '../../src-main/swarm/invitation.ts';
 import type { MembershipSet } from '../../src-main/swarm/membership-set.ts';
@@ -24,12 +20,10 @@ import {
   commitmentTo,
   comparisonWords,
   freshNonce,
-  legacyPeerCaution,
   computePairingProof,
 } from '../../src-main/swarm/pairing-protocol.ts';
 import type { WordComparison, PairingMessage, Transcript } from '../../src-main/swarm/pairing-protocol.ts';
 import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
-import { formatReleasedInvitation } from '../fixtures/released-invitation.ts';
 import { must, quiet } from './libp2p-swarm.ts';
 
 let founder: Identity;
@@ -87,7 +81,6 @@ test('a confirmed joiner becomes a member, and both screens show the same words'
   expect(membership.member(identity.id)).toMatchObject({ name: 'laptop', role: 'worker' });
   expect(joined).toMatchObject({ role: 'worker', addresses: [`/ip4/127.0.0.1/tcp/4100/p2p/${founder.id}`] });
   expect(shown).toEqual([{ words: requests[0]?.words }]);
-  expect(requests[0]?.caution).toBeUndefined();
   expect(english(requests)).toMatchObject([{ member: identity.id, name: 'laptop', os: 'linux x64', role: 'worker' }]);
 });
 
@@ -166,13 +159,6 @@ test('a withdrawn invitation admits nobody, including a joiner that is waiting f
   expect(membership.members()).toHaveLength(1);
 });
 
-const olderLink = (invitation: Invitation): string => formatReleasedInvitation({ ...invitation, swarmName: 'home' });
-
-test('a link in the format of an older version is accepted', async () => {
-  const { invitation } = await open();
-  expect(codeOf(await join(olderLink(invitation)))).toBe('joined');
-});
-
 test('an expired invitation is refused by the inviter', async () => {
   const { link } = await open();
   now = wallTime(now + 60_000);
@@ -193,16 +179,11 @@ test('a wrong secret is refused, and three wrong secrets invalidate the invitati
   expect(membership.members()).toHaveLength(1);
 });
 
-test('an invitation for another swarm or from another machine is rejected as foreign', async () => {
+test('an invitation from another machine is rejected as foreign', async () => {
   const { invitation } = await open();
   const stranger = await createIdentity();
-  const { swarm } = must(foundSwarm(stranger, { name: 'x', founderName: 'y', now }));
-  const otherSwarm = olderLink({ ...invitation, swarm });
   const otherMachine = formatInvitation({ ...invitation, inviter: stranger.id });
-  expect([codeOf(await join(otherSwarm)), codeOf(await join(otherMachine))]).toEqual([
-    'invitation-foreign',
-    'invitation-foreign',
-  ]);
+  expect(codeOf(await join(otherMachine))).toBe('invitation-foreign');
 });
 
 test('a denied joiner is notified and not admitted', async () => {
@@ -258,12 +239,12 @@ test.for([
 const steps = { bytesMax: 1_000_000, timeoutMs: 10_000 };
 
 /** Dials the inviter and returns the raw pairing channel, so that a test can act as the joiner message by message. */
-async function dialInviter(invitation: Invitation, identity: Identity, protocol: string): Promise<PairingChannel> {
+async function dialInviter(invitation: Invitation, identity: Identity): Promise<PairingChannel> {
   const node = await createPairingNode(identity);
   await node.start();
   onTestFinished(() => node.stop());
   const targets = invitation.addresses.map((address) => multiaddr(`${address}/p2p/${invitation.inviter}`));
-  return new PairingChannel(invitation.inviter, await node.dialProtocol(targets, protocol));
+  return new PairingChannel(invitation.inviter, await node.dialProtocol(targets, pairingProtocol));
 }
 
 /** Starts a fake inviter that runs `speak` on each pairing stream, and returns an invitation that points to it. */
@@ -282,12 +263,19 @@ async function startScriptedInviter(
   return { ...invitation, addresses };
 }
 
+test('the inviter refuses a joiner that asks for another swarm', async () => {
+  const { invitation } = await open();
+  const channel = await dialInviter(invitation, await createIdentity());
+  await channel.send({ type: 'hello', swarm: 'a'.repeat(64), name: 'laptop', os: 'linux x64' });
+  expect(await channel.receive(steps)).toMatchObject({ type: 'refused', failure: { code: 'invitation-foreign' } });
+});
+
 test('the inviter reveals its nonce only after the joiner has sent its own and proved the secret', async () => {
   const { invitation } = await open();
   const { swarm, inviter: id, secret } = invitation;
   const identity = await createIdentity();
   const ask = async (known: string): Promise<{ answer: PairingMessage; transcript: Transcript }> => {
-    const channel = await dialInviter(invitation, identity, pairingProtocol);
+    const channel = await dialInviter(invitation, identity);
     await channel.send({ type: 'hello', swarm, name: 'laptop', os: 'linux x64' });
     const first = await channel.receive(steps);
     if (first.type !== 'commitment') throw new Error(`it began with ${first.type}`);
@@ -326,31 +314,8 @@ test('a joiner rejects an inviter whose nonce does not match its commitment, and
   expect([codeOf(joined), shown]).toEqual(['invitation-foreign', []]);
 });
 
-test('a machine can join through an older inviter, and is warned that the verification words are weaker', async () => {
-  const identity = await createIdentity();
-  const invitation = await startScriptedInviter(olderPairingProtocol, async (channel) => {
-    const hello = await channel.receive(steps);
-    if (hello.type !== 'hello' || hello.nonce === undefined) throw new Error('older programs need its nonce now');
-    const { swarm } = membership;
-    const nonces = { inviterNonce: freshNonce(), joinerNonce: hello.nonce };
-    const transcript = { swarm, inviter: founder.id, joiner: channel.peer, ...nonces };
-    await channel.send({ type: 'challenge', nonce: nonces.inviterNonce });
-    expect(await channel.receive(steps)).toEqual({
-      type: 'proof',
-      proof: computePairingProof(invitation.secret, 'joiner', transcript),
-    });
-    must(membership.grant(founder, { member: channel.peer, name: hello.name, role: 'worker', now }));
-    const proof = computePairingProof(invitation.secret, 'inviter', transcript);
-    await channel.send({ type: 'admitted', proof, membership: membership.encode(), addresses: [] });
-  });
-  const shown: WordComparison[] = [];
-  const joined = await joinWithLink(olderLink(invitation), {
-    identity,
-    name: 'laptop',
-    os: 'linux x64',
-    onWords: (comparison) => shown.push(comparison),
-    now: () => now,
-  });
-  expect(must(joined).role).toBe('worker');
-  expect(shown).toEqual([{ words: must(joined).words, caution: legacyPeerCaution }]);
+test('a joiner does not speak a pairing protocol without a commitment', async () => {
+  let wasOpened = false;
+  const invitation = await startScriptedInviter('/skein/pair/1', async () => void (wasOpened = true));
+  expect([codeOf(await join(formatInvitation(invitation))), wasOpened]).toEqual(['unsupported-version', false]);
 });

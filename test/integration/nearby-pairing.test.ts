@@ -6,6 +6,7 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 import { english } from '../../shared/language/message.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { NearbyPairing } from '../../src-main/adapters/libp2p/nearby-pairing.ts';
+import { createPairingNode } from '../../src-main/adapters/libp2p/pairing-node.ts';
 import { PairingRequests } from '../../src-main/services/swarm/pairing-requests.ts';
 import type { MembershipSet } from '../../src-main/swarm/membership-set.ts';
 import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
@@ -97,6 +98,16 @@ test.each(['desk', 'laptop'])(
     expect([desk, laptop].flatMap(({ near, requests }) => [...near.list(), ...requests.list()])).toEqual([]);
   },
 );
+
+test('inviting a machine that does not know invitations asks to update it', async () => {
+  const node = await createPairingNode(await createIdentity(), { listen: { host: '127.0.0.1', port: 0 } });
+  await node.start();
+  onTestFinished(() => node.stop());
+  const port = /tcp\/(\d+)/.exec(String(node.getMultiaddrs()[0]))?.[1];
+  expect(english(await desk.near.meetAt(`127.0.0.1:${port}`))).toMatchObject({
+    failure: { code: 'unsupported-version', hint: 'Update Skein on that machine, then invite again.' },
+  });
+});
 
 test('a denial on either side admits nobody, and the other side is notified', async () => {
   must(await laptop.near.meet(desk.id));

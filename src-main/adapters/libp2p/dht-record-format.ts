@@ -21,7 +21,7 @@ export interface SignedDhtRecord {
 export const dhtRecordKey = (owner: NodeId, name: string): Buffer =>
   Buffer.from(`/${dhtRecordNamespace}/${owner}/${name}`);
 
-/** The value is base64, or null in a tombstone, which older versions therefore refuse rather than show as an empty note. */
+/** The value is base64, or null in a tombstone. */
 const signedBytes = (owner: string, name: string, sequence: number, value: string | null): Uint8Array =>
   Buffer.from(`skein-table-1\n${JSON.stringify([owner, name, sequence, value])}`);
 

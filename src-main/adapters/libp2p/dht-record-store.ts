@@ -22,8 +22,8 @@ export type DhtRecordListener = (record: StoredDhtRecord, isRenewal: boolean) =>
 /** kad-dht appends the record's key in base32. */
 const datastorePrefix = '/dht/record/';
 /**
- * Owners renew their records every hour, so a record of this age may be evicted. That is needed because older versions
- * remove records without a tombstone.
+ * Owners renew their records every hour, so a record of this age may be evicted. That is needed because its
+ * tombstone may never have arrived.
  */
 const evictableAfterMs = 3 * 3_600_000;
 

@@ -15,7 +15,7 @@ import { isReportFrame, type ReportTransport } from './report-frames.ts';
 const protocol = '/skein/frames/1';
 const reopenDelayMs = 100;
 
-/** A frame that holds only the format version and no messages. Earlier versions decode it as an empty frame. */
+/** A frame that holds only the format version and no messages. */
 const heartbeatFrame = Uint8Array.of(8, 1);
 const isHeartbeat = (frame: Uint8Array): boolean => frame.length === 2 && frame[0] === 8 && frame[1] === 1;
 

@@ -26,15 +26,14 @@ export function keepGossipStreamsOpen(node: SkeinNode): void {
   const pubsub = node.services.pubsub as unknown as Internals;
   const streamsWith = (peer: PeerId, direction: Stream['direction']): readonly Stream[] =>
     gossipStreams(node.getConnections(peer), direction);
-  const later = (work: () => void): void => void setTimeout(work, reopenAfterMs).unref();
   const scheduled = new Set<string>();
   const reopenLater = (peer: PeerId): void => {
     if (scheduled.has(peer.toString())) return;
     scheduled.add(peer.toString());
-    later(() => {
+    setTimeout(() => {
       scheduled.delete(peer.toString());
       if (streamsWith(peer, 'outbound').length === 0) reopen(peer);
-    });
+    }, reopenAfterMs).unref();
   };
   const reopen = (peer: PeerId): void => {
     const connection = bestConnection(node.getConnections(peer));
@@ -60,11 +59,6 @@ export function keepGossipStreamsOpen(node: SkeinNode): void {
   pubsub.handlePeerReadStreamError = (error, peer) => {
     // After a frame with a bad length nothing reads the stream any more, but it is still open.
     if (error.name.startsWith('Invalid')) for (const stream of streamsWith(peer, 'inbound')) stream.abort(error);
-    later(() => {
-      // Older versions reopen their stream only after we open a new one.
-      if (streamsWith(peer, 'inbound').length === 0)
-        for (const stream of streamsWith(peer, 'outbound')) stream.abort(error);
-    });
   };
 
   // Subscriptions are the first thing that a peer sends on a new stream.

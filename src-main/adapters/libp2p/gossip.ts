@@ -10,10 +10,7 @@ import { gossipBytesMax } from './limits.ts';
 
 type GossipHandler = (from: NodeId, bytes: Uint8Array) => void;
 
-/**
- * Nothing is published on this topic; a member subscribes to say that it takes IHAVE. Versions up to 0.7 stop listening
- * to a peer after three announcements that it did not honour in time, so they get none.
- */
+/** Nothing is published on this topic. A member subscribes to say that it takes IHAVE, and gets none until it has. */
 const takesAnnouncements = 'skein/ihave/1';
 
 /** Broadcast over gossipsub. Every message is signed by its publisher, who must be a member when it arrives. */
@@ -89,7 +86,6 @@ export class Libp2pGossip implements Broadcast {
     node.services.pubsub.topicValidators.set(name, (_relay, message) => {
       if (message.type !== 'signed' || !this.#isMember(nodeId(message.from.toString())))
         return TopicValidatorResult.Reject;
-      // Accepted messages are forwarded to released versions that have grafted this node.
       return message.data.length <= gossipBytesMax ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
     });
     node.services.pubsub.subscribe(name);

@@ -15,7 +15,6 @@ import {
   commitmentTo,
   comparisonWords,
   freshNonce,
-  legacyPeerCaution,
   pairingHelloBytesMax,
   pairingMessageBytesMax,
   computePairingProof,
@@ -26,7 +25,7 @@ import type { Identity } from './identity.ts';
 import { addressDialTimeoutMs } from './limits.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { PairingChannel } from './pairing-channel.ts';
-import { createPairingNode, olderPairingProtocol, pairingProtocol } from './pairing-node.ts';
+import { createPairingNode, isUnknownProtocol, pairingProtocol } from './pairing-node.ts';
 import { acceptsTcp, dialErrors, dialInParallel } from './parallel-dial.ts';
 
 export interface JoinOptions {
@@ -62,7 +61,7 @@ const decisionTimeoutMs = 86_400_000;
 
 /**
  * Joins a swarm with an invitation link. Fails with `invitation-malformed`, `-expired`, `-used`, `-wrong-secret`,
- * `-foreign`, `-denied`, `peer-unreachable`, `timed-out` or `cancelled`. Never throws.
+ * `-foreign`, `-denied`, `unsupported-version`, `peer-unreachable`, `timed-out` or `cancelled`. Never throws.
  */
 export async function joinWithLink(link: string, options: JoinOptions): Promise<Result<JoinedSwarm>> {
   const parsed = parseInvitation(link);
@@ -101,17 +100,16 @@ async function openPairingStream(
   invitation: InvitationLink,
   cancelled: AbortSignal | undefined,
 ): Promise<Stream> {
-  const { inviter, addresses, swarm } = invitation;
-  const protocols = [pairingProtocol, ...(swarm === undefined ? [] : [olderPairingProtocol])];
+  const { inviter, addresses } = invitation;
   const within = (ms: number): AbortSignal =>
     AbortSignal.any([AbortSignal.timeout(ms), ...(cancelled === undefined ? [] : [cancelled])]);
   for (let tries = 1; ; tries++) {
     const signal = within(answerTimeoutMs);
     try {
       const connection = await dialInParallel(node, inviter, addresses, { signal });
-      return await connection.newStream(protocols, { signal });
+      return await connection.newStream(pairingProtocol, { signal });
     } catch (cause) {
-      if (tries === triesMax || isOtherPeer(cause)) throw cause;
+      if (tries === triesMax || isOtherPeer(cause) || isUnknownProtocol(cause)) throw cause;
       if (!(await acceptsTcp(addresses, within(addressDialTimeoutMs)))) throw cause;
       await sleep(retryMs, undefined, { signal: cancelled });
     }
@@ -135,6 +133,8 @@ async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptio
     if (isOtherPeer(cause)) {
       return fail('invitation-foreign', msg('join.wrongMachineAnswers'), msg('join.askForNewInvitation'));
     }
+    if (isUnknownProtocol(cause))
+      return fail('unsupported-version', msg('join.invitationTooOld'), msg('join.updateAndInviteAgain'));
     return fail(
       'peer-unreachable',
       msg('join.inviterUnreachable', { addresses: addresses.join(', ') || msg('join.anyAddress') }),
@@ -143,24 +143,22 @@ async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptio
   }
 }
 
-/** Runs the joiner's side of the pairing protocol, starting with `hello`. */
+/** Runs the joiner's side of the pairing protocol, starting with `hello`. A nearby inviter has named its `swarm` already. */
 export async function requestAdmission(
   channel: PairingChannel,
-  invitation: Pick<InvitationLink, 'swarm' | 'inviter' | 'secret'>,
+  invitation: Pick<InvitationLink, 'inviter' | 'secret'> & { readonly swarm?: SwarmId },
   options: JoinOptions,
 ): Promise<Result<JoinedSwarm>> {
   const { inviter, secret } = invitation;
-  const { commits } = channel;
   const { name, os, identity } = options;
   const joinerNonce = freshNonce();
-  await channel.send({ type: 'hello', swarm: invitation.swarm, name, os, ...(commits ? {} : { nonce: joinerNonce }) });
+  await channel.send({ type: 'hello', swarm: invitation.swarm, name, os });
   const first = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
-  const inviterNonce = readInviterNonce(first, commits);
   const swarm = invitation.swarm ?? readSwarmId(first);
-  if (inviterNonce === null || swarm === null) return refusalOf(first);
-  const transcript: Transcript = { swarm, inviter, joiner: identity.id, inviterNonce, joinerNonce };
+  if (first.type !== 'commitment' || swarm === null) return refusalOf(first);
+  const transcript: Transcript = { swarm, inviter, joiner: identity.id, inviterNonce: first.commitment, joinerNonce };
   const proof = computePairingProof(secret, 'joiner', transcript);
-  await channel.send({ type: 'proof', proof, ...(commits ? { nonce: joinerNonce } : {}) });
+  await channel.send({ type: 'proof', proof, nonce: joinerNonce });
   const compared = await deriveComparison(channel, secret, transcript);
   if (!compared.ok) return compared;
   options.onWords?.(compared.value);
@@ -191,11 +189,6 @@ export async function requestAdmission(
   return ok({ membership, addresses: answer.addresses, role: member.role, words: compared.value.words });
 }
 
-function readInviterNonce(message: PairingMessage, commits: boolean): string | null {
-  if (commits) return message.type === 'commitment' ? message.commitment : null;
-  return message.type === 'challenge' ? message.nonce : null;
-}
-
 /**
  * The inviter names the swarm before the joiner reveals its nonce, so it cannot pick an id that yields particular
  * verification words.
@@ -209,7 +202,6 @@ async function deriveComparison(
   secret: string,
   transcript: Transcript,
 ): Promise<Result<WordComparison>> {
-  if (!channel.commits) return ok({ words: comparisonWords(secret, transcript), caution: legacyPeerCaution });
   const reveal = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
   if (reveal.type !== 'reveal') return refusalOf(reveal);
   if (commitmentTo(reveal.nonce) !== transcript.inviterNonce) return foreign(msg('join.inviterChangedWords'));

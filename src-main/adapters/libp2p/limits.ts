@@ -41,17 +41,13 @@ export const addressCharsMax = 200;
 
 export const syncTimeoutMs = 15_000;
 
-/**
- * The largest gossip payload. Released versions stop reading a peer's gossip after a frame above 64 KiB. Sender, topic
- * and signature take about 250 bytes of a frame, and each piggybacked graft or prune about 60. Those versions get no
- * IHAVE lists, and IWANT is answered with one message per frame.
- */
+/** The largest gossip payload. Members ignore larger ones. */
 export const gossipBytesMax = 63 * 1_024;
 /** The most ids in an IHAVE or IWANT list. Gossipsub handles no more in one heartbeat. */
 export const gossipIdsMax = 5_000;
-/** The largest gossip frame accepted. Released versions may send larger frames than they accept. */
+/** The largest gossip frame accepted. It may hold several messages, and lists of ids. */
 export const gossipFrameBytesMax = 1_024 * 1_024;
-/** The largest signed record, with its value in base64. Released versions refuse larger ones. */
+/** The largest signed record, with its value in base64. Members refuse larger ones. */
 export const hashTableRecordBytesMax = 8 * 1_024;
 /** How long a record is kept without renewal. kad-dht applies the same age when it answers other machines. */
 export const hashTableRecordMs = 48 * 3_600_000;

@@ -7,8 +7,6 @@ export interface MdnsService {
   readonly type: string;
   /** The name to query: the type itself, or a subtype of it (RFC 6763, section 7.1). */
   readonly name: string;
-  /** The name that older versions query and answer instead. */
-  readonly legacyName?: string;
 }
 
 /** The service of machines that can join a swarm, or admit others to theirs. */
@@ -18,9 +16,5 @@ export const nearbyService: MdnsService = { type: '_skein-nearby._udp.local', na
 export function memberService(swarm: SwarmId): MdnsService {
   const hash = createHash('sha256').update(`mdns ${swarm}`).digest('hex').slice(0, 20);
   const type = '_skein._udp.local';
-  return { type, name: `_${hash}._sub.${type}`, legacyName: `_skein-${hash}._udp.local` };
+  return { type, name: `_${hash}._sub.${type}` };
 }
-
-/** The names to query so that machines of every version answer. */
-export const queryNames = ({ name, legacyName }: MdnsService): readonly string[] =>
-  legacyName === undefined ? [name] : [name, legacyName];

@@ -6,7 +6,7 @@ import type { Logger } from '../../ports/logger.ts';
 import { isDnsaddrRecord } from './address-book.ts';
 import { watchInterfaces, type Interfaces } from './interface-watch.ts';
 import { linksByFamily, type LocalAddress } from './local-addresses.ts';
-import { queryNames, type MdnsService } from './mdns-services.ts';
+import type { MdnsService } from './mdns-services.ts';
 
 /** Interface polls (seconds) between queries. */
 const pollsPerQuery = 10;
@@ -41,8 +41,6 @@ interface Responder {
   age: number;
   /** Polls since the last query by any machine, whose answers serve all listeners (RFC 6762, section 7.3). */
   sinceQuery: number;
-  /** The legacy name is not a valid service name, so it is announced only on links where an older version needs it. */
-  hasLegacyPeer: boolean;
 }
 
 interface DnsRecord {
@@ -145,12 +143,12 @@ export class MdnsDiscovery {
   #query(responder: Responder): void {
     responder.sinceQuery = 0;
     if (this.#isCut) return;
-    responder.socket.query({ questions: queryNames(this.#service).map((name) => ({ name, type: 'PTR' })) });
+    responder.socket.query({ questions: [{ name: this.#service.name, type: 'PTR' }] });
   }
 
   #open(link: LocalAddress): Responder {
     const socket = this.#openResponder(link);
-    const responder = { link, socket, age: 0, sinceQuery: 0, hasLegacyPeer: false };
+    const responder = { link, socket, age: 0, sinceQuery: 0 };
     const logError = (cause: Error): void => {
       this.#options.logger.debug('mDNS discovery failed', { interface: link.address, cause: cause.message });
     };
@@ -160,7 +158,7 @@ export class MdnsDiscovery {
       this.#onQuery(responder, questions?.map(({ name }) => name) ?? []);
     });
     socket.on('response', ({ answers, additionals }) => {
-      this.#onResponse(responder, [...(answers ?? []), ...(additionals ?? [])].slice(0, answersMax));
+      this.#onResponse([...(answers ?? []), ...(additionals ?? [])].slice(0, answersMax));
     });
     this.#query(responder);
     // Announce without waiting for a query, since this machine may have moved here from another network.
@@ -168,10 +166,10 @@ export class MdnsDiscovery {
     return responder;
   }
 
-  #answer({ link, socket, hasLegacyPeer }: Responder): void {
+  #answer({ link, socket }: Responder): void {
     const { type, name } = this.#service;
     const instance = `${this.#label}.${type}`;
-    const names = [...new Set([type, ...(hasLegacyPeer ? queryNames(this.#service) : [name])])];
+    const names = [...new Set([type, name])];
     // Addresses that do not fit spread with the member list, so it is enough that this link's own is among the first.
     const mayBeLeftOut = (text: string): number => Number(isDnsaddrRecord(text) && !text.includes(`/${link.address}/`));
     const texts = this.#options
@@ -188,28 +186,14 @@ export class MdnsDiscovery {
   }
 
   #onQuery(responder: Responder, names: readonly string[]): void {
-    const sender = this.#senderOf(names);
-    if (sender === 'legacy') responder.hasLegacyPeer = true;
-    if (sender !== null) responder.sinceQuery = 0;
-    if (sender !== null || names.includes(this.#service.type)) this.#answer(responder);
+    const { type, name } = this.#service;
+    if (names.includes(name)) responder.sinceQuery = 0;
+    if (names.includes(name) || names.includes(type)) this.#answer(responder);
   }
 
-  #onResponse(responder: Responder, records: readonly DnsRecord[]): void {
-    const sender = this.#senderOf(records.filter(({ type }) => type === 'PTR').map(({ name }) => name));
-    if (sender === null || this.#isCut) return;
-    if (sender === 'legacy' && !responder.hasLegacyPeer) {
-      responder.hasLegacyPeer = true;
-      // The legacy peer ignored the earlier announcements, and our queries suppress its own.
-      this.#answer(responder);
-    }
+  #onResponse(records: readonly DnsRecord[]): void {
+    if (this.#isCut || !records.some(({ name, type }) => type === 'PTR' && name === this.#service.name)) return;
     const texts = records.flatMap(({ type, data }) => (type === 'TXT' ? [data].flat() : []));
     this.#options.onTexts(texts.slice(0, answersMax).map((text) => String(text).slice(0, textBytesMax)));
-  }
-
-  /** Which version sent a packet with these names; null if the packet is not about this service. */
-  #senderOf(names: readonly string[]): 'current' | 'legacy' | null {
-    const { name, legacyName } = this.#service;
-    if (names.includes(name)) return 'current';
-    return legacyName !== undefined && names.includes(legacyName) ? 'legacy' : null;
   }
 }

@@ -5,7 +5,7 @@ import type { MulticastProbeResult } from '../../ports/network-probe.ts';
 import { parseDnsaddrRecords } from './address-book.ts';
 import { parseMultiaddr, withoutZone } from './endpoint.ts';
 import { usableLinks } from './local-addresses.ts';
-import { memberService, nearbyService, queryNames } from './mdns-services.ts';
+import { memberService, nearbyService } from './mdns-services.ts';
 import { openResponder } from './mdns.ts';
 
 const queryEveryMs = 700;
@@ -24,12 +24,7 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
     Object.values(networkInterfaces()).flatMap((addresses) => addresses?.map(({ address }) => address) ?? []),
   );
   const probeName = `skein-${randomBytes(8).toString('hex')}.local`;
-  const names = [
-    everyService,
-    probeName,
-    nearbyService.name,
-    ...(swarm === null ? [] : queryNames(memberService(swarm))),
-  ];
+  const names = [everyService, probeName, nearbyService.name, ...(swarm === null ? [] : [memberService(swarm).name])];
   const questions = names.map((name) => ({ name, type: 'PTR' }) as const);
   const others = new Set<string>();
   let receivesOwnQuery = false;

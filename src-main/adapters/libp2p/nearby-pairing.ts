@@ -26,7 +26,7 @@ import { nearbyService } from './mdns-services.ts';
 import { MdnsDiscovery } from './mdns.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
 import { PairingChannel } from './pairing-channel.ts';
-import { createPairingNode, pairingHandshakeMs } from './pairing-node.ts';
+import { createPairingNode, isUnknownProtocol, pairingHandshakeMs } from './pairing-node.ts';
 import { dialInParallel } from './parallel-dial.ts';
 
 /** A machine in the local network that could join a swarm, or admit this machine to its own. */
@@ -177,7 +177,7 @@ export class NearbyPairing {
     const open = async (): Promise<PairingChannel> => {
       const signal = AbortSignal.timeout(pairingHandshakeMs);
       const connection = await dialInParallel(node, id, seen.addresses, { signal });
-      return new PairingChannel(id, await connection.newStream(protocolsOf(joins), { signal }));
+      return new PairingChannel(id, await connection.newStream(protocolOf(joins), { signal }));
     };
     const answer = await this.#pair(id, open, seen.name, joins);
     // If both sides started at the same moment, the other side's pairing continues.
@@ -197,7 +197,7 @@ export class NearbyPairing {
       const id = nodeId(connection.remotePeer.toString());
       const joins = join || this.#options.membership() === null;
       const open = async (): Promise<PairingChannel> =>
-        new PairingChannel(id, await connection.newStream(protocolsOf(joins), { signal }));
+        new PairingChannel(id, await connection.newStream(protocolOf(joins), { signal }));
       return await (this.#pairings.get(id) ?? this.#pair(id, open, host, joins));
     } catch (cause) {
       this.#options.logger.debug('no member answered at the given address', { host, cause: String(cause) });
@@ -251,6 +251,8 @@ export class NearbyPairing {
     void run()
       .catch((cause: unknown) => {
         this.#options.logger.debug('an exchange with a nearby machine ended early', { peer: id, cause: String(cause) });
+        if (!joins && isUnknownProtocol(cause))
+          return fail('unsupported-version', msg('join.peerTooOld', { name }), msg('join.updateAndInviteAgain'));
         return fail('peer-unreachable', msg('join.peerDisconnected', { name }), msg('join.checkSkeinRuns'));
       })
       .then((result) => {
@@ -396,8 +398,7 @@ export class NearbyPairing {
   }
 }
 
-/** Releases up to 0.6 know only `protocol`. */
-const protocolsOf = (joins: boolean): string[] => (joins ? [protocol] : [inviteProtocol, protocol]);
+const protocolOf = (joins: boolean): string => (joins ? protocol : inviteProtocol);
 
 const hasCompany = fail('already-exists', msg('join.hasCompany'), msg('swarm.leaveFirst'));
 

@@ -82,7 +82,7 @@ export async function admitJoiner(
   const inviterNonce = commitmentTo(nonce);
   await channel.send({ type: 'commitment', commitment: inviterNonce, swarm });
   const proof = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: stepTimeoutMs });
-  if (proof.type !== 'proof' || proof.nonce === undefined) return unexpected;
+  if (proof.type !== 'proof') return unexpected;
   const joinerNonce = proof.nonce;
   const transcript: Transcript = { swarm, inviter, joiner: channel.peer, inviterNonce, joinerNonce };
   const proved = open.prove(proof.proof, transcript, now(), isMember);

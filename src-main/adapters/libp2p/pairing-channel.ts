@@ -7,19 +7,15 @@ import type { PairingMessage } from '../../swarm/pairing-protocol.ts';
 import { ChunkReader } from '../../wire/chunk-reader.ts';
 import { frame, readFrame } from '../../wire/length-prefix.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import { olderPairingProtocol } from './pairing-node.ts';
 
 /** Length-prefixed pairing messages over one stream. Every wait and every length is bounded. */
 export class PairingChannel {
   readonly peer: NodeId;
-  /** Whether the inviter first commits to its nonce. False with the older protocol, in which it sends the nonce at once. */
-  readonly commits: boolean;
   readonly #stream: Libp2pByteStream;
   readonly #reader: ChunkReader;
 
   constructor(peer: NodeId, stream: Stream) {
     this.peer = peer;
-    this.commits = stream.protocol !== olderPairingProtocol;
     this.#stream = new Libp2pByteStream(peer, stream);
     const chunks = this.#stream.chunks[Symbol.asyncIterator]();
     this.#reader = new ChunkReader(

@@ -9,8 +9,10 @@ import { abortDeadConnections } from './liveness.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
 
 export const pairingProtocol = '/skein/pair/2';
-/** The protocol without nonce commitments, spoken by inviters of older versions. */
-export const olderPairingProtocol = '/skein/pair/1';
+
+/** Whether a stream could not be opened because the other machine does not speak its protocol. */
+export const isUnknownProtocol = (cause: unknown): boolean =>
+  cause instanceof Error && cause.name === 'UnsupportedProtocolError';
 
 /** Longer than the timeout between members: a user is waiting, and the inviter may be busy with many joiners. */
 export const pairingHandshakeMs = 10_000;

@@ -8,7 +8,7 @@ type EncrypterFactory = ReturnType<typeof optimisedNoise>;
 
 const timeoutMs = 2_000;
 /**
- * The bytes that open a `MembershipSync` exchange, which every release supports: multistream-select, then the service
+ * The bytes that open a `MembershipSync` exchange: multistream-select, then the service
  * name.
  */
 const preamble = Buffer.concat(

@@ -16,7 +16,7 @@ export interface ServiceRegistration {
   readonly tags: readonly string[];
   /** Whether a call that may already have started can be retried on another instance. */
   readonly isRepeatable: boolean;
-  /** Whether each call runs a command. Releases before 0.8 do not say. */
+  /** Whether each call runs a command. Unless this is false, it is assumed to. */
   readonly isCommand?: boolean | undefined;
 }
 

@@ -138,7 +138,7 @@ export class ServiceDirectory {
     answers.at = clock.now();
   }
 
-  /** Null if the machine is offline, slow, too old or unwilling. */
+  /** Null if the machine is offline, slow or unwilling. */
   async #askMachine(service: string | null, node: NodeId): Promise<Offer | null> {
     const { rpc, peers } = this.#options;
     if (!this.#mayOffer(node) || !peers().some(({ id, connected }) => id === node && connected)) return null;
@@ -150,7 +150,7 @@ export class ServiceDirectory {
     return (this.#options.roleOf(node) ?? 'observer') !== 'observer';
   }
 
-  /** A machine's own word replaces its entries in the registry. Those of others stay, since versions up to 0.7 cannot answer. */
+  /** A machine's own word replaces its entries in the registry. Those of machines that have not answered stay. */
   #merged(service: string | null): readonly ServiceInstance[] {
     const offers = this.#offers(service);
     const registered = listServiceInstances(this.#options.replica.state(), service ?? undefined);

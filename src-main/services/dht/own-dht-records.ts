@@ -128,8 +128,8 @@ export class OwnDhtRecords {
   }
 
   /**
-   * Republishes removals, newest first, stopping at the first that is not stored because older versions refuse them
-   * all. Returns whether any was stored.
+   * Republishes removals, newest first, stopping at the first that is not stored, since the rest would probably fail
+   * too. Returns whether any was stored.
    */
   async #publishRemovals(): Promise<boolean> {
     let isAnyStored = false;
@@ -163,7 +163,7 @@ export class OwnDhtRecords {
     }
   }
 
-  /** Older versions skip the entries whose value is null. */
+  /** A removal is stored as an entry whose value is null. */
   async #save(): Promise<void> {
     const removals = [...this.#removals].map(([name, at]) => [name, { value: null, at }] as const);
     await this.#file.write({ ...Object.fromEntries(this.#records), ...Object.fromEntries(removals) });

@@ -44,7 +44,6 @@ export class RecordHandover {
     this.#stopping.abort();
   }
 
-  /** Versions up to 0.7 refuse the requests. They get records only from their owners. */
   async #onConnected(node: NodeId): Promise<void> {
     await this.#fetchFrom(node).catch(fallbackOnFailure(null));
     if (await pause(this.#options.clock, secondRoundMs, this.#stopping.signal))

@@ -13,10 +13,9 @@ import type { OutboxMessage, MailAcks } from './mail-state.ts';
 
 /** Retry interval for a recipient that is offline or has no space. */
 const retryMs = 2_000;
-/** A connected machine that aborts the stream this many times without a response is assumed not to support mail. */
+/** A stream that breaks while the machine is connected is tried this many times in quick succession. */
 const abortedTriesMax = 3;
 const abortedRetryMs = 200;
-const oldVersionRetryMs = 30_000;
 
 export interface MailRouteContext {
   readonly self: NodeId;
@@ -92,15 +91,10 @@ export class MailRoute {
     const letters = nextBatch(pending.filter(({ box }) => !this.#full.has(box)));
     if (letters.length === 0) return retryMs;
     const answers = await this.#sendBatch(letters, signal);
-    if (answers === 'late') {
+    if (answers === 'aborted' && ++this.#abortedTries < abortedTriesMax) return abortedRetryMs;
+    if (answers === 'aborted' || answers === 'late') {
       this.#callbacks.postpone(pending, msg('messaging.machineSilent', { machine: nameOf(this.#to) }));
       return retryMs;
-    }
-    if (answers === 'silent') {
-      this.#abortedTries += 1;
-      if (this.#abortedTries < abortedTriesMax) return abortedRetryMs;
-      this.#callbacks.postpone(pending, msg('messaging.noMailboxSupport', { machine: nameOf(this.#to) }));
-      return oldVersionRetryMs;
     }
     this.#abortedTries = 0;
     if (answers.some((answer) => answer?.code === 'unknown-outcome')) {
@@ -115,14 +109,14 @@ export class MailRoute {
     return 0;
   }
 
-  async #sendBatch(outgoing: readonly OutboxMessage[], stopping: AbortSignal): Promise<MailAcks | 'late' | 'silent'> {
+  async #sendBatch(outgoing: readonly OutboxMessage[], stopping: AbortSignal): Promise<MailAcks | 'late' | 'aborted'> {
     const { self, incoming, rpc, logger } = this.#context;
     const letters = outgoing.map(({ key, box, body }) => ({ key, box, body }));
     if (this.#to === self) return incoming.receive(self, letters);
     const sent = await toResult(() => rpc.ask(requests.deliverMail, this.#to, { letters }, stopping));
-    if (sent.ok) return sent.value.answers.length === letters.length ? sent.value.answers : 'silent';
+    if (sent.ok) return sent.value.answers.length === letters.length ? sent.value.answers : 'aborted';
     logger.debug('mail was not acknowledged', { to: this.#to, reason: sent.failure.message });
-    return sent.failure.code === 'timed-out' || stopping.aborted ? 'late' : 'silent';
+    return sent.failure.code === 'timed-out' || stopping.aborted ? 'late' : 'aborted';
   }
 }
 

@@ -30,7 +30,7 @@ import { isTransferExpired, type TransferStore } from './transfer-store.ts';
 const retryMs = 2_000;
 /** The most transfers that this machine may be sending at once. */
 const activeTransfersMax = 100;
-/** A connected machine that aborts the stream this many times without a response is assumed not to support transfers. */
+/** A transfer fails if its recipient is connected, but aborts the stream this many times without a response. */
 const abortedTriesMax = 3;
 const remarksMax = 20;
 
@@ -268,8 +268,7 @@ export class TransferOutbox {
       const attempt = this.#newAbortController(id);
       const outcome = await this.#sendRequest(transfer, attempt.signal);
       abortedTries = outcome === 'nothing' ? abortedTries + 1 : 0;
-      if (abortedTries === abortedTriesMax)
-        return this.#fail(id, transfersUnsupportedFailure(transfer.shown.machine.name));
+      if (abortedTries === abortedTriesMax) return this.#fail(id, recipientSilent(transfer.shown.machine.name));
       if (outcome === 'away' && !isTransferFinished(transfers.get(id)?.shown.state ?? 'failed'))
         await transfers.change(id, { state: 'away', bytesPerSecond: 0 });
       if (transfers.get(id)?.settled !== true) await pause(clock, retryMs, attempt.signal);
@@ -345,5 +344,5 @@ function toRequest({ key, shown, list }: StoredTransfer): RequestOf<typeof reque
 
 const interrupted = makeFailure('cancelled', msg('transfer.stoppedWhileReading'), msg('transfer.sendAgain'));
 const expired = makeFailure('timed-out', msg('transfer.expired'));
-const transfersUnsupportedFailure = (name: string): Failure =>
-  makeFailure('unsupported-version', msg('transfer.recipientTooOld', { name }), msg('transfer.updateRecipient'));
+const recipientSilent = (name: string): Failure =>
+  makeFailure('peer-unreachable', msg('transfer.recipientSilent', { name }), msg('join.checkSkeinRuns'));

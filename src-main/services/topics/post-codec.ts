@@ -16,10 +16,7 @@ export interface AddressedPost {
 export const bodyBytesMax = 60_000;
 const unorderedSuffix = '/unordered';
 
-/**
- * Unordered posts are numbered under a source of their own. An older version takes it for the source of another run of
- * the node, and loses nothing.
- */
+/** Unordered posts are numbered under a source of their own, so that they leave no gaps among the ordered ones. */
 export const unorderedSource = (source: PostSource): PostSource => `${source}${unorderedSuffix}`;
 
 export const isUnordered = ({ source }: Pick<TopicPost, 'source'>): boolean => source.endsWith(unorderedSuffix);

@@ -6,8 +6,8 @@ type PostItem = Extract<TopicHistoryItem, { type: 'post' }>;
 const totalSource = 'total';
 
 /**
- * Revisions are not consecutive, so a cursor also counts the totally ordered posts in order to detect missed ones. Older
- * clients do not update that count, so the cursor records the revision at which it was taken.
+ * Revisions are not consecutive, so a cursor also counts the totally ordered posts in order to detect missed ones. A
+ * client need not update that count, so the cursor records the revision at which it was taken.
  */
 const countKey = 'total:count';
 const countedAtKey = 'total:counted-at';

@@ -2,11 +2,10 @@ import { encode } from 'uqr';
 import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
-import { swarmId, wallTime } from '../../../shared/domain/ids.ts';
+import { wallTime } from '../../../shared/domain/ids.ts';
 import { formatInvitation, parseInvitation } from '../../../src-main/swarm/invitation.ts';
 import { encodeInvitationLink, type InvitationLink } from '../../../src-main/swarm/invitation-link-codec.ts';
 import { nodeIdOf } from '../../../src-main/swarm/signature.ts';
-import { formatReleasedInvitation, parseReleasedInvitation } from '../../fixtures/released-invitation.ts';
 
 const hex = (bytes: number) =>
   fc.uint8Array({ minLength: bytes, maxLength: bytes }).map((value) => Buffer.from(value).toString('hex'));
@@ -86,27 +85,28 @@ test('the parser never throws, on arbitrary text or on arbitrary bytes with a va
   );
 });
 
-test('links from released versions are parsed', () => {
-  fc.assert(
-    fc.property(invitations, hex(32).map(swarmId), (invitation, swarm) => {
-      const link = formatReleasedInvitation({ ...invitation, swarm, swarmName: 'Küche & Büro', role: 'worker' });
-      expect(parseInvitation(link)).toEqual({ ok: true, value: { ...invitation, swarm } });
-    }),
-  );
+test('a link has the characters that were recorded from 0.8', () => {
+  const link =
+    'skein://join/lmrfastwsn23dftu6ccwjakhij2olgxs4c355lemv7numph3inlhaopt42l2puoa7mygfw2mrpy52tdjzoyhpirzyrxj5b4aplz4gqzcluljuj63';
+  const invitation = {
+    inviter: nodeIdOf(Buffer.alloc(32, 7)),
+    addresses: ['/ip4/192.168.1.20/tcp/41732'],
+    secret: 'ab'.repeat(16),
+    expiresAt: wallTime(1_800_000_000_000),
+  };
+  expect(formatInvitation(invitation)).toBe(link);
+  expect(parseInvitation(link)).toEqual({ ok: true, value: invitation });
 });
 
-test('released versions report a current link as newer, as this version does for future links', () => {
-  const advice = {
-    code: 'unsupported-version',
-    hint: expect.stringContaining('Update Skein on this machine') as string,
-  };
-  fc.assert(
-    fc.property(invitations, (invitation) => {
-      expect(parseReleasedInvitation(formatInvitation(invitation))).toMatchObject({ ok: false, failure: advice });
-    }),
-  );
-  expect(english(parseInvitation(encodeInvitationLink(Uint8Array.of(3, 1, 4))))).toMatchObject({
+test.each([
+  [
+    'that machine',
+    'skein://join/lmysyitdmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgy3dmnrwgirmejug63lfeiwcemjsiqzuw33pk5auq32fnncxc3slpjgtkucyiz4wo2bsnvxxmvscinjvqm3lhb2ei42ugjrw4zkvgy4eo6lueiwfwirpnfydilzrhezc4mjwhaxdclrsgaxxiy3qf42dcnztgirf2lbcmfrgcytbmjqweylcmfrgcytbmjqweylcmfrgcytbmjqweylcmfrcelbco5xxe23foircymjygaydambqgaydambqgboth6jgdy',
+  ],
+  ['this machine', encodeInvitationLink(Uint8Array.of(3, 1, 4))],
+])('a link in another format asks to update Skein on %s', (machine, link) => {
+  expect(english(parseInvitation(link))).toMatchObject({
     ok: false,
-    failure: advice,
+    failure: { code: 'unsupported-version', hint: expect.stringContaining(`Update Skein on ${machine}`) as string },
   });
 });

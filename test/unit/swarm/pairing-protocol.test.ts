@@ -54,15 +54,12 @@ test('the comparison words are derived from the transcript', () => {
 
 test('messages survive the wire, and nothing else makes the decoder throw', () => {
   const messages: PairingMessage[] = [
-    { type: 'hello', swarm: transcript.swarm, nonce: transcript.joinerNonce, name: 'laptop', os: 'linux x64' },
     { type: 'hello', swarm: transcript.swarm, name: 'laptop', os: 'linux x64' },
     { type: 'hello', name: 'laptop', os: 'linux x64' },
     { type: 'commitment', commitment: commitmentTo(transcript.inviterNonce) },
     { type: 'commitment', commitment: commitmentTo(transcript.inviterNonce), swarm: transcript.swarm },
-    { type: 'challenge', nonce: transcript.inviterNonce },
     { type: 'proof', proof: computePairingProof(secret, 'joiner', transcript), nonce: transcript.joinerNonce },
     { type: 'reveal', nonce: transcript.inviterNonce },
-    { type: 'proof', proof: computePairingProof(secret, 'joiner', transcript) },
     {
       type: 'admitted',
       proof: computePairingProof(secret, 'inviter', transcript),

@@ -154,20 +154,3 @@ describe('a journal written by a newer version', () => {
     });
   });
 });
-
-/** Encoded by Skein 0.2: one relay message, followed by `heartbeat`. */
-const relayFrames = {
-  'pass-on': 'CAESHeIDGgoBYhIVehMKCwgAEAEYAiBkKgFhEAcYAyABEhV6EwoLCAAQARgCIGQqAWEQBxgDIAE=',
-  'passed-on': 'CAESH+oDHAoaCgFhEhV6EwoLCAAQARgCIGQqAWEQBxgDIAESFXoTCgsIABABGAIgZCoBYRAHGAMgAQ==',
-  tally: 'CAESJPIDIQoLCAAQARgCIGQqAWEQAxgHIg4KBmIjaTEuMRAFGAUgBBIVehMKCwgAEAEYAiBkKgFhEAcYAyAB',
-};
-
-it.each(Object.entries(relayFrames))(
-  'drops the %s message of an older version and reads the rest of its frame',
-  (_, frame) => {
-    expect(english(decodeFrame(Buffer.from(frame, 'base64')))).toEqual({
-      ok: true,
-      value: { messages: [heartbeat], passedOver: 0 },
-    });
-  },
-);

@@ -46,6 +46,9 @@ export const join = {
   'join.badLinkChecksum': 'it is cut short or mistyped',
   'join.invitationTooNew': 'The invitation was created by a newer version of Skein.',
   'join.updateAndReuseLink': 'Update Skein on this machine, then use the link again.',
+  'join.invitationTooOld': 'The invitation was created by a version of Skein that is too old.',
+  'join.peerTooOld': '{name} runs a version of Skein that is too old for this.',
+  'join.updateAndInviteAgain': 'Update Skein on that machine, then invite again.',
   'join.invalidInvitation': 'This invitation is incomplete or invalid: {why}.',
   'join.copyLinkAgain': 'Copy the whole link again, or ask for a new invitation.',
   'join.badLinkContents': 'its contents are invalid',
@@ -75,8 +78,6 @@ export const join = {
   'join.tooManyWrongSecrets': 'The invitation was closed after three wrong secrets.',
   'join.tooManyAbandonedTries': '{max} machines tried this invitation and disconnected before a decision.',
   'join.wrongSecret': 'The secret in the link does not match this invitation.',
-  'join.legacyPairingWarning':
-    'The other machine uses the pairing protocol of an older version of Skein: an attacker on the network could make these words match. If Skein is up to date on that machine, do not continue.',
   'join.nodeStopped': 'the node stopped before the other side had decided',
   'left.swarm': 'To join, this machine leaves its own swarm “{name}”, which then ends.',
   'left.nothing': 'Nothing is stored in it now.',

@@ -33,7 +33,6 @@ export const messaging = {
   'messaging.freeSpaceAndResend': 'Free some space there, then send it again.',
   'messaging.machineAway': '{machine} is away.',
   'messaging.machineSilent': '{machine} does not answer.',
-  'messaging.noMailboxSupport': '{machine} runs a version of Skein without mailboxes.',
   'messaging.machineCannotStore': '{machine} cannot store messages right now.',
   'messaging.mayHaveArrived': 'It may have arrived. List the pending messages: skein mail outbox',
   'messaging.noPendingMessage': 'There is no pending message with the number {id}.',

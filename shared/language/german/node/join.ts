@@ -49,6 +49,9 @@ export const join: Record<keyof typeof english, string> = {
   'join.badLinkChecksum': 'sie ist abgeschnitten oder vertippt',
   'join.invitationTooNew': 'Die Einladung stammt von einer neueren Version.',
   'join.updateAndReuseLink': 'Aktualisiere Skein auf diesem Rechner und nimm den Link dann noch einmal.',
+  'join.invitationTooOld': 'Die Einladung stammt von einer zu alten Version von Skein.',
+  'join.peerTooOld': 'Auf {name} läuft eine dafür zu alte Version von Skein.',
+  'join.updateAndInviteAgain': 'Aktualisiere Skein auf jenem Rechner und lade dann noch einmal ein.',
   'join.invalidInvitation': 'Das ist keine vollständige Einladung: <t>{why}</t>.',
   'join.copyLinkAgain': 'Kopiere den ganzen Link noch einmal, oder bitte um eine neue Einladung.',
   'join.badLinkContents': 'ihr Inhalt ergibt keinen Sinn',
@@ -79,8 +82,6 @@ export const join: Record<keyof typeof english, string> = {
   'join.tooManyWrongSecrets': 'Die Einladung wurde nach drei falschen Versuchen geschlossen.',
   'join.tooManyAbandonedTries': '{max} Rechner haben mit dieser Einladung angefragt und keine Antwort bekommen.',
   'join.wrongSecret': 'Der Link passt nicht zu dieser Einladung.',
-  'join.legacyPairingWarning':
-    'Der andere Rechner spricht wie eine ältere Version von Skein: Jemand dazwischen könnte dafür sorgen, dass diese Wörter übereinstimmen. Wenn Skein dort aktuell ist, mach nicht weiter.',
   'join.nodeStopped': 'Skein wurde beendet, bevor die andere Seite entschieden hatte',
   'left.swarm': 'Zum Beitreten verlässt dieser Rechner seinen eigenen Schwarm „{name}“, der damit endet.',
   'left.nothing': 'Darin ist zurzeit nichts gespeichert.',

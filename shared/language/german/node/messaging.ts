@@ -36,7 +36,6 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.freeSpaceAndResend': 'Schaff dort etwas Platz und schick sie dann noch einmal.',
   'messaging.machineAway': '{machine} ist weg.',
   'messaging.machineSilent': '{machine} antwortet nicht.',
-  'messaging.noMailboxSupport': '{machine} hat eine Version von Skein ohne Postfächer.',
   'messaging.machineCannotStore': '{machine} kann gerade keine Nachrichten speichern.',
   'messaging.mayHaveArrived': 'Sie ist vielleicht angekommen.',
   'messaging.noPendingMessage': 'Keine Nachricht mit der Nummer {id} wartet hier.',

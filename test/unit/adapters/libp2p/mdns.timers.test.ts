@@ -122,38 +122,6 @@ it('a browser for the service type gets an answer', () => {
   expect(announced).toContain('_skein._udp.local');
 });
 
-/** Behaves like released versions: it knows one name, and announces itself only when asked. */
-function startReleased(): readonly string[] {
-  const service = '_skein-b610fed75e5b5df3f3a0._udp.local';
-  const heard: string[] = [];
-  const socket = openSocket();
-  socket.on('query', ({ questions = [] }) => {
-    if (!questions.some(({ name }) => name === service)) return;
-    socket.respond([
-      { name: service, type: 'PTR', data: `label.${service}` },
-      { name: `label.${service}`, type: 'TXT', data: 'released' },
-    ]);
-  });
-  socket.on('response', ({ answers = [] }) => {
-    if (!answers.some(({ name, type }) => type === 'PTR' && name === service)) return;
-    for (const answer of answers) if (answer.type === 'TXT') heard.push(String(answer.data));
-  });
-  socket.query({ questions: [{ name: service, type: 'PTR' }] });
-  return heard;
-}
-
-it('a member that starts finds a released version and is found by it at once', () => {
-  const released = startReleased();
-  expect(start('current', 0)).toContain('released');
-  expect(released).toContain('current');
-});
-
-it('a released version that starts finds a member and is found by it at once', () => {
-  const current = start('current', 0);
-  expect(startReleased()).toContain('current');
-  expect(current).toContain('released');
-});
-
 it.each([members, nearbyService])(
   'an answer for $type fits one frame, and has the address of its own link',
   (service) => {

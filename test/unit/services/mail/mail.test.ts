@@ -89,10 +89,10 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['the right one']);
   });
 
-  it('waits for an update when the recipient runs an older version, and the sender gets the reason', async () => {
+  it('waits while the recipient breaks off every request, and the sender gets the reason', async () => {
     machines.network.of(ben).handle('mail', async (stream) => stream.abort('no such service'));
     const { arrived: isThere, reason } = await here.send(ben, 'hello');
-    expect(english([isThere, reason])).toEqual([false, 'ben runs a version of Skein without mailboxes.']);
+    expect(english([isThere, reason])).toEqual([false, 'ben does not answer.']);
     await there.restart();
     await machines.until('it to arrive', () => there.bodies().length === 1);
     expect(there.bodies()).toEqual(['hello']);

@@ -271,13 +271,11 @@ describe('between two machines', () => {
     expect(() => observer.outbox.check(ben, false)).toThrow(FailureError);
   });
 
-  it('a recipient without support for transfers is reported as too old', async () => {
+  it('a transfer fails if its recipient breaks off every request', async () => {
     network.of(ben).handle('sending', async (stream) => stream.abort('no such service'));
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'hello' });
-    expect((await waitForState(here.transfers, 'failed')).note).toContain(
-      'ben runs a version of Skein that cannot receive files',
-    );
+    expect((await waitForState(here.transfers, 'failed')).note).toContain('ben is connected, but does not answer');
   });
 
   it('a pending transfer resumes after a restart', async () => {

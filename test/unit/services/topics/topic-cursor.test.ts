@@ -36,6 +36,6 @@ it('counts the missed posts of a new publisher, and of the order total', () => {
   expect(seen(new TopicCursor({}), post('ben#2', 4))).toEqual([3, 'ben#2 4']);
   const total = { ...post('', 90), order: 'total', totalCount: 12 } as TopicHistoryItem;
   expect(seen(new TopicCursor({ total: 40, ...totalCountFields(40, 5) }), total)[0]).toBe(6);
-  // An older client has not kept the count.
+  // The client has not kept the count.
   expect(seen(new TopicCursor({ total: 80, ...totalCountFields(40, 5) }), total)).toHaveLength(1);
 });

@@ -146,7 +146,7 @@ async function goesOnWithoutCy(swarm: ReleasedSwarm): Promise<void> {
   await swarm.expectNewJobToRun('bob');
   for (const name of ['ada', 'bob'] as const) {
     const versions = async () => (await swarm.client(name).swarm.overview()).view.versions;
-    await poll(versions).toMatchObject({ waitsFor: ['cy'] });
+    await poll(versions).toMatchObject({ level: 39, waitsFor: ['cy'] });
     expect(swarm.skein(name, 'status')).toMatch(/\bcy\b.*\bupdate|\bupdate.*\bcy\b/i);
   }
 }

@@ -5,14 +5,16 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
 /** Skein 0.8. */
-const commit = '6427e7de';
+const lastRelease = '6427e7de';
 
 function run(cwd: string, program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'], timeout: 15 * 60_000 });
 }
 
-/** Packs the last release from the clone's history and installs it, once. Returns the folder of the package. */
-export function installLastRelease(): string {
+export const installLastRelease = (): string => installRelease(lastRelease);
+
+/** Packs a release from the clone's history and installs it, once. Returns the folder of the package. */
+export function installRelease(commit: string): string {
   const prefix = join(root, '.cache', `release-${commit}`);
   const installed = join(prefix, 'node_modules', 'skein');
   if (existsSync(installed)) return installed;

@@ -22,7 +22,7 @@ export const screens: readonly Screen[] = [
   { name: 'peers-plug-pulled', route: '#/peers/render-box', ready: 'back in', variant: 'unplugged' },
   { name: 'own-plug-pulled', route: '#/peers/ada-desk', ready: 'Plug it in again', variant: 'own-plug' },
   { name: 'peers-plug-back', route: '#/peers/render-box', ready: 'nothing was lost', variant: 'plugged' },
-  { name: 'peers-older', route: '#/peers/ben-laptop', ready: 'keeps no record' },
+  { name: 'peers-silent', route: '#/peers/ben-laptop', ready: 'did not answer' },
   { name: 'settings-management', route: '#/settings?section=management', ready: '1 change by admins' },
   { name: 'peers-unpinned', route: '#/peers', ready: 'make it the home base', variant: 'unpinned' },
   { name: 'peers-timeline', route: '#/peers?as=timeline', ready: 'nothing ran' },

@@ -8,7 +8,7 @@ import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';
 import { demoLinks } from './demo-links.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
-import { demoTimeline, jobDetail, sweepResults, withDemoTasks } from './demo-jobs.ts';
+import { demoTimeline, jobDetail, sweepResults, withDemoTasks, withJobStatus } from './demo-jobs.ts';
 import { demoNights, demoPlans, demoSavedJobs } from './demo-plans.ts';
 import { demoSavedChoices, demoSavedOffers } from './demo-saved-choices.ts';
 import { demoSending } from './demo-transfers.ts';
@@ -67,7 +67,7 @@ const isActivity = (shown: string): shown is ActivityVariant => activityVariants
 
 /** Lets the other members' jobs run on this machine too. */
 const hostedHere = (job: Job): Job =>
-  job.submitter.id === nodes.desk.id || job.endedAt !== null ? job : { ...job, where: [...job.where, nodes.desk] };
+  job.submitter.id === nodes.desk.id || job.endedAt !== null ? job : withJobStatus({ ...job, where: [...job.where, nodes.desk] });
 
 function failToRead(): never {
   throw fakeFailure({

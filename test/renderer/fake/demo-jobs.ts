@@ -17,7 +17,7 @@ export const jobs = (uncertain: boolean, now: number, nodes: Nodes): Job[] =>
   jobFacts(uncertain, now, nodes).map(withJobStatus);
 
 /** Adds the status that fits the other fields. */
-function withJobStatus(job: Omit<Job, 'status'>): Job {
+export function withJobStatus(job: Omit<Job, 'status'>): Job {
   const { active: running, waiting } = job.counts;
   const runningOn = running === 0 ? [] : job.where.map(({ id }) => id);
   const counts = { running, starting: 0, delivering: 0, suspended: 0, unreachable: 0, waiting };

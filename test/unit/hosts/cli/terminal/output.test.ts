@@ -131,7 +131,7 @@ describe('errors', () => {
     [['pss'], '“ps”'],
     [['lokc', 'list'], '“lock”'],
     [['ps', '--jsno'], '--json'],
-    [['daemon', 'sttus'], 'status'],
+    [['daemon', 'sttus'], '“status”'],
     [['help', 'per'], '“peer”'],
   ])('of %j ask: did you mean %s?', async (argv, word) => {
     const { code, out, err } = await cli.skein(argv);

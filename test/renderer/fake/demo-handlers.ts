@@ -1,4 +1,5 @@
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
+import { emptyPolicy } from '../../../src-renderer/views/settings/policy-edit.ts';
 import type { FakeHandlers } from './fake-transport.ts';
 import { fakeFailure } from './fake-transport.ts';
 import type { Job } from '../../../shared/contract/job-views.ts';
@@ -67,7 +68,9 @@ const isActivity = (shown: string): shown is ActivityVariant => activityVariants
 
 /** Lets the other members' jobs run on this machine too. */
 const hostedHere = (job: Job): Job =>
-  job.submitter.id === nodes.desk.id || job.endedAt !== null ? job : withJobStatus({ ...job, where: [...job.where, nodes.desk] });
+  job.submitter.id === nodes.desk.id || job.endedAt !== null
+    ? job
+    : withJobStatus({ ...job, where: [...job.where, nodes.desk] });
 
 function failToRead(): never {
   throw fakeFailure({
@@ -82,7 +85,20 @@ export function demoHandlers(
   shown: DemoVariant | RecoveryVariant | ActivityVariant,
   now: () => number = Date.now,
 ): FakeHandlers {
-  let changedPolicy = {};
+  let policy: object = {
+    ...emptyPolicy,
+    accepts: { from: 'listed', members: [nodes.studio.id, nodes.render.id] },
+    only: ['ffmpeg', 'blender', 'saved:pictures', 'saved:nightly check'],
+    saved: demoSavedChoices,
+    asks: true,
+    wakes: true,
+    staysAwake: true,
+    answers: [{ about: 'machine', value: nodes.studio.id, name: nodes.studio.name, yes: true }],
+    slots: 8,
+    when: { hours: '22:00-07:00, weekends', onMains: true, nobodyHere: false },
+    keepBytes: null,
+    tags: ['desk'],
+  };
   let freed: object | null = null;
   const asked = shown === 'asked' || shown === 'asking' ? shown : null;
   const variant = shown === 'asked' || shown === 'asking' ? 'no-quorum' : isActivity(shown) ? 'full' : shown;
@@ -289,21 +305,8 @@ export function demoHandlers(
     'tasks.findByFile': () => ({ matches: [] }),
     'startup.get': () => ({ on: false }),
     'startup.set': (input) => ({ on: field(input, 'on') }),
-    'policy.get': () => ({
-      accepts: { from: 'listed', members: [nodes.studio.id, nodes.render.id] },
-      only: ['ffmpeg', 'blender', 'saved:pictures', 'saved:nightly check'],
-      saved: demoSavedChoices,
-      asks: true,
-      wakes: true,
-      staysAwake: true,
-      answers: [{ about: 'machine', value: nodes.studio.id, name: nodes.studio.name, yes: true }],
-      slots: 8,
-      when: { hours: '22:00-07:00, weekends', onMains: true, nobodyHere: false },
-      keepBytes: null,
-      tags: ['desk'],
-      ...changedPolicy,
-    }),
-    'policy.set': (input) => (changedPolicy = { ...changedPolicy, ...Object(input) }),
+    'policy.get': () => policy,
+    'policy.set': (input) => (policy = { ...policy, ...Object(input) }),
     'policy.offers': () => demoSavedOffers,
     'policy.answer': () => ({ accepts: { from: 'everyone' }, slots: 8, asks: true }),
     'peers.wake': () => ({ by: [nodes.desk] }),

@@ -34,6 +34,8 @@ export const recovery = {
       epoch: z.number(),
       /** Voters that cannot be reached. */
       abandon: z.array(nodeRefSchema),
+      /** Those of `abandon` that no longer belong to the swarm. */
+      removed: z.optional(z.array(nodeRefSchema)),
       /** Voters that are online but have a new disk or a restored copy of an older one, so their votes are lost. */
       renewed: z.optional(z.array(nodeRefSchema)),
       /** The reachable machines, most up-to-date log first. */

@@ -231,7 +231,7 @@ export const swarm = {
   handOver: procedure.output(z.object({ neededFor: z.array(textSchema) })),
   /**
    * Passes on the results, checkpoints and messages that this machine keeps, and leaves. Without `force`, fails with
-   * `precondition-failed` if an only copy would be lost.
+   * `precondition-failed` if an only copy would be lost, or the other voters would have no majority.
    */
   leave: procedure
     .input(z.nullish(z.object({ force: z.optional(z.boolean()) })))
@@ -260,9 +260,18 @@ export const swarm = {
       }),
     )
     .output(z.object({ decided: z.boolean() })),
-  /** Signs a revocation of a member. Requires the admin role. */
+  /**
+   * Moves a member's vote to other machines, and signs its revocation. Requires the admin role. Without `force`, fails with
+   * `precondition-failed` if the other voters would have no majority.
+   */
   revoke: procedure
-    .input(z.object({ member: z.string(), reason: z.string().check(z.maxLength(200)) }))
+    .input(
+      z.object({
+        member: z.string(),
+        reason: z.optional(z.string().check(z.maxLength(200))),
+        force: z.optional(z.boolean()),
+      }),
+    )
     .output(z.object({ revoked: z.boolean() })),
   ...recovery,
   ...diagnosis,

@@ -5,7 +5,7 @@ import { msg } from '../../shared/language/msg.ts';
 import { createSkeinNetwork, type SkeinNetwork } from '../adapters/libp2p/network.ts';
 import { systemClock, systemSeed } from '../adapters/system/system-clock.ts';
 import type { RecoveredNodeData } from '../core/node/messages.ts';
-import { createNode } from '../core/node/node.ts';
+import { createNode, type NodeMachine } from '../core/node/node.ts';
 import type { Journal } from '../ports/journal.ts';
 import { createBatcher } from '../runtime/batcher.ts';
 import { createDriver, type Driver } from '../runtime/driver.ts';
@@ -46,6 +46,7 @@ export interface ConsensusStack {
   readonly network: SkeinNetwork;
   readonly rpc: PeerRpc;
   readonly driver: Driver;
+  readonly judgeRemoval: NodeMachine['judgeRemoval'];
   readonly replica: NodeReplica;
   readonly activity: ActivityFeed;
   readonly coordinationHistory: CoordinationHistory;
@@ -200,7 +201,21 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
   const diagnostics = { activity, coordinationHistory, diskTiming, journalBytes };
   const rpc = new PeerRpc({ streams: network.streams, roleOf, clock: systemClock, logger });
   const members = { membership, roleOf, nameOf, connected: () => network.transport.connected() };
-  return { record, self, home: opened.home, network, rpc, driver, replica, ...members, ...diagnostics, start, stop };
+  const judgeRemoval = node.judgeRemoval.bind(node);
+  return {
+    record,
+    self,
+    home: opened.home,
+    network,
+    rpc,
+    driver,
+    judgeRemoval,
+    replica,
+    ...members,
+    ...diagnostics,
+    start,
+    stop,
+  };
 }
 
 /** Removes undefined properties, because an absent option differs from one set to undefined. */

@@ -88,6 +88,7 @@ const consensusPartsOf = (
     coordinationHistory,
     diskTiming,
     journalBytes,
+    judgeRemoval,
   }: StackWithJobs,
 ): ConsensusParts => ({
   self,
@@ -113,4 +114,6 @@ const consensusPartsOf = (
     closestPeers: (key) => network.dht.closestPeers(key),
   },
   announceDeparture: (departure) => driver.input({ type: 'departing', departure }),
+  announceRemoval: (node) => driver.input({ type: 'removing', node }),
+  judgeRemoval,
 });

@@ -38,6 +38,7 @@ export async function openResilienceParts(
   const orders = await RecoveryOrderStore.open({
     home: home.root,
     membership,
+    voters: () => log.status().config?.voters.map(({ node }) => node) ?? [],
     clock: systemClock,
     logger,
     onOrderChanged: (order, before) => {

@@ -280,6 +280,8 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   /** Leaves gracefully while still a member: stops work, ends the session and hands over the voter seat. */
   async #depart(peer: RunningPeer): Promise<void> {
     this.#stopWatching?.();
+    // At once, so that this machine does not become a voter again while its tasks stop.
+    peer.announceDeparture('leave');
     await peer.executor.stop();
     await peer.sessionManager.stop();
     // Hand over before signing the departure: after that the others ignore this machine, including its votes.

@@ -1,5 +1,6 @@
 import type { MachineLinks } from '../../shared/contract/peers.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
+import type { RemovalAttempt, RemovalVerdict } from '../core/membership/removal-rule.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { BulkConnections } from '../ports/bulk-connections.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -101,6 +102,9 @@ export interface ConsensusParts {
    * stays or is back.
    */
   announceDeparture(departure: Departure | null): void;
+  /** Announces that this machine is about to remove `node`, or itself. The announcement expires unless it is repeated. */
+  announceRemoval(node: NodeId): void;
+  judgeRemoval(attempt: RemovalAttempt): RemovalVerdict;
   readonly coordinationHistory: CoordinationHistory;
   readonly diskTiming: DiskTiming;
   journalBytes(): number;

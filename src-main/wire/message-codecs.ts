@@ -205,6 +205,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
     extensibleMessage('Departing', { departure: nullable(1, stringEnum('leave', 'shutdown', 'suspend')) }),
   ],
   'seat-kept': [23, extensibleMessage('SeatKept', {})],
+  removing: [24, extensibleMessage('Removing', { node: required(1, node) })],
   propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
   'propose-refused': [
     31,

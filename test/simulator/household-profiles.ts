@@ -138,6 +138,7 @@ export const householdOptions = (drawn: SimOptions, machines: number): SimOption
     restoreEveryMs: 0,
     departEveryMs: 0,
     removeEveryMs: 0,
+    removeVoterEveryMs: 0,
   },
   // Rank pins are set once per household, not at random.
   work: {

@@ -107,7 +107,13 @@ export class MembershipFaults {
   #remove(random: Random): void {
     const node = pick(random, this.#world.nodes);
     if (!node.up || !this.#members.has(node.id) || !this.mayLose(node) || this.#members.size === 1) return;
+    this.remove(node, random);
+  }
+
+  /** Revokes the machine, which stops once it learns of that. During the storm it is later admitted again. */
+  remove(node: SimNode, random: Random): void {
     this.revoke(node, random);
+    if (this.#world.quiet) return node.stop(false);
     // The machine keeps sending until it learns of its own removal.
     this.#world.queue.after(between(random, 500, 6_000), () => {
       if (this.#world.quiet || this.#members.has(node.id)) return;

@@ -34,6 +34,8 @@ function isNewer(message: NodeMessage, level: number): boolean {
       return message.requests.some(({ command }) => expectedFeatureLevel(command) > level);
     case 'leases-extended':
       return level39 > level;
+    case 'removing':
+      return level <= level39;
     default:
       return false;
   }

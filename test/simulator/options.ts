@@ -64,6 +64,8 @@ export interface SimOptions {
     readonly departEveryMs: number;
     /** Mean time between removals of a member, which is later readmitted. */
     readonly removeEveryMs: number;
+    /** The same for removals that first move the member's vote. */
+    readonly removeVoterEveryMs: number;
   };
   /** The index of a machine that has the observer role but attempts everything anyway; null for none. */
   readonly observer: number | null;
@@ -167,6 +169,7 @@ export function drawOptions(forks: RandomStreams): SimOptions {
       restoreEveryMs: maybe(upheaval, 0.3, 8_000, 40_000),
       departEveryMs: maybe(upheaval, 0.4, 4_000, 30_000),
       removeEveryMs: maybe(upheaval, 0.3, 10_000, 40_000),
+      removeVoterEveryMs: maybe(forks.named('options/voter-removals'), 0.1, 3_000, 20_000),
     },
     observer: drawObserver(forks.named('options/observer')),
     versions: drawVersions(forks.named('options/versions')),
@@ -232,7 +235,7 @@ export function drawCorruptionOptions(forks: RandomStreams): SimOptions {
  */
 export function drawRecoveryOptions(forks: RandomStreams): SimOptions {
   const drawn = drawOptions(forks);
-  const none = { wipeEveryMs: 0, restoreEveryMs: 0, departEveryMs: 0, removeEveryMs: 0 };
+  const none = { wipeEveryMs: 0, restoreEveryMs: 0, departEveryMs: 0, removeEveryMs: 0, removeVoterEveryMs: 0 };
   return {
     ...drawn,
     nodes: 2 + forks.named('options/drill').below(4),

@@ -5,6 +5,7 @@ import {
   type LockName,
   type NodeId,
   type SessionId,
+  type Slot,
 } from '../../shared/domain/ids.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { jobPriorities, type AttemptOutcome, type JobSpec, type PlacementPolicy } from '../../shared/domain/task.ts';
@@ -207,9 +208,9 @@ export class SimClient {
   }
 
   /** Calls `confirmed` if a linearizable read succeeds. */
-  confirmCoordinator(confirmed: () => void): void {
+  confirmCoordinator(confirmed: (slot: Slot) => void): void {
     this.#options.reads.submit((result) => {
-      if (result.ok) confirmed();
+      if (result.ok) confirmed(result.value);
     });
   }
 

@@ -54,6 +54,7 @@ import { Transcript } from './transcript.ts';
 import { MembershipFaults } from './membership-faults.ts';
 import { LivenessScenarios } from './liveness-scenarios.ts';
 import { MixedVersions } from './mixed-versions.ts';
+import { VoterRemovals } from './voter-removals.ts';
 
 export interface Violation {
   readonly claim: string;
@@ -146,6 +147,7 @@ export class World {
   readonly #members = new Set<NodeId>();
   readonly #configurations: ConfigurationChecker;
   readonly #membershipFaults: MembershipFaults;
+  readonly #voterRemovals: VoterRemovals;
   readonly #networkFaults: SimNetworkFaults;
   readonly #drill: ForcedRecovery | null;
   readonly #corruption: MemoryCorruption | null;
@@ -190,6 +192,7 @@ export class World {
     );
     this.#configurations = configurations;
     this.#membershipFaults = new MembershipFaults(this, configurations, this.#members);
+    this.#voterRemovals = new VoterRemovals(this, this.#membershipFaults);
     this.#reads = new ReadChecker(reportIfLogIsFinal);
     const versions = new MixedVersions(this);
     this.versions = versions;
@@ -401,6 +404,7 @@ export class World {
     this.#networkFaults.schedule();
     this.disks.schedule();
     this.#membershipFaults.schedule();
+    this.#voterRemovals.schedule();
     this.#drill?.schedule();
     this.#corruption?.schedule();
   }
@@ -486,6 +490,7 @@ export class World {
     this.#faultsEndedAt = Number.POSITIVE_INFINITY;
     new LivenessScenarios(this, this.#membershipFaults).run();
     writeWhileCutOff(this);
+    this.#voterRemovals.dismantle();
   }
 
   get isBroken(): boolean {

@@ -60,6 +60,8 @@ export const consensus = {
   'consensus.noVoterMissing': 'No voter is missing: there is nothing to give up.',
   'consensus.votersUnreachable':
     '{count, plural, one {has a vote and cannot be reached. Wake it if you can: then nothing is lost.} other {have votes and cannot be reached. Wake them if you can: then nothing is lost.}}',
+  'consensus.votersRemoved':
+    '{count, plural, one {has a vote, but no longer belongs to the swarm.} other {have votes, but no longer belong to the swarm.}}',
   'consensus.voterDiskLost':
     'voted with a disk that was lost or restored from a copy. Voting restarts with the remaining data.',
   'consensus.recoveryKeeps': 'Only what the machines below have is kept.',

@@ -139,7 +139,8 @@ export const machines = {
   'machines.removeTasks': 'Tasks that it has not finished are lost, and run again elsewhere if their jobs allow it.',
   'machines.removeLocks': 'Its locks are released shortly afterwards.',
   'machines.removeVoter':
-    'It is one of {voters, plural, one {# machine} other {# machines}} that decide for the swarm. The others will decide without it.',
+    'It is {voters, plural, one {the only machine that decides} other {one of # machines that decide}} for the swarm. The others take over first.',
+  'machines.removeAnyway': 'Remove anyway',
   'machines.removeCopies':
     'Results and checkpoints that only it has are lost. If it leaves by itself, it passes them on first.',
   'machines.removeFiles': 'Files that were already copied to it stay there.',

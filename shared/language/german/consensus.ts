@@ -63,6 +63,8 @@ export const consensus: Record<keyof typeof english, string> = {
   'consensus.noVoterMissing': 'Es fehlt kein Wähler: Niemand muss aufgegeben werden.',
   'consensus.votersUnreachable':
     '{count, plural, one {hat eine Stimme und ist nicht erreichbar. Weck ihn, wenn du kannst: Dann geht nichts verloren.} other {haben Stimmen und sind nicht erreichbar. Weck sie, wenn du kannst: Dann geht nichts verloren.}}',
+  'consensus.votersRemoved':
+    '{count, plural, one {hat eine Stimme, gehört aber nicht mehr zum Schwarm.} other {haben Stimmen, gehören aber nicht mehr zum Schwarm.}}',
   'consensus.voterDiskLost':
     ': Die Platte, mit der abgestimmt wurde, ging verloren oder stammt aus einer Sicherung. Es wird neu abgestimmt, mit dem, was da ist.',
   'consensus.recoveryKeeps': 'Nur was die Rechner hier unten haben, bleibt erhalten.',

@@ -143,7 +143,8 @@ export const machines: Record<keyof typeof english, string> = {
     'Seine unfertigen Aufgaben gehen verloren und laufen anderswo erneut, wenn ihre Aufträge es erlauben.',
   'machines.removeLocks': 'Seine Sperren werden kurz darauf freigegeben.',
   'machines.removeVoter':
-    'Er ist einer von {voters, plural, one {# Rechner} other {# Rechnern}}, die für den Schwarm entscheiden. Die anderen entscheiden dann ohne ihn.',
+    'Er ist {voters, plural, one {der einzige Rechner, der für den Schwarm entscheidet} other {einer von # Rechnern, die für den Schwarm entscheiden}}. Die anderen übernehmen das vorher.',
+  'machines.removeAnyway': 'Trotzdem entfernen',
   'machines.removeCopies':
     'Ergebnisse und Zwischenstände, die nur er hat, gehen verloren. Tritt er selbst aus, gibt er sie vorher weiter.',
   'machines.removeFiles': 'Dateien, die schon dorthin kopiert sind, bleiben dort.',

@@ -3,6 +3,7 @@ import type { Role } from '../../../shared/domain/member.ts';
 import { BullyElection } from '../election/bully.ts';
 import { seededRandom, type Random } from '../machine/random.ts';
 import { lanTiming, type NodeTiming } from '../machine/timing.ts';
+import { PendingRemovals } from '../membership/pending-removals.ts';
 import { Replica } from '../paxos/replica.ts';
 import { UptimeTracker } from '../ranks/uptime-tracker.ts';
 import type { LoggedRequest } from '../state-machine/command.ts';
@@ -35,6 +36,7 @@ export interface NodeComponents {
   readonly roleState: RoleState;
   readonly bully: BullyElection;
   readonly duties: CoordinatorMonitor;
+  readonly removals: PendingRemovals;
   readonly leaseExtender: LeaseExtender;
   readonly extendedLeases: ExtendedLeases;
   readonly work: CoordinatorLoop;
@@ -84,6 +86,7 @@ export function createNodeComponents(
   });
   const bully = new BullyElection(self.node, timing, random);
   const duties = new CoordinatorMonitor(self, timing);
+  const removals = new PendingRemovals();
   const proposals = new ProposalQueue(self.node);
   const common = {
     self: self.node,
@@ -115,6 +118,7 @@ export function createNodeComponents(
     timing,
     supports,
     duties,
+    removals,
     leaseExtender,
     audience,
     state: () => replicated.state,
@@ -133,7 +137,12 @@ export function createNodeComponents(
     renewalMs: () => audience.renewalMs(bully.pauseMs),
     levels: () => ({ state: replicated.state, members: members() }),
   });
-  const linearizableReads = new LinearizableReads({ ...common, firstAttempt: random.below(2 ** 30) * 2 ** 20 });
+  const linearizableReads = new LinearizableReads({
+    ...common,
+    firstAttempt: random.below(2 ** 30) * 2 ** 20,
+    // A remover reads to learn that its target is no voter, but a stop-sign in flight may be about to make it one.
+    isPaused: () => replica.closing && removals.nodes.length > 0,
+  });
   const consistencyChecker = new ConsistencyChecker({
     ...common,
     digest: (turn) => stateDigest(replicated.state, turn),
@@ -172,6 +181,7 @@ export function createNodeComponents(
     roleState,
     bully,
     duties,
+    removals,
     leaseExtender,
     extendedLeases,
     work,

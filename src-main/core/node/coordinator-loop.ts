@@ -5,6 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { logsRoles } from '../frozen/levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
+import type { PendingRemovals } from '../membership/pending-removals.ts';
 import type { Departure } from '../membership/voter-selection-input.ts';
 import type { Replica } from '../paxos/replica.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
@@ -32,6 +33,7 @@ export interface CoordinatorLoopOptions {
   readonly replica: Replica<LoggedRequest>;
   readonly proposals: ProposalQueue;
   readonly duties: CoordinatorMonitor;
+  readonly removals: PendingRemovals;
   readonly leaseExtender: LeaseExtender;
   readonly audience: HeartbeatAudience;
   readonly state: () => SwarmState;
@@ -87,7 +89,7 @@ export class CoordinatorLoop {
     this.#isIdle = false;
     this.#idleReviews = 0;
     duties.beginTerm(now);
-    duties.recordDeparture(self, this.#departure);
+    duties.recordDeparture(self, this.#announcedDeparture);
     leaseExtender.startTerm();
     arm('sessions', timing.sessionsMs);
     arm('placement', timing.placementMs);
@@ -125,14 +127,36 @@ export class CoordinatorLoop {
 
   /** Repeats the announcement until it is acted on, because the coordinator may be changing too. */
   repeatDeparture(now: Instant): void {
-    if (this.#departure !== null) this.#announceDeparture(now);
+    const hasExpired = this.#options.removals.expire(now).includes(this.#options.self);
+    if (hasExpired || this.#announcedDeparture !== null) this.#announceDeparture(now);
+  }
+
+  /** Announces that this machine is about to remove `node`, or itself. */
+  announceRemoval(now: Instant, node: NodeId): void {
+    const { self, connected, send } = this.#options;
+    for (const peer of connected) send(peer, { type: 'removing', node });
+    this.onRemoving(now, self, node);
+  }
+
+  /** A machine that is about to be removed loses its vote, and gets none while the announcement counts. */
+  onRemoving(now: Instant, from: NodeId, node: NodeId): void {
+    const { self, replica, removals, members, roleOf } = this.#options;
+    if (!members().has(node) || (from !== node && roleOf(from) !== 'admin')) return;
+    removals.record(now, node);
+    if (node === self) this.#announceDeparture(now);
+    else if (replica.serving) this.reviewVoters(now);
+  }
+
+  /** A machine that is being removed says that it leaves, which a coordinator that runs Skein 0.8 understands too. */
+  get #announcedDeparture(): Departure | null {
+    return this.#options.removals.has(this.#options.self) ? 'leave' : this.#departure;
   }
 
   #announceDeparture(now: Instant): void {
     const { self, coordinator, send } = this.#options;
     const to = coordinator();
-    if (to === self) this.onDeparting(now, self, this.#departure);
-    else if (to !== null) send(to, { type: 'departing', departure: this.#departure });
+    if (to === self) this.onDeparting(now, self, this.#announcedDeparture);
+    else if (to !== null) send(to, { type: 'departing', departure: this.#announcedDeparture });
   }
 
   /**
@@ -242,11 +266,12 @@ export class CoordinatorLoop {
   }
 
   #voterView(config: VoterConfig): VoterView {
-    const { replica, members, state, evidence } = this.#options;
+    const { replica, members, removals, state, evidence } = this.#options;
     return {
       config,
       committed: replica.committed,
       members: members(),
+      leaving: removals.nodes,
       ranks: state().ranks,
       hoursOf: (node) => evidence.hoursOf(node),
     };

@@ -26,6 +26,8 @@ export interface VoterView {
   readonly config: VoterConfig;
   readonly committed: Slot;
   readonly members: ReadonlySet<NodeId>;
+  /** The machines whose removal has been announced. */
+  readonly leaving: readonly NodeId[];
   readonly ranks: RankTable;
   readonly hoursOf: (node: NodeId) => number;
 }
@@ -186,7 +188,7 @@ export class CoordinatorMonitor {
       candidates,
       isMember: (node) => view.members.has(node),
       memberCount: view.members.size,
-      departing: this.#departing,
+      departing: new Map([...this.#departing, ...view.leaving.map((node) => [node, 'leave'] as const)]),
       absentMs: (node) => this.#liveness.absentMs(now, node),
       hoursOf: view.hoursOf,
       timing: this.#timing,

@@ -11,6 +11,8 @@ export interface LinearizableReadsOptions {
   readonly retryMs: number;
   readonly replica: ReadableReplica & { readonly phase: 'idle' | 'preparing' | 'leading' };
   readonly coordinator: () => NodeId | null;
+  /** While this is true, the coordinator answers no read. */
+  readonly isPaused: () => boolean;
   readonly send: (to: NodeId, message: NodeMessage) => void;
   readonly emit: (event: NodeEvent) => void;
 }
@@ -53,7 +55,7 @@ export class LinearizableReads {
     let answers: ReadIndexReply[];
     do {
       this.#advanceOwn(now);
-      answers = this.#rounds.advance(now, this.#options.replica);
+      answers = this.#options.isPaused() ? [] : this.#rounds.advance(now, this.#options.replica);
       this.#answer(answers);
     } while (answers.length > 0);
   }

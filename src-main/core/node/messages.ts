@@ -45,6 +45,12 @@ interface SeatKeptMessage {
   readonly type: 'seat-kept';
 }
 
+/** Tells every member that the sender is about to remove `node`, or itself, so that this machine stops being a voter. */
+interface RemovingMessage {
+  readonly type: 'removing';
+  readonly node: NodeId;
+}
+
 /** A member asks the coordinator for its commit index, for linearizable reads. Each attempt has its own number. */
 export type ReadMessage =
   | { readonly type: 'read-index'; readonly attempt: number }
@@ -84,6 +90,7 @@ export type NodeMessage =
   | ProposalMessage
   | DepartingMessage
   | SeatKeptMessage
+  | RemovingMessage
   | ReadMessage
   | LeasesExtendedMessage
   | TakeOverMessage
@@ -132,6 +139,8 @@ export type NodeInput =
   | { readonly type: 'woke' }
   /** This machine is about to go offline, permanently or temporarily. Null means that it stays or is back. */
   | { readonly type: 'departing'; readonly departure: Departure | null }
+  /** This machine is about to remove `node`, or itself. Must be repeated until the revocation is signed. */
+  | { readonly type: 'removing'; readonly node: NodeId }
   /** The disk is full. Until `disk-ready`, only essential commands are admitted and another node should coordinate. */
   | { readonly type: 'disk-full' }
   | { readonly type: 'disk-ready' }

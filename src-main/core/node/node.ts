@@ -7,6 +7,8 @@ import type { Machine } from '../machine/protocol-machine.ts';
 import type { Random } from '../machine/random.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
+import type { PendingRemovals } from '../membership/pending-removals.ts';
+import { judgeRemoval, type RemovalAttempt, type RemovalVerdict } from '../membership/removal-rule.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { SingleCopyRange } from '../paxos/backup-copies.ts';
 import type { Snapshot } from '../paxos/durable-records.ts';
@@ -56,6 +58,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #replica: Replica<LoggedRequest>;
   readonly #bully: BullyElection;
   readonly #monitor: CoordinatorMonitor;
+  readonly #removals: PendingRemovals;
   readonly #leaseExtender: LeaseExtender;
   readonly #extendedLeases: ExtendedLeases;
   readonly #coordinatorLoop: CoordinatorLoop;
@@ -88,6 +91,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       roleState: this.#roleState,
       bully: this.#bully,
       duties: this.#monitor,
+      removals: this.#removals,
       leaseExtender: this.#leaseExtender,
       extendedLeases: this.#extendedLeases,
       work: this.#coordinatorLoop,
@@ -180,6 +184,18 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       : null;
   }
 
+  /** Whether a removal that was announced with the input `removing` may be signed now. */
+  judgeRemoval(attempt: RemovalAttempt): RemovalVerdict {
+    return judgeRemoval(attempt, {
+      self: this.#self,
+      config: this.config,
+      committed: this.committed,
+      isMember: (node) => this.#members.has(node),
+      isConnected: (node) => this.#connected.has(node),
+      isLeaving: (node) => this.#removals.has(node),
+    });
+  }
+
   /** The records that the journal must hold in addition to the latest snapshot. */
   durableRecords(): readonly NodeDurableRecord[] {
     return this.#replica.durableRecords();
@@ -233,6 +249,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         break;
       case 'departing':
         this.#coordinatorLoop.depart(now, input.departure);
+        break;
+      case 'removing':
+        this.#coordinatorLoop.announceRemoval(now, input.node);
         break;
       case 'disk-full':
       case 'disk-ready':
@@ -320,6 +339,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         break;
       case 'departing':
         this.#coordinatorLoop.onDeparting(now, from, message.departure);
+        break;
+      case 'removing':
+        this.#coordinatorLoop.onRemoving(now, from, message.node);
         break;
       case 'seat-kept':
         if (from === this.coordinator?.node) this.#coordinatorLoop.onSeatKept();

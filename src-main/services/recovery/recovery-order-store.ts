@@ -1,6 +1,7 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { compareText, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { isMajorityRemoved } from '../../core/membership/removal-rule.ts';
 import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -29,6 +30,8 @@ export interface KnownOrder extends SignedOrder {
 export interface RecoveryOrderStoreOptions {
   readonly home: string;
   readonly membership: MembershipSet;
+  /** The voters, according to this machine's log. */
+  readonly voters: () => readonly NodeId[];
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called when an order is new here, or has more signatures than `before`. */
@@ -67,8 +70,12 @@ export class RecoveryOrderStore {
   }
 
   get admins(): AdminSets {
-    const now = new Set(this.#options.membership.members().flatMap(({ id, role }) => (role === 'admin' ? [id] : [])));
-    return { now, settled: this.#settled ?? now };
+    const { membership, voters } = this.#options;
+    const now = new Set(membership.members().flatMap(({ id, role }) => (role === 'admin' ? [id] : [])));
+    const settled = this.#settled ?? now;
+    const remains = (id: NodeId): boolean => membership.formerMember(id) === undefined;
+    // Removed voters cannot go on as a second swarm, and removed admins cannot object, so waiting would protect nobody.
+    return { now, settled: isMajorityRemoved(voters(), remains) ? new Set([...settled].filter(remains)) : settled };
   }
 
   /** The orders, earliest first by the issue times that their admins signed. */

@@ -1,5 +1,6 @@
 import { unwrapResult, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../shared/domain/ids.ts';
+import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
+import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
 import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
@@ -55,8 +56,13 @@ export function checkAbandonedNames(
   names: readonly string[],
   { abandon, renewed }: Pick<RecoveryPlan, 'abandon' | 'renewed'>,
 ): NodeId[] {
-  const all = names.map((name) => unwrapResult(resolveMember(membership, name)));
-  const named = all.filter((node) => !renewed.includes(node));
+  // Looked up first, because a lost voter may have been removed, and a new machine may have its name.
+  const lost = [...abandon, ...renewed].map((node) => nodeRef(membership, node));
+  const all = names.flatMap((name) => {
+    const matches = matchMachines(lost, name).map(({ id }) => nodeId(id));
+    return matches.length > 0 ? matches : unwrapResult(resolveMember(membership, name));
+  });
+  const named = [...new Set(all)].filter((node) => !renewed.includes(node));
   const missing = abandon.filter((node) => !named.includes(node));
   const present = named.filter((node) => !abandon.includes(node));
   const formatNames = (nodes: readonly NodeId[]): string =>

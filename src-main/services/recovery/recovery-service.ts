@@ -35,6 +35,9 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
         warning: describeRisks(peer.membership, plan),
         epoch,
         abandon: abandon.map((node) => nodeRef(peer.membership, node)),
+        removed: abandon
+          .filter((node) => !peer.membership.isMember(node))
+          .map((node) => nodeRef(peer.membership, node)),
         renewed: renewed.map((node) => nodeRef(peer.membership, node)),
         survivors: survivors.map((survivor) => ({
           node: nodeRef(peer.membership, survivor.node),
@@ -75,7 +78,8 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
 
 /** The warning shown wherever a user can force a quorum. */
 function describeRisks(membership: MembershipSet, { survivors, abandon, renewed }: RecoveryPlan): Text {
-  const splitBrain = msg('recovery.splitBrainWarning');
+  const areRemoved = abandon.length > 0 && abandon.every((node) => !membership.isMember(node));
+  const splitBrain = msg(areRemoved ? 'recovery.removedVotersWarning' : 'recovery.splitBrainWarning');
   if (renewed.length === 0) return splitBrain;
   const loss = msg('recovery.lossWarning', {
     names: joined(

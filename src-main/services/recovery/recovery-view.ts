@@ -1,13 +1,16 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { joined, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { majority } from '../../core/machine/quorum.ts';
+import { isMajorityRemoved } from '../../core/membership/removal-rule.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { SignedOrder } from '../../swarm/recovery-order.ts';
 import { confirmingAdmins, potentialConfirmers } from '../../swarm/recovery-approval.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { PendingOrder, QuorumRecovery } from './quorum-recovery.ts';
 
 interface Peer {
@@ -41,7 +44,24 @@ export function recoveryView(peer: Peer, pending: PendingOrder): RecoveryOrderVi
 }
 
 /** Says who has lost a vote and what to do about it, if that is why there is no majority; otherwise null. */
-export function describeLostVotes({ membership, recovery }: Pick<Peer, 'membership' | 'recovery'>): Text | null {
+export function describeLostVotes(peer: Peer & { readonly replica: Pick<Replica, 'status'> }): Text | null {
+  const voters = peer.replica.status().config?.voters.map(({ node }) => node) ?? [];
+  return describeRemovedVoters(peer, voters) ?? describeLostDisks(peer);
+}
+
+function describeRemovedVoters({ self, membership, network }: Peer, voters: readonly NodeId[]): Text | null {
+  const remains = (node: NodeId): boolean => membership.formerMember(node) === undefined;
+  if (!isMajorityRemoved(voters, remains)) return null;
+  const isOnline = (node: NodeId): boolean =>
+    node === self || network.peers().some(({ id, connected }) => id === node && connected);
+  const names = (nodes: readonly NodeId[]): string[] => nodes.map((node) => nodeRef(membership, node).name);
+  return msg('recovery.votersRemoved', {
+    names: joined(names(voters.filter((node) => !remains(node))), ' and '),
+    abandoned: quoteShellCommand(names(voters.filter((node) => !remains(node) || !isOnline(node)))),
+  });
+}
+
+function describeLostDisks({ membership, recovery }: Peer): Text | null {
   const { voters, abandon, renewed } = recovery.votes;
   const needed = majority(voters.length);
   const intact = voters.length - renewed.length;

@@ -216,7 +216,9 @@ function swarmHealth(
     return { state: 'electing', message: msg('swarm.waitingForCoordinator') };
   }
   if (coordinator === null && quorum.reachable < quorum.needed) {
-    const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
+    const gone = quorum.voters
+      .filter(({ node, reachable }) => !reachable && peer.membership.formerMember(nodeId(node.id)) === undefined)
+      .map(({ node }) => node.name);
     const lost = msg('swarm.noMajority', { seconds });
     const missing = msg(gone.length === 1 ? 'swarm.oneMissing' : 'swarm.severalMissing', {
       names: joined(gone, ' and '),

@@ -1,8 +1,15 @@
-import { unwrapResult, failureError, usageError, type Result } from '../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  unwrapResult,
+  failureError,
+  usageError,
+  toResult,
+  type Result,
+} from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
-import type { Unrendered } from '../../../shared/language/message.ts';
+import { joined, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -11,6 +18,7 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, listedJobs } from '../common/name-resolution.ts';
+import { prepareRemoval, type RemovingPeer } from '../consensus/prepare-removal.ts';
 import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
 import { handOverCopies, handOverForGood, type HandoverParts } from '../jobs/handover.ts';
 import { jobFindings } from '../jobs/views/job-diagnostics.ts';
@@ -31,7 +39,7 @@ export interface InviteParameters {
   readonly machines: number;
 }
 
-export interface SwarmDependencies extends OverviewDependencies, HandoverParts {
+export interface SwarmDependencies extends OverviewDependencies, HandoverParts, Omit<RemovingPeer, 'recovery'> {
   readonly reachabilityProbe: ReachabilityProbe;
 }
 
@@ -154,7 +162,7 @@ export function createSwarmService({
       const peer = requirePeer(holder);
       refuseIfLastAdmin(peer);
       if (input?.force !== true) refuseIfUndelivered(peer);
-      if (peer.membership.members().length > 1) await handOverForGood(peer, clock, signal, input?.force === true);
+      if (peer.membership.members().length > 1) await prepareToLeave(peer, signal, input?.force === true);
       await membershipControl.leave();
       return { left: true };
     },
@@ -168,11 +176,15 @@ export function createSwarmService({
       unwrapResult(await requests.decide(id, admit && asAdmin === true ? 'admin' : admit, force));
       return { decided: true };
     },
-    revoke: async ({ member, reason }) => {
+    revoke: async ({ member, reason = '', force = false }, { signal }) => {
       const peer = requirePeer(holder);
       const id = unwrapResult(resolveMember(peer.membership, member));
       if (id === peer.self) throw usageError(msg('swarm.cannotRemoveSelf'), msg('swarm.useLeave'));
-      unwrapResult(membershipControl.revoke(nodeId(id), reason));
+      // Anybody else is refused by `revoke`, before any vote has moved.
+      const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
+      const refusal = isAdmin ? await prepareRemoval(peer, id, signal) : null;
+      if (refusal !== null && !force) throw new FailureError(refusal);
+      unwrapResult(membershipControl.revoke(id, reason));
       return { revoked: true };
     },
   };
@@ -185,12 +197,27 @@ async function* streamJoinEvents(
   signal: AbortSignal,
 ): AsyncGenerator<Unrendered<JoinEvent>, void, void> {
   const known = Promise.withResolvers<WordComparison>();
-  const joined = membershipControl.join(link, signal, known.resolve);
-  const compare = await Promise.race([known.promise, joined.then(() => null)]);
+  const joining = membershipControl.join(link, signal, known.resolve);
+  const compare = await Promise.race([known.promise, joining.then(() => null)]);
   if (compare !== null) yield { type: 'compare', ...compare, words: [...compare.words] };
-  const { peer, role, words } = await joined;
+  const { peer, role, words } = await joining;
   const { swarm: id, genesis } = peer.membership;
   yield { type: 'joined', id, name: genesis.name, role, words: [...words] };
+}
+
+/** Passes on this machine's files and its vote. Without `force`, throws a failure that names everything that would be lost. */
+async function prepareToLeave(peer: SwarmDependencies, signal: AbortSignal, force: boolean): Promise<void> {
+  const copied = await toResult(() => handOverForGood(peer, peer.clock, signal, force));
+  try {
+    // Last, because copying may take so long that the machine would become a voter again.
+    const refusal = await prepareRemoval(peer, peer.self, signal);
+    const failures = [...(copied.ok ? [] : [copied.failure]), ...(refusal === null || force ? [] : [refusal])];
+    const messages = failures.map(({ message }) => message);
+    if (failures[0] !== undefined) throw new FailureError({ ...failures[0], message: joined(messages, '\n') });
+  } catch (error) {
+    peer.replicator.isLeaving = false;
+    throw error;
+  }
 }
 
 /** A swarm whose last admin left could never admit anyone again. */

@@ -26,6 +26,8 @@
   const renewed = $derived((plan?.renewed ?? []).map(({ name }) => name));
   const gone = $derived(abandon.map(({ name }) => name));
   const names = $derived([...gone, ...renewed]);
+  const removed = $derived(plan?.removed ?? []);
+  const offline = $derived(abandon.filter(({ id }) => !removed.some((voter) => voter.id === id)));
   const needsSecond = $derived(
     asked === null && plan !== null && plan.aloneAfterMs > 0 && !plan.orders.some(({ waitMs }) => waitMs === 0),
   );
@@ -77,10 +79,16 @@
       {plan.obstacle == null ? t('consensus.noVoterMissing') : plan.obstacle}
     </p>
   {:else}
-    {#if gone.length > 0}
+    {#if removed.length > 0}
       <p>
-        <strong>{gone.join(', ')}</strong>
-        {t('consensus.votersUnreachable', { count: gone.length })}
+        <strong>{removed.map(({ name }) => name).join(', ')}</strong>
+        {t('consensus.votersRemoved', { count: removed.length })}
+      </p>
+    {/if}
+    {#if offline.length > 0}
+      <p>
+        <strong>{offline.map(({ name }) => name).join(', ')}</strong>
+        {t('consensus.votersUnreachable', { count: offline.length })}
       </p>
     {/if}
     {#if renewed.length > 0}

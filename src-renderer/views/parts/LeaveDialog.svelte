@@ -17,7 +17,12 @@
     children: Snippet;
   }
   const { title, action, leave, onclose, children }: Props = $props();
-  const hintsToForce = ['swarm.leaveLaterOrForce', 'swarm.repairFolderOrForce', 'swarm.waitOrStartOver'] as const;
+  const hintsToForce = [
+    'swarm.leaveLaterOrForce',
+    'swarm.repairFolderOrForce',
+    'swarm.waitOrStartOver',
+    'swarm.turnOnOrLeaveAnyway',
+  ] as const;
   const app = useApp();
   const self = $derived(app.peers.view?.peers.find((peer) => peer.self));
   const leaving = new AbortController();

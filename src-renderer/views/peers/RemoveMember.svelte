@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
@@ -9,10 +10,15 @@
   const { peer, onclose }: { peer: Peer; onclose: () => void } = $props();
   const app = useApp();
   let reason = $state('');
+  /** Set once the node has said that the swarm would lose its majority. */
+  let force = $state(false);
   const voters = $derived(app.overview.view?.quorum.voters.length ?? 0);
 
   async function remove(): Promise<void> {
-    await app.client.swarm.revoke({ member: peer.id, reason: reason.trim() });
+    await app.client.swarm.revoke({ member: peer.id, reason: reason.trim(), force }).catch((error: unknown) => {
+      force = failureOf(error).code === 'precondition-failed';
+      throw error;
+    });
     app.notices.good(t('machines.removed', { name: peer.name }), t('machines.removedHint'));
     app.router.go('peers');
   }
@@ -21,7 +27,11 @@
 <ConfirmDialog
   title={t('machines.removeTitle', { name: peer.name })}
   proof={{ what: t('machines.theMachinesName'), text: peer.name }}
-  words={{ keep: t('common.keepIt'), act: t('common.remove'), acting: t('common.removing') }}
+  words={{
+    keep: t('common.keepIt'),
+    act: force ? t('machines.removeAnyway') : t('common.remove'),
+    acting: t('common.removing'),
+  }}
   failureTitle={t('machines.removeFailed', { name: peer.name })}
   run={remove}
   {onclose}

@@ -256,6 +256,7 @@ const byType: Readonly<Record<NodeMessage['type'], fc.Arbitrary<unknown>>> = {
   'epoch-promise': variant('epoch-promise', { epoch: count, committed: count, votes: few(vote) }),
   departing: variant('departing', { departure: or(fc.constantFrom('leave', 'shutdown', 'suspend')) }),
   'seat-kept': variant('seat-kept', {}),
+  removing: variant('removing', { node }),
   'learn-request': variant('learn-request', { fromSlot: count }),
   'learn-reply': variant('learn-reply', { firstSlot: count, entries: few(entry), committed: count }),
   'snapshot-part': variant('snapshot-part', {

@@ -18,6 +18,7 @@ const ballot = { epoch: 0, config: 1, round: 2, rank: 100, voter: nodeId('a') };
 const openTypes: ReadonlySet<string> = new Set([
   ...['pre-vote', 'pre-vote-answer', 'election', 'answer', 'refuse', 'heartbeat', 'heartbeat-ack', 'learn-request'],
   ...['snapshot-request', 'departing', 'seat-kept', 'propose-refused', 'read-index', 'checkpoint', 'divergence'],
+  'removing',
 ]);
 
 group('messages on the wire', () => {

@@ -116,6 +116,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.fetchFirst': 'Fetch them first, on the page of job {id}.',
   'swarm.votersLostState':
     'No coordinator for {seconds} s, although enough machines can be reached: their disks may have been lost or restored from a backup. An admin can form a new majority on the Consensus page.<t>{pendingRecovery}</t>',
+  'recovery.votersRemoved':
+    'No majority since the removal of <t>{names}</t>: locks, queues and values wait. An admin can form a new majority on the Consensus page.',
   'recovery.formNewMajority': 'An admin can form a new majority on the Consensus page.',
   'recovery.turnOnOrFormMajority':
     'Turn on <t>{names}</t>. If that is not possible, an admin can form a new majority on the Consensus page.',
@@ -131,6 +133,12 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'left.approveAnyway': 'Look at the request again.',
   'swarm.leaveFirst': 'Leave it first, in Settings.',
   'swarm.listInvitations': 'It may have expired.',
+  'swarm.leaveThereOrUpdate': 'Leave the swarm in Settings on {name}, or update Skein there and try again.',
+  'swarm.retryOrLeaveThere': 'Try again in a minute, or leave the swarm in Settings on {name}.',
+  'swarm.removeAnyway':
+    'If it is lost or stolen, remove it anyway. If no majority is left after that, continue without it on the Consensus page.',
+  'swarm.turnOnOrLeaveAnyway':
+    'Turn on the other machines and try again. If you leave anyway, an admin may have to form a new majority on the Consensus page.',
   'swarm.useLeave': 'Leave the swarm in its Settings.',
   'swarm.allowWaking': 'Its owner can allow that in Settings.',
   'swarm.allowManagement': 'It can be allowed in Settings there.',

@@ -21,6 +21,10 @@ export const recovery = {
   'recovery.tooManyOrders': '{max} admins have asked for a new quorum already.',
   'recovery.confirmAnOrder': 'Confirm one of them.',
   'recovery.votesLost': 'No majority: {names} can no longer vote, after a disk error or a restore from a backup.',
+  'recovery.votersRemoved':
+    'No majority since the removal of {names}: locks, queues and values wait. To bring them back, run on an admin machine: skein recover --abandon {abandoned}',
+  'recovery.removedVotersWarning':
+    'A change that none of the machines listed here has received is lost, so turn on the other members first if you can.',
   'recovery.formNewMajority': 'An admin can form a new majority with “skein recover”.',
   'recovery.turnOnOrFormMajority': 'Turn on {names}. If that is not possible, an admin can run “skein recover”.',
   'recovery.waitingForMajority': 'Locks, queues and values wait until there is a majority again.',

@@ -101,6 +101,18 @@ export const swarm = {
   'swarm.listInvitations': 'It may have expired. See “skein invitations”.',
   'swarm.cannotRemoveSelf': 'This is the machine itself.',
   'swarm.useLeave': 'Use “skein leave” on it.',
+  'swarm.onlyVoter':
+    '{name} is the only voter, and its vote could not be moved to another machine. Without it, locks, queues and values would stop.',
+  'swarm.neededForMajority':
+    'Without {name}, no majority of the voters could be reached, so locks, queues and values would stop.',
+  'swarm.turnOnAndRetry': 'Turn on {names} and try again.',
+  'swarm.leaveThereOrUpdate': 'Run “skein leave” on {name}, or update Skein there and try again.',
+  'swarm.retryOrLeaveThere': 'Try again in a minute, or run “skein leave” on {name}.',
+  'swarm.removeAnyway':
+    'If it is lost or stolen, run “skein peer revoke {machine} --force”. If no majority is left after that, run “skein recover --abandon {abandoned}”.',
+  'swarm.turnOnOrLeaveAnyway':
+    'Turn on the other machines and try again. After “skein leave --force”, they may need “skein recover”.',
+  'swarm.removalCancelled': 'This was cancelled. The machine is still a member.',
   'swarm.onlyAdmin': 'This machine is the only admin: without it, no machine could be invited or removed.',
   'swarm.inviteAdminFirst': 'Give another machine the admin role first.',
   'swarm.tooOld': 'This machine runs Skein {version}, which is too old for the swarm.',

@@ -25,6 +25,10 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.confirmAnOrder': 'Bestätige eine davon.',
   'recovery.votesLost':
     'Keine Mehrheit. Seit einem Plattenfehler oder dem Einspielen einer Sicherung ohne Stimme: <t>{names}</t>.',
+  'recovery.votersRemoved':
+    'Keine Mehrheit seit dem Entfernen von <t>{names}</t>: Sperren, Warteschlangen und Werte warten. Ein Admin kann auf der Seite „Konsens“ eine neue Mehrheit bilden.',
+  'recovery.removedVotersWarning':
+    'Eine Änderung, die keiner der hier genannten Rechner erhalten hat, geht verloren. Schalte also möglichst erst die anderen Mitglieder ein.',
   'recovery.formNewMajority': 'Ein Admin kann auf der Seite „Konsens“ eine neue Mehrheit bilden.',
   'recovery.turnOnOrFormMajority':
     'Schalte <t>{names}</t> ein. Geht das nicht, kann ein Admin auf der Seite „Konsens“ eine neue Mehrheit bilden.',

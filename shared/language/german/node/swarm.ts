@@ -106,6 +106,20 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.listInvitations': 'Sie ist vielleicht abgelaufen.',
   'swarm.cannotRemoveSelf': 'Das ist der Rechner selbst.',
   'swarm.useLeave': 'Verlasse den Schwarm in seinen Einstellungen.',
+  'swarm.onlyVoter':
+    'Nur {name} hat eine Stimme, und sie ließ sich keinem anderen Rechner übergeben. Ohne ihn stünden Sperren, Warteschlangen und Werte still.',
+  'swarm.neededForMajority':
+    'Ohne {name} wäre keine Mehrheit erreichbar. Sperren, Warteschlangen und Werte stünden still.',
+  'swarm.turnOnAndRetry': 'Schalte <t>{names}</t> ein und versuche es noch einmal.',
+  'swarm.leaveThereOrUpdate':
+    'Verlasse den Schwarm in den Einstellungen von {name}, oder aktualisiere Skein dort und versuche es noch einmal.',
+  'swarm.retryOrLeaveThere':
+    'Versuche es in einer Minute noch einmal, oder verlasse den Schwarm in den Einstellungen von {name}.',
+  'swarm.removeAnyway':
+    'Ist er verloren oder gestohlen, entferne ihn trotzdem. Fehlt danach die Mehrheit, mach auf der Seite „Konsens“ ohne ihn weiter.',
+  'swarm.turnOnOrLeaveAnyway':
+    'Schalte die anderen Rechner ein und versuche es noch einmal. Gehst du trotzdem, muss ein Admin vielleicht auf der Seite „Konsens“ eine neue Mehrheit bilden.',
+  'swarm.removalCancelled': 'Das wurde abgebrochen. Der Rechner ist weiterhin Mitglied.',
   'swarm.onlyAdmin':
     'Dieser Rechner ist der einzige Admin: Ohne ihn könnte niemand mehr eingeladen oder entfernt werden.',
   'swarm.inviteAdminFirst': 'Gib zuerst einem anderen Rechner die Rolle Admin.',

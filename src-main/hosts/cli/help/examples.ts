@@ -81,7 +81,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'peer drain': ['skein peer drain'],
   'peer rename': ['skein peer rename studio'],
   'peer role': ['skein peer role laptop admin'],
-  'peer revoke': ['skein peer revoke old-laptop --reason sold'],
+  'peer revoke': ['skein peer revoke old-laptop', 'skein peer revoke tablet --reason stolen --force'],
   'peer pin': ['skein peer pin desk home-base'],
   'peer unplug': ['skein peer unplug laptop --for 30s'],
   'peer plug': ['skein peer plug'],

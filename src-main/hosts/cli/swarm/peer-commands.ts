@@ -38,10 +38,11 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
     .argument('<machine>', 'machine name or id')
     .summary('remove a machine from the swarm')
     .description(
-      'remove a machine from the swarm at once. Results and checkpoints that only it has are lost; to keep them, run “skein leave” on that machine instead',
+      'remove a machine from the swarm. If it is a voter, its vote moves to other machines first. Results and checkpoints that only it has are lost; to keep them, run “skein leave” on that machine instead',
     )
-    .requiredOption('--reason <text>', 'reason, visible to other members')
-    .action(run((context, flags: { reason: string }, machine: string) => revoke(context, machine, flags.reason)));
+    .option('--reason <text>', 'reason, visible to other members')
+    .option('--force', 'remove it even if the swarm loses its majority')
+    .action(run(revoke));
   peer
     .command('pin')
     .argument('<machine>', 'machine name or id')
@@ -146,13 +147,21 @@ async function pin(context: CliContext, machine: string, what: string): Promise<
   return exitCodes.done;
 }
 
-async function revoke(context: CliContext, machine: string, reason: string): Promise<number> {
+interface RevokeFlags {
+  readonly reason?: string;
+  readonly force?: boolean;
+}
+
+async function revoke(context: CliContext, { reason = '', force }: RevokeFlags, machine: string): Promise<number> {
   const { client } = await context.node();
   const { id: member, status } = resolvePeer((await client.peers.list()).view.peers, machine);
-  const { revoked } = await client.swarm.revoke({ member, reason });
+  const slow = setTimeout(() => context.note('Waiting for the voters…'), 2_000);
+  const { revoked } = await client.swarm.revoke({ member, reason, force }).finally(() => clearTimeout(slow));
   const interrupted = status.tasks === 0 ? '' : ` That interrupts ${formatCountOf(status.tasks, 'task')} there.`;
-  if (!context.outJson('Revocation', { member, revoked }))
-    context.note(`${machine} no longer belongs to the swarm.${interrupted}`);
+  if (context.outJson('Revocation', { member, revoked })) return exitCodes.done;
+  context.note(`${machine} no longer belongs to the swarm.${interrupted}`);
+  const { state, message } = (await client.swarm.overview()).view;
+  if (state === 'no-quorum') context.note(message);
   return exitCodes.done;
 }
 

@@ -32,10 +32,10 @@ export function addSwarmCommands(program: Command, run: ActionFactory): void {
     .command('leave')
     .summary('leave the swarm')
     .description(
-      'leave the swarm. This machine’s unfinished jobs end, its schedules are paused, and it needs a new invitation to return. Results, checkpoints and messages that it stores for others are first copied to other machines',
+      'leave the swarm. This machine’s unfinished jobs end, its schedules are paused, and it needs a new invitation to return. Results, checkpoints and messages that it stores for others are first copied to other machines, and its vote moves to them',
     )
     .option('-y, --yes', 'do not ask for confirmation')
-    .option('--force', 'leave even if files are lost because no other machine can take them')
+    .option('--force', 'leave even if files or the swarm’s majority are lost')
     .action(run((context, flags: LeaveFlags) => leave(context, flags)));
 }
 

@@ -150,9 +150,12 @@ async function showPlan(context: CliContext, plan: RecoveryPlan): Promise<void> 
     context.note(plan.obstacle);
     return;
   }
-  if (plan.abandon.length > 0)
+  const { removed = [] } = plan;
+  const offline = plan.abandon.filter(({ id }) => !removed.some((voter) => voter.id === id));
+  if (removed.length > 0) context.note(`Voters that no longer belong to the swarm: ${nameList(removed)}.`);
+  if (offline.length > 0)
     context.note(
-      `Voters that cannot be reached: ${nameList(plan.abandon)}. Turn them on if you can; then no recovery is needed.`,
+      `Voters that cannot be reached: ${nameList(offline)}. Turn them on if you can; ${removed.length > 0 ? 'they may have later changes' : 'then no recovery is needed'}.`,
     );
   if (renewedOf(plan).length > 0)
     context.note(
@@ -161,7 +164,12 @@ async function showPlan(context: CliContext, plan: RecoveryPlan): Promise<void> 
   context.note(plan.warning);
   const names = quoteShellCommand(machinesToConfirm(plan).map(({ name }) => name));
   const command = `skein recover --abandon ${names}`;
-  const condition = plan.abandon.length > 0 ? 'If they are gone for good' : 'If the original disks cannot be restored';
+  const condition =
+    offline.length > 0
+      ? 'If they are gone for good'
+      : renewedOf(plan).length > 0
+        ? 'If the original disks cannot be restored'
+        : 'To continue without them';
   const asked = plan.orders.find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) {
     if (plan.aloneAfterMs > 0) {

@@ -44,6 +44,7 @@ group('a coordinator', () => {
       committed: slot(9),
       members,
       ranks: new RankTable(),
+      leaving: [],
       hoursOf,
     });
     expect(voters?.map(({ node }) => node)).toEqual([anna]);
@@ -57,7 +58,14 @@ group('a coordinator', () => {
     duties.beginTerm(at(60_000));
     answerUntil(duties, 60_000, 90_000);
     expect(
-      duties.voters(at(90_000), { config: three, committed: slot(9), members, ranks: new RankTable(), hoursOf }),
+      duties.voters(at(90_000), {
+        config: three,
+        committed: slot(9),
+        members,
+        ranks: new RankTable(),
+        leaving: [],
+        hoursOf,
+      }),
     ).toBeNull();
   });
 
@@ -67,7 +75,8 @@ group('a coordinator', () => {
     const ranks = new RankTable();
     ranks.move([{ node: boris, band: 3 }], wallTime(1_800_000_000_000));
     ranks.move([{ node: boris, band: 4 }], wallTime(1_800_100_000_000));
-    const choose = () => duties.voters(at(30_000), { config: alone, committed: slot(9), members, ranks, hoursOf });
+    const choose = () =>
+      duties.voters(at(30_000), { config: alone, committed: slot(9), members, ranks, leaving: [], hoursOf });
     duties.beginTerm(at(0));
     for (let ms = 0; ms <= 30_000; ms += lanTiming.heartbeatMs)
       duties.recordAck(at(ms), boris, { committed: slot(9), incarnation });
@@ -80,7 +89,14 @@ group('a coordinator', () => {
   it('counts a voter that announced its departure as gone until it answers again', () => {
     const { duties, at } = atWork();
     const choose = (ms: number) =>
-      duties.voters(at(ms), { config: three, committed: slot(9), members, ranks: new RankTable(), hoursOf });
+      duties.voters(at(ms), {
+        config: three,
+        committed: slot(9),
+        members,
+        ranks: new RankTable(),
+        leaving: [],
+        hoursOf,
+      });
     duties.beginTerm(at(0));
     answerUntil(duties, 0, 30_000);
     duties.recordDeparture(boris, 'suspend');

@@ -2,7 +2,6 @@ import { afterEach, expect, it } from 'vitest';
 import { wallTime } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { requests } from '../../../../src-main/formats/requests.ts';
-import { describeLostVotes } from '../../../../src-main/services/recovery/recovery-view.ts';
 import type { VoteCount } from '../../../../src-main/services/recovery/survivors.ts';
 import { confirmRecovery, signRecovery } from '../../../../src-main/swarm/recovery-order.ts';
 import { StreamReader, writeMessage } from '../raw-messages.ts';
@@ -69,8 +68,7 @@ it('without a coordinator, every machine finds out who has lost a vote, and says
     machine.recovery.onPeersChanged();
     await machine.clock.advance(1_000);
     await waitFor(() => expect(until(machine.recovery.votes)).toBe(true));
-    const text = describeLostVotes(machine);
-    return text === null ? null : english(text);
+    return household.adviceOf(name);
   };
   household.renewed.add(household.of('boris').id);
   expect(await advice('anna', ({ renewed }) => renewed.length === 1)).toBeNull();
@@ -88,7 +86,7 @@ it('without a coordinator, every machine finds out who has lost a vote, and says
     );
 
   household.decide();
-  expect(describeLostVotes(household.of('anna'))).toBeNull();
+  expect(household.adviceOf('anna')).toBeNull();
 });
 
 it('only an admin may recover', async () => {
@@ -252,6 +250,55 @@ it('recovery counts the admins as of the last decision, so that nobody can add o
   expect(await anna.recovery.recover(lost)).toMatchObject({ config: null, order: { waitMs: 24 * hourMs } });
   expect(await emil.recovery.recover(lost)).toMatchObject({ config: null, order: { waitMs: 24 * hourMs } });
   expect([anna, emil].map(promises)).toEqual([[], []]);
+});
+
+/** `name` revokes these machines, and every machine learns of it. */
+function revoke(name: string, removed: readonly string[], others: readonly string[] = []): void {
+  const { membership, signer } = household.of(name);
+  for (const other of removed)
+    membership.revoke(signer, { member: household.of(other).id, reason: '', now: wallTime(99) });
+  for (const other of others) household.of(other).membership.merge(membership.encode());
+  household.disconnect(...removed);
+}
+
+it('once a majority of the voters is removed, the status says what to run, and removed admins are not waited for', async () => {
+  household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'admin', chloe: 'worker', dora: 'admin' });
+  household.decide();
+  revoke('dora', ['anna']);
+  expect(household.adviceOf('dora')).toBeNull();
+  revoke('dora', ['boris']);
+  household.disconnect('chloe');
+  expect(household.adviceOf('dora')).toMatch(/removal of anna and boris.*skein recover --abandon anna boris chloe$/);
+  expect((await household.of('dora').recovery.recover(['anna', 'boris', 'chloe'])).config?.epoch).toBe(1);
+});
+
+it('an admin who remains must still confirm the recovery from a removed majority', async () => {
+  household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'worker', chloe: 'admin', dora: 'admin' });
+  household.decide();
+  revoke('dora', ['anna', 'boris'], ['chloe']);
+  const recover = (name: string) => household.of(name).recovery.recover(['anna', 'boris']);
+  expect(await recover('dora')).toMatchObject({ config: null, order: { waitMs: 24 * hourMs } });
+  expect((await recover('chloe')).config?.epoch).toBe(1);
+});
+
+it('removing a minority of the voters does not end the wait for a second admin', async () => {
+  household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'admin', chloe: 'worker' });
+  household.decide();
+  revoke('anna', ['boris']);
+  household.disconnect('chloe');
+  expect(await household.of('anna').recovery.recover(['boris', 'chloe'])).toMatchObject({
+    config: null,
+    order: { waitMs: 24 * hourMs },
+  });
+});
+
+it('a removed voter is abandoned by its name, also if a new machine has that name', async () => {
+  household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'worker', chloe: 'worker', dora: 'worker' });
+  revoke('anna', ['boris', 'chloe'], ['dora']);
+  const { membership, signer, recovery } = household.of('anna');
+  membership.grant(signer, { member: household.of('dora').id, name: 'boris', role: 'worker', now: wallTime(100) });
+  const { order } = await recovery.recover(['boris', 'chloe']);
+  expect(order.order.abandoned).toEqual([household.of('boris').id, household.of('chloe').id]);
 });
 
 it('recovery can be retried with the existing signatures when opening the epoch was interrupted', async () => {

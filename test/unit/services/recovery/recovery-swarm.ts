@@ -9,6 +9,7 @@ import type { VoterConfig } from '../../../../src-main/core/paxos/voters.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
 import { QuorumRecovery } from '../../../../src-main/services/recovery/quorum-recovery.ts';
 import { RecoveryOrderStore } from '../../../../src-main/services/recovery/recovery-order-store.ts';
+import { describeLostVotes } from '../../../../src-main/services/recovery/recovery-view.ts';
 import { decodeMembership, type MembershipSet } from '../../../../src-main/swarm/membership-set.ts';
 import type { SignedOrder } from '../../../../src-main/swarm/recovery-order.ts';
 import type { Signer } from '../../../../src-main/swarm/signature.ts';
@@ -77,6 +78,16 @@ export class RecoveryTestSwarm {
     return machine;
   }
 
+  /** What the status of this machine says about voters that cannot vote; null if nothing. */
+  adviceOf(name: string): string | null {
+    const { id: self, membership, recovery } = this.of(name);
+    const links = [...this.#signers.values()].map(({ id }) => ({ id, connected: !this.wire.cut.has(id) }));
+    const replica = { status: () => ({ config: this.config }) };
+    return english(
+      describeLostVotes({ self, membership, recovery, replica, network: { peers: () => links } } as never),
+    );
+  }
+
   /** Makes these machines unreachable, and leaves the others without a coordinator. */
   disconnect(...names: readonly string[]): void {
     this.coordinator = null;
@@ -125,6 +136,7 @@ export class RecoveryTestSwarm {
         orders: await RecoveryOrderStore.open({
           home: join(this.#folder, name),
           membership: base.membership,
+          voters: () => this.config.voters.map(({ node }) => node),
           clock: base.clock,
           logger: silentLogger,
           onOrderChanged: (order) => base.news.push(order),

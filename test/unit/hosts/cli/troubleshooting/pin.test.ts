@@ -16,7 +16,7 @@ it('skein peer pin pins a machine by its id', async () => {
 });
 
 it('a machine named like the id of another is not selected in its place', async () => {
-  const revoke = vi.fn(async (_: { member: string; reason: string }) => ({ revoked: true }));
+  const revoke = vi.fn(async (_: { member: string }) => ({ revoked: true }));
   const sly = { ...peer, id: '12D3KooWsly', name: anna.id };
   cli = await cliHarness({
     peers: { list: async () => framed({ versions: null, peers: [sly, peer] }) },

@@ -1,13 +1,11 @@
-/** The feature level of each release, and of the next one. Tests keep their own list, since the product's table is what they check. */
-export const level3 = 3;
+/** The feature levels of releases, and of the next one. Tests keep their own list, since the product's table is what they check. */
 export const level32 = 32;
 export const level34 = 34;
 export const level35 = 35;
 export const level36 = 36;
-export const level37 = 37;
 export const level38 = 38;
 export const level39 = 39;
 export const level40 = 40;
 
-/** A job log starts at this level. */
+/** Releases up to 0.8 start a job log at this level. */
 export const firstJobLogLevel = 19;

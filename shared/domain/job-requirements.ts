@@ -28,8 +28,6 @@ type Comparator = '>=' | '<=' | '>' | '<' | '=';
 export const requirementsMax = 16;
 export const requirementCharsMax = 100;
 
-export const hasAlternatives = (needs: readonly string[]): boolean => needs.some((text) => text.includes('|'));
-
 const isTag = /^tag:/i;
 
 const examples = msg('input.requirementExamples');

@@ -50,7 +50,8 @@ export function judgeRemoval(attempt: RemovalAttempt, view: RemovalView): Remova
   const { target, waitedMs, readSlot, lostVotes } = attempt;
   const { self, config, committed } = view;
   if (config === null) {
-    if (target === self) return { type: 'remove' };
+    // Even a machine without the log may be about to get the vote, until its announcement has arrived.
+    if (target === self) return { type: waitedMs < votersConnectMs ? 'wait' : 'remove' };
     return waitedMs < voteMoveMs ? { type: 'wait' } : { type: 'refuse', isOnlyVoter: false, offline: [] };
   }
   const voters = config.voters.map(({ node }) => node);

@@ -45,6 +45,7 @@ it('a machine is removed at once only if the current voters confirm that it is n
   expect(verdict({ target: 'b', voters: 'a', readSlot: 10 }, 0)).toBe('remove');
   expect(verdict({ target: 'b', voters: 'a', readSlot: 9 }, 0)).toBe('wait');
   expect(verdict({ target: 'b', voters: 'a' }, 0)).toBe('wait');
+  expect(verdict({ target: 'a', voters: null }, 0)).toBe('wait');
   expect(verdict({ target: 'b', voters: 'abc', readSlot: 20 }, 0)).toBe('wait');
 });
 

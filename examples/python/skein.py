@@ -866,7 +866,7 @@ class Locks(Client):
         given = {"name": lock.name, "token": lock.token, "isOver": True}
         if not lock.lost.is_set():
             with contextlib.suppress(SkeinError, *BROKEN), self._begin("locks/guard", given, silence_limit(SILENCE_SECONDS)) as answer:
-                return bool(json.load(answer).get("isHeld", True))
+                return bool(json.load(answer).get("isHeld"))
         return False
 
     def _find_outage(self) -> str | None:

@@ -22,7 +22,7 @@ const kept = message(4 * KiB, z.object({ kept: flag }));
 export const blobRequests = {
   holdCopy: defineRequest({
     ...aboutCopies,
-    request: asking('hold', { set: keptSetSchema, priority: z._default(z.enum(transferPriorities), 'result') }),
+    request: asking('hold', { set: keptSetSchema, priority: z.enum(transferPriorities) }),
     response: kept,
     keepsAlive: true,
   }),

@@ -21,7 +21,7 @@ const followLog = defineRequest({
   who: anyMember,
   request: message(
     KiB,
-    z.object({ author: z.optional(nodeIdField), edition: z.string(), level: count.check(z.lte(supportedLevel)) }),
+    z.object({ author: nodeIdField, edition: z.string(), level: count.check(z.lte(supportedLevel)) }),
   ),
   response: message(
     bytesMax,

@@ -105,7 +105,7 @@ export const jobRequests = {
   storeTails: defineRequest({
     service: 'tail',
     who: anyMember,
-    request: message(tailMessageBytesMax, z.extend(keyedTail, { more: z._default(z.array(keyedTail), []) })),
+    request: message(tailMessageBytesMax, z.extend(keyedTail, { more: z.array(keyedTail) })),
     response: message(KiB, z.union([again, z.object({ taken: count })])),
     retry: { firstMs: 500, longestMs: 10_000, triesMax: 5 },
   }),

@@ -158,17 +158,17 @@ export const swarmRequests = {
       z.object({
         incarnation: text(200),
         epochPromised: count,
-        /** The opener that the epoch was promised to. Null if none was promised, and from Skein 0.1. */
+        /** The opener that the epoch was promised to. Null if none was promised. */
         epochPromisedTo: orElse(z.string(), null),
         epoch: count,
         config: count,
         voters: z.array(nodeIdField).check(z.maxLength(16)),
-        /** The incarnation of each of the `voters`; empty from Skein 0.1. */
+        /** The incarnation of each of the `voters`. */
         seats: validElements(z.string(), 16),
         committed: slotField,
         votedThrough: slotField,
-        /** The recovery orders that the machine knows, unverified. Null if its version does not require second signatures. */
-        orders: orElse(z.readonly(z.array(z.unknown())), null),
+        /** The recovery orders that the machine knows, unverified. */
+        orders: z.readonly(z.array(z.unknown())),
       }),
     ),
   }),

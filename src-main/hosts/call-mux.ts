@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { Deframer, lengthBytes, lengthPrefix } from '../wire/length-prefix.ts';
+import { Deframer, frame, lengthBytes, lengthPrefix } from '../wire/length-prefix.ts';
 
 /**
  * The HTTP upgrade protocol of a multiplexed connection, which carries many service calls at once as frames. One such
@@ -59,8 +59,8 @@ export class CallMux {
     socket.on('error', () => undefined);
     socket.on('end', () => socket.destroy());
     if (head.length > 0) socket.unshift(head);
-    const deframer = new Deframer({ bytesMin: addressBytes, bytesMax: frameBytesMax }, (frame) =>
-      onFrame(frame.readUInt32BE(), frame.readUInt8(callBytes) as MuxFrameKind, frame.subarray(addressBytes)),
+    const deframer = new Deframer({ bytesMin: addressBytes, bytesMax: frameBytesMax }, (payload) =>
+      onFrame(payload.readUInt32BE(), payload.readUInt8(callBytes) as MuxFrameKind, payload.subarray(addressBytes)),
     );
     socket.on('data', (bytes: Buffer) => {
       if (!deframer.push(bytes)) this.close();
@@ -113,13 +113,7 @@ export class CallMux {
  * Encodes the head that precedes a body. A request's lines are service, method and path; a response's are status and
  * status text. Both continue with the name and value of each header. No line can contain a line break.
  */
-export function packHead(lines: readonly string[]): Buffer {
-  const text = lines.join('\n');
-  const packed = Buffer.allocUnsafe(lengthBytes + text.length);
-  packed.writeUInt32BE(text.length);
-  packed.write(text, lengthBytes, 'latin1');
-  return packed;
-}
+export const packHead = (lines: readonly string[]): Buffer => frame(Buffer.from(lines.join('\n'), 'latin1'));
 
 export function unpackHead(payload: Buffer): { readonly lines: string[]; readonly body: Buffer<ArrayBuffer> } {
   const end = lengthBytes + (payload.length < lengthBytes ? 0 : payload.readUInt32BE());

@@ -1,6 +1,5 @@
 import type * as z from 'zod/mini';
-import { isObject } from '../../shared/domain/json.ts';
-import { encodeMessage, type MessageType } from '../../src-main/formats/request-type.ts';
+import type { MessageType } from '../../src-main/formats/request-type.ts';
 import fc from '../seeded-check.ts';
 
 const texts = ['', 'a', 'a#1', '..', '__proto__', 'sh', 'f'.repeat(64), '0'.repeat(36), 'ü'.repeat(300)];
@@ -67,8 +66,5 @@ export function fuzzedValues(schema: z.core.$ZodType, known?: readonly string[])
   );
 }
 
-/** As they are sent: the fields of a copy request of Skein 0.3 are not nested. */
 export const fuzzedMessages = (type: MessageType<unknown>, known?: readonly string[]): fc.Arbitrary<Buffer> =>
-  fuzzedValues(type.schema, known).map((value) =>
-    isObject(value) && 'set' in value ? encodeMessage(type, value) : Buffer.from(JSON.stringify(value) ?? ''),
-  );
+  fuzzedValues(type.schema, known).map((value) => Buffer.from(JSON.stringify(value) ?? ''));

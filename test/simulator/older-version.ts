@@ -5,9 +5,9 @@ import type { Command, LoggedRequest } from '../../src-main/core/state-machine/c
 import { decodeFrame, encodeFrames } from '../../src-main/wire/frame.ts';
 import { level39 } from '../released-levels.ts';
 
-/** The commands that are the same in every release. */
+/** The commands that need no more than the simulator's oldest level. */
 const universal =
-  /^(session-|capacity-changed|level-raised|rank|kv-|locks?-(requested|abandoned|released|downgraded)|tasks-assigned)/;
+  /^(session-|capacity-changed|level-raised|rank|kv-|locks?-(requested|abandoned|released|downgraded)|tasks-assigned|job-lock-queued)/;
 
 /**
  * Returns the feature level that a command needs. Written independently of the product's rule, since that is what is being checked.

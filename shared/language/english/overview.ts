@@ -27,7 +27,7 @@ export const overview = {
   'overview.flow': 'Files from {from} to {to}: {rate}.',
   'overview.holders': 'holds the lock “{name}”',
   'overview.waiters': 'waits for the lock “{name}”',
-  'overview.unreported': 'Connections between {names} are not drawn: they are slow to answer, or need an update.',
+  'overview.unreported': 'Connections between {names} are not drawn: they are slow to answer.',
   'overview.machinesTable': 'Machines of the swarm',
   'overview.lastSeen': 'Last seen {ago}',
   'overview.notForYourJobs': 'Not available for your jobs: {reason}',

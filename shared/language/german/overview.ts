@@ -29,8 +29,7 @@ export const overview: Record<keyof typeof english, string> = {
   'overview.flow': 'Dateien von {from} an {to}: {rate}.',
   'overview.holders': 'hält die Sperre „{name}“',
   'overview.waiters': 'wartet auf die Sperre „{name}“',
-  'overview.unreported':
-    'Verbindungen zwischen {names} sind nicht eingezeichnet: Sie antworten langsam oder brauchen ein Update.',
+  'overview.unreported': 'Verbindungen zwischen {names} sind nicht eingezeichnet: Sie antworten langsam.',
   'overview.machinesTable': 'Rechner des Schwarms',
   'overview.lastSeen': 'Zuletzt gesehen {ago}',
   'overview.notForYourJobs': 'Für deine Aufträge nicht verfügbar: {reason}',

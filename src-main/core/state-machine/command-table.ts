@@ -1,5 +1,6 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
+import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
 import { baseLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
@@ -196,6 +197,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay(msgToStore('stored.forceRelease')),
     isOwn: anybody,
     whenFull: true,
+    since: lowestLevel,
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
@@ -312,6 +314,8 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: true,
+    // Below the base level too, or a job that cannot run would block its lock's wait queue.
+    since: levelOf.lockQueues,
     apply: locks.setJobQueued,
   },
   'tasks-taken': {

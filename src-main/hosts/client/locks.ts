@@ -88,7 +88,7 @@ async function workUnder<Result>(
 
 const isStillHeld = ({ client, token }: Grant, name: string): Promise<boolean> =>
   client.locks.guard({ name, token, isOver: true }).then(
-    ({ isHeld }) => isHeld !== false,
+    ({ isHeld }) => isHeld === true,
     () => false,
   );
 

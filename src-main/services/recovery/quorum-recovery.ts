@@ -151,7 +151,7 @@ export class QuorumRecovery {
   async plan(): Promise<RecoveryPlan> {
     const { rpc, advance } = this.#options;
     const answers = await rpc.askAll(requests.recoveryStatus, this.#others(), { ask: 'status' });
-    for (const { orders } of answers.values()) for (const order of orders ?? []) this.#acceptor.receive(order);
+    for (const { orders } of answers.values()) for (const order of orders) this.#acceptor.receive(order);
     const own = [this.#self, encodeSurvivorStatus(advance(), [])] as const;
     const survivors = [own, ...answers].map(([node, status]) => ({ node, ...status }));
     return planRecovery(survivors, { ...this.#options, self: this.#self });
@@ -184,7 +184,7 @@ export class QuorumRecovery {
       ({ order, record }) =>
         record.objections.length === 0 &&
         isSame(order.abandoned, abandoned) &&
-        survivors.some(({ node, orders: known }) => node === order.opener && known !== null) &&
+        survivors.some(({ node }) => node === order.opener) &&
         survivors.every((survivor) => mayPromise(survivor, order)),
     );
     if (fitting !== undefined) {
@@ -203,9 +203,7 @@ export class QuorumRecovery {
    * promise cannot be withdrawn. Fails if waiting would not help.
    */
   async #consult(survivors: readonly Survivor[], known: SignedOrder): Promise<Result<number | null>> {
-    // Versions without second signatures promise on the first signature, and are not consulted beforehand.
-    const asked = survivors.filter(({ orders }) => orders !== null);
-    const verdicts = await Promise.all(asked.map(({ node }) => this.#request('consider', node, known)));
+    const verdicts = await Promise.all(survivors.map(({ node }) => this.#request('consider', node, known)));
     const refusal = verdicts.find((verdict) => !verdict.ok);
     if (refusal !== undefined) return refusal;
     const waitMs = longestWait(verdicts);

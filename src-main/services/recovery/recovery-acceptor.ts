@@ -82,10 +82,7 @@ export class RecoveryAcceptor {
   }
 }
 
-/**
- * The failure for an order that still waits. Also shown to users of older versions, which know nothing of second
- * signatures.
- */
+/** The failure for an order that still waits. */
 export function awaitingConfirmation(waitMs: number | null): { ok: false; failure: Failure } {
   const otherwise =
     waitMs === null ? '' : phrase`, ${msg('recovery.orWait', { hours: Math.ceil(waitMs / 3_600_000) })}`;

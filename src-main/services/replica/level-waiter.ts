@@ -7,7 +7,7 @@ import type { Command } from '../../core/state-machine/command.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { noCoordinator, proposeTimeoutMs } from '../../runtime/request-tracker.ts';
 import { pause } from '../common/backoff.ts';
-import type { ProposeOptions, Replica } from './replica.ts';
+import { noTimeoutMs, type ProposeOptions, type Replica } from './replica.ts';
 
 /** A new coordinator needs up to one lease to end the sessions of absent machines, and then raises the level. */
 const settleMs = 25_000;
@@ -53,13 +53,13 @@ export class LevelWaiter {
       const failure = checkCommandLevel({ command }, levels());
       if (failure === null) return null;
 
-      const hasCoordinator = replica.status().coordinator !== null;
-      const isSettled = hasCoordinator && clock.now() - this.#coordinatorSince >= settleMs;
-      if (isSettled && membersBelow(requiredLevelOf(command).level, levels()).length > 0) return failure;
-      if (clock.now() >= deadline)
-        return hasCoordinator && replica.status().config !== null
-          ? failure
-          : noCoordinator(command, Math.ceil(timeoutMs / 1_000));
+      const { coordinator, config } = replica.status();
+      const isInContact = coordinator !== null && config !== null;
+      const isSettled = isInContact && clock.now() - this.#coordinatorSince >= settleMs;
+      const isBlocked = isSettled && membersBelow(requiredLevelOf(command).level, levels()).length > 0;
+      // A caller without a timeout, such as a schedule, waits for the update.
+      if (isBlocked && timeoutMs < noTimeoutMs) return failure;
+      if (clock.now() >= deadline) return isInContact ? failure : noCoordinator(command, Math.ceil(timeoutMs / 1_000));
       if (!(await pause(clock, pollMs, signal ?? new AbortController().signal)))
         return makeFailure('cancelled', msg('log.cancelledBeforeSending'));
     }

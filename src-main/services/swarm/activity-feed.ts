@@ -3,6 +3,7 @@ import type { Overview } from '../../../shared/contract/swarm.ts';
 import { ownerOf, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { baseLevel } from '../../core/levels/feature-levels.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { RankPin } from '../../core/ranks/rank-table.ts';
 import type { StateEvent } from '../../core/state-machine/events.ts';
@@ -193,7 +194,7 @@ export class ActivityFeed {
       case 'level-raised':
         return {
           kind: 'config',
-          text: msg('swarm.levelRaised'),
+          text: change.level === baseLevel ? msg('swarm.raisedToBase') : msg('swarm.levelRaised'),
         };
       case 'attempt-assigned':
       case 'job-removed':

@@ -39,7 +39,7 @@ export function versionsView(peer: {
       : sentences(
           tooOld.length === 0 ? '' : msg('swarm.olderThanBase', { machines: namesOf(tooOld).join(', ') }),
           levels.isBelowBase && tooOld.length > 0
-            ? msg('swarm.baseBlocked')
+            ? msg('swarm.baseBlocked', { machines: waitsFor.join(', ') })
             : msg('swarm.upgradeBlocked', { machines: waitsFor.join(', ') }),
           msg('feature.updateOrRemove'),
         );

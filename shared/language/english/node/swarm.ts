@@ -28,6 +28,8 @@ export const swarm = {
   'swarm.machineInBand': '{machine} in band {band}',
   'swarm.ranksChanged': 'Coordinator preference, from 0 to 4: {moved}',
   'swarm.levelRaised': 'All machines are updated: the new features are available',
+  'swarm.raisedToBase':
+    'The swarm now uses the features of Skein 0.8. A machine with an older version must be updated before it takes part again',
   'swarm.tasksDone': '{succeeded} of {taskCount} tasks done',
   'swarm.jobEnded': '{name} has {outcome}{done}',
   'swarm.endedAs': 'ended: {state}',
@@ -121,7 +123,8 @@ export const swarm = {
   'swarm.aboutToUpgrade': 'All machines are updated. The newest features are about to be turned on.',
   'swarm.upgradeBlocked': 'The newest features are unavailable until Skein is updated on {machines}.',
   'swarm.olderThanBase': 'Skein on {machines} is older than 0.8, and shares no jobs with this version.',
-  'swarm.baseBlocked': 'Queues and jobs with a lock wait for the update.',
+  'swarm.baseBlocked':
+    'For now only updated machines share this machine’s jobs, and it cannot use queues or jobs with a lock. Still to be updated: {machines}.',
   'swarm.wakeOthers': 'wake other machines',
   'swarm.alreadyAwake': '{name} is awake.',
   'swarm.wakingNotAllowed': '{name} does not let others wake it.',

@@ -31,6 +31,8 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.machineInBand': '{machine} in Gruppe {band}',
   'swarm.ranksChanged': 'Als Koordinator gefragt, von 0 bis 4: <t>{moved}</t>',
   'swarm.levelRaised': 'Alle Rechner sind aktualisiert: Die neuen Funktionen stehen bereit',
+  'swarm.raisedToBase':
+    'Der Schwarm nutzt jetzt die Funktionen von Skein 0.8. Ein Rechner mit einer älteren Version muss aktualisiert werden, bevor er wieder teilnimmt',
   'swarm.tasksDone': '{succeeded} von {taskCount} Aufgaben fertig',
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
   'swarm.endedAs': '<t>{state}</t>',
@@ -130,7 +132,8 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.aboutToUpgrade': 'Alle Rechner sind aktualisiert. Die neuesten Funktionen werden gleich eingeschaltet.',
   'swarm.upgradeBlocked': 'Die neuesten Funktionen fehlen, bis Skein auf {machines} aktualisiert ist.',
   'swarm.olderThanBase': 'Skein auf {machines} ist älter als 0.8 und teilt mit dieser Version keine Aufträge.',
-  'swarm.baseBlocked': 'Warteschlangen und Aufträge mit Sperre warten auf die Aktualisierung.',
+  'swarm.baseBlocked':
+    'Vorerst teilen nur aktualisierte Rechner die Aufträge dieses Rechners, und er kann weder Warteschlangen noch Aufträge mit Sperre nutzen. Noch zu aktualisieren: {machines}.',
   'swarm.wakeOthers': 'andere Rechner wecken',
   'swarm.alreadyAwake': '{name} ist wach.',
   'swarm.wakingNotAllowed': '{name} lässt sich nicht von anderen wecken.',

@@ -137,11 +137,10 @@ export class JobLogManager {
   /** Handles a stream from a machine that claims to write a job log. */
   async #follow(
     service: LogService,
-    { author, edition, level }: RequestOf<LogService>,
+    { author: owner, edition, level }: RequestOf<LogService>,
     stream: Exchange,
   ): Promise<void> {
     const { roleOf, isRemoved, folders, clock } = this.#options;
-    const owner = author ?? stream.peer;
     const isMainLog = service === requests.followLog;
     const mayWrite = stream.peer === owner || (isMainLog && mayWriteLogs(roleOf(stream.peer)));
     const isOwnerKnown = roleOf(owner) !== null || isRemoved(owner);

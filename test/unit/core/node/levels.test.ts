@@ -4,6 +4,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
 import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { foundingSnapshot } from '../../../../src-main/core/node/founding-snapshot.ts';
+import { requiredLevelOf } from '../../../../src-main/core/state-machine/command-table.ts';
 import { levelToRaiseTo } from '../../../../src-main/core/node/level-gate.ts';
 import { createNode } from '../../../../src-main/core/node/node.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
@@ -203,6 +204,13 @@ describe('a swarm below the base level', () => {
     expect(refused).toMatchObject({ sequence, failure: { code: 'unsupported-version' } });
     expect(english(refused?.failure.message)).toBe('This needs an update of Skein on machine node-c.');
     expect(swarm.at(a).outstandingCount).toBe(0);
+  });
+
+  it.each([
+    { type: 'lock-force-released', name: 'disk', expectedToken: 1, by: 'me', reason: '' },
+    { type: 'job-lock-queued', job: 1, queued: false },
+  ])('still takes $type, which frees a lock', (command) => {
+    expect(requiredLevelOf(command as Command).level).toBeLessThanOrEqual(level38);
   });
 
   it('lets the old machine go on under an updated coordinator', () => {

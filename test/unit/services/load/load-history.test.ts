@@ -79,13 +79,13 @@ it('the history of the last day is saved on the full hour and survives a restart
   expect((await open()).steps(5, 1).cores).toEqual([null, null, null, null, null]);
 });
 
-it('a machine answers load queries, its last answer is cached while it is offline, and an older version is reported as such', async () => {
+it('a machine answers load queries, its last answer is cached while it is offline, and one that does not answer is reported as silent', async () => {
   const network = new StreamSwitch();
   const there = await open();
   await pass(there, 3, 0.75);
   const common = { clock, history: there };
   new LoadQueries({ ...common, self: berta, rpc: network.rpcOf(berta), connected: () => [anna] });
-  let connected = [berta, nodeId('old')];
+  let connected = [berta, nodeId('mute')];
   const asker = new LoadQueries({
     clock,
     history: await open(),
@@ -94,10 +94,10 @@ it('a machine answers load queries, its last answer is cached while it is offlin
     connected: () => connected,
   });
   const span = { minutes: 4, step: 1 };
-  const [self, other, old, away] = await asker.ask([anna, berta, nodeId('old'), nodeId('away')], span);
+  const [self, other, mute, away] = await asker.ask([anna, berta, nodeId('mute'), nodeId('away')], span);
   expect(self).toMatchObject({ state: 'here', told: { cores: [null, null, null, null] } });
   expect(other).toMatchObject({ state: 'here', told: { cores: [0.75, 0.75, 0.75, null], lastAt: clock.wall() } });
-  expect(old).toEqual({ state: 'older', told: null });
+  expect(mute).toEqual({ state: 'silent', told: null });
   expect(away).toEqual({ state: 'away', told: null });
   connected = [];
   const saidAt = clock.wall();

@@ -4,7 +4,6 @@ import { english } from '../../../../shared/language/message.ts';
 import { requests } from '../../../../src-main/formats/requests.ts';
 import type { VoteCount } from '../../../../src-main/services/recovery/survivors.ts';
 import { confirmRecovery, signRecovery } from '../../../../src-main/swarm/recovery-order.ts';
-import { StreamReader, writeMessage } from '../raw-messages.ts';
 import { RecoveryTestSwarm, incarnationOf, type RecoveryTestMachine } from './recovery-swarm.ts';
 import { waitFor } from '../../../wait-for.ts';
 
@@ -146,7 +145,7 @@ it('no machine promises on a single signature, whatever the requester has checke
   const abandoned = lost.map((name) => household.of(name).id);
   const record = signRecovery(anna.signer, { swarm, epoch: 1, opener: anna.id, abandoned, issuedAt: wallTime(9) });
   const rpc = household.wire.rpcOf(anna.id);
-  // The request of an older version that does not know about second signatures.
+  // A request without any confirmation.
   const old = { text: record.text, signature: record.signature };
   for (const { id } of [dora, emil])
     expect(english(await rpc.ask(requests.recoveryOrder, id, { ask: 'promise', record: old }))).toMatchObject({
@@ -312,29 +311,4 @@ it('recovery can be retried with the existing signatures when opening the epoch 
   const again = await anna.recovery.recover(lost);
   expect(again.config?.epoch).toBe(1);
   expect(again.order.record.text).toBe(record.text);
-});
-
-it('recovery includes an older machine that does not know about second signatures, but still waits for one', async () => {
-  const { anna, dora, emil } = await twoAdmins();
-  const heard: unknown[] = [];
-  const { config } = household;
-  household.wire.of(emil.id).handle('recovery', async (stream) => {
-    const { ask } = (await new StreamReader(stream).message(65_536)) as { ask: string };
-    heard.push(ask);
-    const voters = config.voters.map(({ node }) => node);
-    const status = {
-      incarnation: 'old',
-      epochPromised: 0,
-      epoch: 0,
-      config: 4,
-      voters,
-      committed: 50,
-      votedThrough: 50,
-    };
-    await writeMessage(stream, ask === 'promise' ? { promised: true } : status);
-  });
-  expect(await anna.recovery.recover(lost)).toMatchObject({ config: null });
-  expect(heard).toEqual(['status']);
-  expect((await dora.recovery.recover(lost)).config?.epoch).toBe(1);
-  expect(heard.at(-1)).toBe('promise');
 });

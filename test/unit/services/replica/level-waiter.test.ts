@@ -3,6 +3,7 @@ import { nodeId, queueName } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
 import { LevelWaiter } from '../../../../src-main/services/replica/level-waiter.ts';
+import { noTimeoutMs } from '../../../../src-main/services/replica/replica.ts';
 import { waitUntilJoined } from '../../../../src-main/services/replica/wait-until-joined.ts';
 import { level38, level39, level40 } from '../../../released-levels.ts';
 import { LocalReplica, ManualClock } from '../fakes.ts';
@@ -29,11 +30,12 @@ function newcomer() {
     void waiter.wait(purge, { timeoutMs }).then((failure) => answered(english(failure)));
     return answered;
   };
-  return { replica, clock, learn, ask };
+  return { replica, clock, known, learn, ask };
 }
 
 it('a command waits while the level is unknown, and is never blamed on an older version', async () => {
-  const { clock, learn, ask } = newcomer();
+  const { clock, known, learn, ask } = newcomer();
+  known.coordinator = nodeId('mini');
   const patient = ask();
   const hasty = ask(5_000);
   await clock.advance(40_000);
@@ -54,12 +56,14 @@ it('a command waits for the raise that follows the session of an absent old mach
   expect(answered).toHaveBeenCalledWith(null);
 });
 
-it('a command is refused at once when an old machine has held the level back for longer than a lease', async () => {
+it('a command is refused at once when an old machine has held the level back for longer than a lease, unless it has no timeout', async () => {
   const { clock, learn, ask } = newcomer();
   learn(level38, level38);
   await clock.advance(30_000);
   const answered = ask();
+  const scheduled = ask(noTimeoutMs);
   await clock.advance(0);
+  expect(scheduled).not.toHaveBeenCalled();
   expect(answered).toHaveBeenCalledWith(expect.objectContaining({ message: 'This needs an update of Skein on mini.' }));
 });
 

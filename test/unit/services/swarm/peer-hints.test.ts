@@ -91,7 +91,7 @@ test('a machine announces sleep or shutdown, and the others remember that until 
   }
   there.stop();
 
-  // Release 0.4 drops reports of over 256 bytes, and is recognised by sending no memory usage.
+  // Receivers drop reports of over 256 bytes.
   let length = 0;
   const longest = new HintExchange({
     ...common,

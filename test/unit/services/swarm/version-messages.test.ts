@@ -55,7 +55,7 @@ it('a machine with a release before 0.8 is named, with what waits for it', () =>
   swarm.open('mini', 38);
   const tooOld = 'Skein on mini is older than 0.8, and shares no jobs with this version.';
   expect(english(versionsView(swarm))?.words).toBe(
-    `${tooOld} Queues and jobs with a lock wait for the update. ${remedy}`,
+    `${tooOld} For now only updated machines share this machine’s jobs, and it cannot use queues or jobs with a lock. Still to be updated: mini. ${remedy}`,
   );
   swarm.replica.state().levels.initialize(39);
   expect(english(versionsView(swarm))?.words).toBe(

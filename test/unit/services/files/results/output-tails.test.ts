@@ -95,12 +95,6 @@ describe('output tails being sent', () => {
     await expect.poll(() => indices().flat()).toEqual(upTo(5));
     expect(indices().map(({ length }) => length)).toEqual([2, 2, 1]);
   });
-
-  it('all reach a submitter of an earlier version, which takes the first of each message', async () => {
-    const { end, indices } = sending(() => ({}));
-    for (const index of upTo(3)) await end(index, index < 2);
-    await expect.poll(() => indices().map(([first]) => first)).toEqual(upTo(3));
-  });
 });
 
 describe('retained output tails', () => {

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
-import { OutputCapture } from '../../../src-main/adapters/process/output-capture.ts';
-import type { StartProcessCommand } from '../../../src-main/adapters/process/spawn-messages.ts';
+import { OutputCapture } from '../../../../src-main/adapters/process/output-capture.ts';
+import type { StartProcessCommand } from '../../../../src-main/adapters/process/spawn-messages.ts';
 
 it('output capture ends once the last bytes are on disk, even if a reader lags behind', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'skein-output-'));

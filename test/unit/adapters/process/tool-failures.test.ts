@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
+import { runTool } from '../../../../src-main/adapters/process/local-tool.ts';
 
 it.skipIf(process.platform === 'win32').each([
   ['echo Invalid data >&2; exit 1', 'precondition-failed'],

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { LeaseWatchdog } from '../../../src-main/adapters/process/lease-watchdog.ts';
+import { LeaseWatchdog } from '../../../../src-main/adapters/process/lease-watchdog.ts';
 
 let nowMs = 0;
 let ended: number;

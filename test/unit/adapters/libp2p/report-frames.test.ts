@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Connection, Stream } from '@libp2p/interface';
 import { expect, it, vi } from 'vitest';
-import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
-import { Deframer } from '../../../src-main/wire/length-prefix.ts';
-import { FrameLink } from '../../../src-main/adapters/libp2p/frame-link.ts';
-import { frameBatchBytes, gossipBytesMax } from '../../../src-main/adapters/libp2p/limits.ts';
-import { isReportFrame, ReportFrames } from '../../../src-main/adapters/libp2p/report-frames.ts';
-import { encodeFrames } from '../../../src-main/wire/frame.ts';
+import { nodeId, type NodeId } from '../../../../shared/domain/ids.ts';
+import { Deframer } from '../../../../src-main/wire/length-prefix.ts';
+import { FrameLink } from '../../../../src-main/adapters/libp2p/frame-link.ts';
+import { frameBatchBytes, gossipBytesMax } from '../../../../src-main/adapters/libp2p/limits.ts';
+import { isReportFrame, ReportFrames } from '../../../../src-main/adapters/libp2p/report-frames.ts';
+import { encodeFrames } from '../../../../src-main/wire/frame.ts';
 
 const member = nodeId('member');
 const removed = nodeId('removed');

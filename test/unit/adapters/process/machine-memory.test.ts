@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { parseVmStat, underPressure } from '../../../src-main/adapters/process/mac-memory.ts';
-import { linuxMemoryReader, readMachineMemory } from '../../../src-main/adapters/process/machine-memory.ts';
-import { meterFromPs } from '../../../src-main/adapters/process/tree-memory.ts';
+import { parseVmStat, underPressure } from '../../../../src-main/adapters/process/mac-memory.ts';
+import { linuxMemoryReader, readMachineMemory } from '../../../../src-main/adapters/process/machine-memory.ts';
+import { meterFromPs } from '../../../../src-main/adapters/process/tree-memory.ts';
 
 const meminfo = 'MemTotal:   16000 kB\nMemFree:   100 kB\nMemAvailable:    9000 kB\nSwapFree:  2000 kB\n';
 const onLinux = (files: Record<string, string>) =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createOnlineCheck } from '../../../src-main/adapters/system/has-network.ts';
+import { createOnlineCheck } from '../../../../src-main/adapters/system/has-network.ts';
 
 test('a machine that loses its network is offline at once, although its connections still look open', () => {
   const world = { now: 0, hasNetwork: true, isConnected: true };

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
-import { broadcastAddress, isSameNetwork, createWakeOnLan } from '../../../src-main/adapters/system/wake-on-lan.ts';
+import { broadcastAddress, isSameNetwork, createWakeOnLan } from '../../../../src-main/adapters/system/wake-on-lan.ts';
 
 /** A fake network card on the loopback network, so that no packet leaves this machine. */
 const own = { address: '02:00:00:00:00:01', network: '127.0.0.1/8' };

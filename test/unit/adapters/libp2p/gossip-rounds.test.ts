@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { audienceOf, ringAfter } from '../../../src-main/adapters/libp2p/gossip-rounds.ts';
+import { audienceOf, ringAfter } from '../../../../src-main/adapters/libp2p/gossip-rounds.ts';
 
 const publisher = 'e';
 const receivers = ['k', 'a', 'b', 'j', 'c', 'd', 'f', 'l', 'g', 'h', 'i'];

@@ -2,7 +2,7 @@ import { chmod, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { watchSleep } from '../../../src-main/adapters/process/sleep-watch.ts';
+import { watchSleep } from '../../../../src-main/adapters/process/sleep-watch.ts';
 
 let folder: string;
 beforeEach(async () => {

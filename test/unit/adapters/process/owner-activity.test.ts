@@ -2,10 +2,10 @@ import { chmod, mkdir, mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { isOnBattery } from '../../../src-main/adapters/process/battery.ts';
-import { DesktopSessions } from '../../../src-main/adapters/process/desktop-sessions.ts';
-import { parseHidIdleMs } from '../../../src-main/adapters/process/owner-activity.ts';
-import { lastTypedAt } from '../../../src-main/adapters/process/terminal-activity.ts';
+import { isOnBattery } from '../../../../src-main/adapters/process/battery.ts';
+import { DesktopSessions } from '../../../../src-main/adapters/process/desktop-sessions.ts';
+import { parseHidIdleMs } from '../../../../src-main/adapters/process/owner-activity.ts';
+import { lastTypedAt } from '../../../../src-main/adapters/process/terminal-activity.ts';
 
 let root: string;
 beforeEach(async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseProcessList } from '../../../src-main/adapters/process/process-tree.ts';
+import { parseProcessList } from '../../../../src-main/adapters/process/process-tree.ts';
 
 describe('the process list of macOS', () => {
   it('is parsed into parents, groups and marks, without zombies', () => {

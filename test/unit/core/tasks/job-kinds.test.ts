@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { traitsOf } from '../../../src-main/core/tasks/job-kinds.ts';
+import { traitsOf } from '../../../../src-main/core/tasks/job-kinds.ts';
 
 const files = { id: '', sharedBytes: 0, ownBytes: 1e6 };
 

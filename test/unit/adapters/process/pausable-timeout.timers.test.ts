@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { PausableTimeout } from '../../../src-main/adapters/process/pausable-timeout.ts';
+import { PausableTimeout } from '../../../../src-main/adapters/process/pausable-timeout.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

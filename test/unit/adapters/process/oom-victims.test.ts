@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OomVictims } from '../../../src-main/adapters/process/oom-victims.ts';
+import { OomVictims } from '../../../../src-main/adapters/process/oom-victims.ts';
 
 const mebibyte = 1_024 ** 2;
 const machine = (available: number, swap = 0) => ({

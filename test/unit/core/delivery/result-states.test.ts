@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { AttemptNumberMap } from '../../../src-main/core/delivery/attempt-map.ts';
-import { ResultStates } from '../../../src-main/core/delivery/result-states.ts';
+import { AttemptNumberMap } from '../../../../src-main/core/delivery/attempt-map.ts';
+import { ResultStates } from '../../../../src-main/core/delivery/result-states.ts';
 
 it('gives the pending tasks as ranges, and leaves none out when they are too many', () => {
   const results = new ResultStates();

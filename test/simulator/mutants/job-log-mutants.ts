@@ -105,7 +105,7 @@ export const jobLogMutants: readonly Mutant[] = [
     name: 'no-deputy',
     fault: 'nobody takes over the log of an absent submitter',
     file: 'src-main/services/jobs/log/job-log.ts',
-    original: '      isNeeded &&',
+    original: '      this.state.tasks.jobs().length > 0 &&',
     mutated: '      false &&',
     simulation: 'jobs',
     seedsMax: 10,

@@ -267,6 +267,18 @@ export interface JobManifest {
   readonly returnsEdits?: boolean | undefined;
   /** The tasks are a list in a project. What earlier ones have left in a workspace is no result of later ones. */
   readonly isProjectList?: boolean | undefined;
+  /**
+   * The absolute paths of the submitter's folder that a task's folder stands for: as the user spelled it, and its real path.
+   * Absent in jobs of releases up to 0.8, whose submitters expect only the kinds of results that those releases had.
+   */
+  readonly roots?: readonly string[] | undefined;
+  /**
+   * The folders of a task, `.` for the top one, that have more entries on the submitter. A task that lists one of them fails.
+   * Absent if the user has declared the inputs, or was asked.
+   */
+  readonly partialFolders?: readonly string[] | undefined;
+  /** The folder is in a git repository that is not sent, and the user has not answered for it. A task that asks git for it fails. */
+  readonly lacksGit?: boolean | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
   /** The submitter has no copy of the inputs, and reads them when a task needs them. */
@@ -345,6 +357,18 @@ export interface IgnorePatterns {
   readonly git: readonly string[];
   /** The repositories inside the project, which a worker cannot tell from other folders, each with what replaces `git` there. */
   readonly nested?: readonly { readonly path: string; readonly git: readonly string[] }[] | undefined;
+  /**
+   * The patterns of git whose files stay, so that each side has its own. The files of every other pattern travel both ways.
+   * Absent in jobs of releases up to 0.8, in which all of them stay.
+   */
+  readonly staying?: readonly IgnorePattern[] | undefined;
+}
+
+/** A line of a `.gitignore` file or of git's settings. */
+export interface IgnorePattern {
+  /** The folder to which the line applies, `.` for the top one. */
+  readonly folder: string;
+  readonly line: string;
 }
 
 export interface WorkspaceDetails {

@@ -65,6 +65,8 @@ export const submissionRecordSchema = z.object({
   sentFrom: ifValid(z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) })),
   /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
   apply: optionalFlag,
+  /** Whether the job fails if one of its changes cannot be carried out. Absent in the records of releases up to 0.8. */
+  isStrict: optionalFlag,
   /** A folder that the command names, outside the one that was sent. */
   outsideFolder: ifValid(z.string()),
   /** Whether earlier results were too large to be sent with the project. */

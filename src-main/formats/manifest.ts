@@ -45,6 +45,9 @@ export const manifestSchema = z.object({
   isFollowed: flag,
   returnsEdits: ifValid(z.boolean()),
   isProjectList: ifValid(z.boolean()),
+  roots: z.optional(z.array(z.string())),
+  partialFolders: z.optional(z.array(z.string())),
+  lacksGit: ifValid(z.boolean()),
   workspace: z.optional(
     z.object({
       root: z.string(),
@@ -52,6 +55,7 @@ export const manifestSchema = z.object({
         exclude: z.array(z.string()),
         git: z.array(z.string()),
         nested: z.optional(z.array(z.object({ path: z.string(), git: z.array(z.string()) }))),
+        staying: z.optional(z.array(z.object({ folder: z.string(), line: z.string() }))),
       }),
       setupDir: z.string(),
       setupKey: z.string(),

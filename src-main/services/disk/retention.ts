@@ -27,7 +27,7 @@ import {
 } from './retained-blobs.ts';
 import type { Replica } from '../replica/replica.ts';
 import { pruneQuarantinedJournals } from './journal-quarantine.ts';
-import { SubmissionRecords } from '../files/results/submission-records.ts';
+import { SubmissionRecords } from '../files/results/records/submission-records.ts';
 import type { SwarmHome } from '../common/home-paths.ts';
 
 /** A busy machine also sweeps whenever this many jobs have left the log. */

@@ -14,13 +14,13 @@ import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { fetchDeferredResults } from './copies/fetch-deferred-results.ts';
 import { changeFolder } from './results/change-requests.ts';
-import type { JobInfo } from './results/job-info.ts';
+import type { JobInfo } from './results/records/job-info.ts';
 import type { ResultForwarder } from './copies/result-forwarder.ts';
-import { createLocalResultsReader, wholeFile, type ResultsReader } from './results/results-reader.ts';
-import { JobResults } from './results/job-results.ts';
-import type { RemoteResults } from './results/remote-results.ts';
+import { createLocalResultsReader, wholeFile, type ResultsReader } from './results/transport/results-reader.ts';
+import { JobResults } from './results/records/job-results.ts';
+import type { RemoteResults } from './results/transport/remote-results.ts';
 import type { FileManager } from '../../ports/file-manager.ts';
-import type { InputFilesDependencies } from './results/input-files.ts';
+import type { InputFilesDependencies } from './results/records/input-files.ts';
 
 /** Lifetime of a download ticket: long enough for a browser that asks where to save the file. */
 const ticketLifetimeMs = 10 * 60_000;

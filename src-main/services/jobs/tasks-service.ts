@@ -15,7 +15,7 @@ import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { provenanceOf, localProvenance, type Frame, type Provenance } from '../common/provenance.ts';
 import type { RecentFolders } from '../files/inputs/recent-folders.ts';
-import { findJobsByFile } from '../files/results/input-files.ts';
+import { findJobsByFile } from '../files/results/records/input-files.ts';
 import { cancelAbandonedCommand } from './assign/job-reconciler.ts';
 import { arrangeJob, cancelTasks, retryTasks } from './change-job.ts';
 import { deleteJob } from './delete-job.ts';

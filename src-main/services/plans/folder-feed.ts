@@ -27,7 +27,7 @@ import { InputPatterns, parseGlob } from '../files/inputs/input-patterns.ts';
 import { runIdOf } from '../files/ledger/runs.ts';
 import { pathWithin } from '../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../files/paths/real-path.ts';
-import { appendRuleFor } from '../files/results/appended-results.ts';
+import { appendRuleFor } from '../files/results/placing/appended-results.ts';
 import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.ts';
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';

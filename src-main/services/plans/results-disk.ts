@@ -9,7 +9,7 @@ import { succeeds } from '../common/succeeds.ts';
 import type { Ledger } from '../files/ledger/ledger.ts';
 import { existingPartOf, hasEntries } from '../files/paths/existence.ts';
 import { isMountPoint, mountPointOf } from '../files/paths/mount-points.ts';
-import { resultsFolderOf, whyAbsent, type Destination } from '../files/results/destination.ts';
+import { resultsFolderOf, whyAbsent, type Destination } from '../files/results/placing/destination.ts';
 import { createFolder } from '../files/writer/create-folder.ts';
 import { missingDiskOf, unpluggedInputDiskMessage } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';

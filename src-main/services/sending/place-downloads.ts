@@ -12,7 +12,7 @@ import { forEachConcurrently } from '../common/concurrency.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { downloadsFolder } from '../files/paths/downloads-folder.ts';
 import { withNameSuffix } from '../files/paths/name-suffix.ts';
-import { formatPlacementError } from '../files/results/results-folder-errors.ts';
+import { formatPlacementError } from '../files/results/placing/results-folder-errors.ts';
 import { filesOf } from '../../formats/staged-entries.ts';
 import { sanitizeEntries } from './sanitize-entries.ts';
 import { withLinkFallback } from '../files/manifests/symlink-fallback.ts';

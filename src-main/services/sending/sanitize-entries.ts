@@ -4,7 +4,7 @@ import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { foldPath, sanitizePath } from '../files/manifests/portable-paths.ts';
 import { withNameSuffix } from '../files/paths/name-suffix.ts';
-import { linkStaysInside } from '../files/results/result-paths.ts';
+import { linkStaysInside } from '../files/results/placing/result-paths.ts';
 
 /**
  * Makes another machine's entries safe to write into a folder of their own on this platform. Names that are not allowed

@@ -13,7 +13,7 @@ import type { Replicator, ReplicatorOptions } from './replicator.ts';
 import { readDifference } from '../manifests/manifest-codec.ts';
 import { summarizeEntries } from '../../../formats/staged-entries.ts';
 import type { StoredOutputs } from '../task-folders/attempt-folder.ts';
-import { asReceived, storeResultList, type ResultUploader } from '../results/result-uploader.ts';
+import { asReceived, storeResultList, type ResultUploader } from '../results/transport/result-uploader.ts';
 
 /** Interval for checking whether a submitter is back online. */
 const pollMs = 1_000;

@@ -6,7 +6,7 @@ import { requests } from '../../../formats/requests.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
-import { asReceived, storeResultList } from '../results/result-uploader.ts';
+import { asReceived, storeResultList } from '../results/transport/result-uploader.ts';
 import { checkpointId, idOf, type KeptFiles, type KeptResults } from '../../../formats/kept-set.ts';
 import type { Replicator, ReplicatorOptions, Transfer } from './replicator.ts';
 

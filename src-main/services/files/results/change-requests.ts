@@ -14,7 +14,7 @@ import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
 import { undoDays } from '../history/undo-store.ts';
 import { describeLeft } from './change-notices.ts';
 import type { ChangeAction, ChangeOutcome } from './folder-changes.ts';
-import type { JobResultsDependencies } from './job-results.ts';
+import type { JobResultsDependencies } from './records/job-results.ts';
 
 interface ChangeRequestInput {
   readonly selector?: string | undefined;

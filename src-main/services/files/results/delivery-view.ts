@@ -7,11 +7,11 @@ import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
-import { mayHaveResults } from './attempt-names.ts';
+import { mayHaveResults } from './records/attempt-names.ts';
 import { describeChanges, describeNotice } from './change-notices.ts';
 import { needsSettling } from './folder-changes.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
-import { remarksMax } from './result-notices.ts';
+import { remarksMax } from './records/result-notices.ts';
 
 export interface ResultDeliveryState {
   readonly delivered: number;

@@ -36,13 +36,13 @@ import { FolderHistory } from '../history/folder-history.ts';
 import type { UndoStore } from '../history/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { FolderWriter } from '../writer/folder-writer.ts';
-import { appendRuleFor } from './appended-results.ts';
-import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
+import { appendRuleFor } from './placing/appended-results.ts';
+import { decidingAttemptName, taskEndedBy } from './records/attempt-names.ts';
 import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
-import { absenceOf } from './destination.ts';
+import { absenceOf } from './placing/destination.ts';
 import { rejectResults } from './reject-results.ts';
-import type { ResultPlacer, ResultsJob } from './result-placer.ts';
-import type { SubmissionRecords, SubmissionHistory } from './submission-records.ts';
+import type { ResultPlacer, ResultsJob } from './placing/result-placer.ts';
+import type { SubmissionRecords, SubmissionHistory } from './records/submission-records.ts';
 
 export interface FolderChangesOptions {
   readonly store: ContentStore;

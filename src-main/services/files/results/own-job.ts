@@ -3,8 +3,8 @@ import type { Text } from '../../../../shared/language/message.ts';
 import type { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { priorityOf, Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
-import type { ResultsJob } from './result-placer.ts';
-import type { SubmissionHistory } from './submission-records.ts';
+import type { ResultsJob } from './placing/result-placer.ts';
+import type { SubmissionHistory } from './records/submission-records.ts';
 
 export interface DeliveryProblem {
   readonly reason: Text;

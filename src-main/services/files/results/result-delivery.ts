@@ -19,13 +19,13 @@ import { pause } from '../../common/backoff.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { retainedResultMsMax } from '../../common/retention-periods.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './attempt-names.ts';
+import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './records/attempt-names.ts';
 import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
 import { describeDelivery, describeFolderWait, expiryOfDeferred, type ResultDeliveryState } from './delivery-view.ts';
 import { needsSettling, progressOf, type FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { rejectResults } from './reject-results.ts';
-import type { ResultPlacer } from './result-placer.ts';
+import type { ResultPlacer } from './placing/result-placer.ts';
 
 /** `#catchUp` compares a job with more tasks than this with the log only once the job has ended. */
 const catchUpTasksMax = 10_000;

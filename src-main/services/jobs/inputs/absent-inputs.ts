@@ -11,7 +11,7 @@ import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { firstUnavailable, UnreadableInputError, type AbsentInput } from '../../files/inputs/source-files.ts';
 import type { JobWithParts } from '../../files/manifests/manifest-parts.ts';
-import type { SubmissionRecords } from '../../files/results/submission-records.ts';
+import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
 import type { Replica } from '../../replica/replica.ts';
 
 const pollMs = 1_000;

@@ -18,7 +18,7 @@ import {
   type AttemptFolder,
 } from '../../files/task-folders/attempt-folder.ts';
 import { deletedBytes } from '../../files/task-folders/deleted-output.ts';
-import type { TailStore } from '../../files/results/tail-store.ts';
+import type { TailStore } from '../../files/results/transport/tail-store.ts';
 import { readLeftoverFiles } from '../../files/task-folders/leftover-files.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { Exchange } from '../../common/exchange.ts';

@@ -14,7 +14,7 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
-import { appendRuleFor } from '../../files/results/appended-results.ts';
+import { appendRuleFor } from '../../files/results/placing/appended-results.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { inputDifferences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';

@@ -45,7 +45,7 @@ import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
-import { decidingAttemptName } from '../../files/results/attempt-names.ts';
+import { decidingAttemptName } from '../../files/results/records/attempt-names.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import { formatAttemptOutcome } from './attempt-outcome.ts';

@@ -23,12 +23,15 @@ import { ResultDelivery } from '../../../../src-main/services/files/results/resu
 import {
   ResultDownloader,
   type ResultDownloaderOptions,
-} from '../../../../src-main/services/files/results/result-downloader.ts';
-import { remarksMax } from '../../../../src-main/services/files/results/result-notices.ts';
-import { recordReceivedResults, ResultUploader } from '../../../../src-main/services/files/results/result-uploader.ts';
-import { SubmissionRecords } from '../../../../src-main/services/files/results/submission-records.ts';
-import { TailSender } from '../../../../src-main/services/files/results/tail-sender.ts';
-import { TailStore } from '../../../../src-main/services/files/results/tail-store.ts';
+} from '../../../../src-main/services/files/results/transport/result-downloader.ts';
+import { remarksMax } from '../../../../src-main/services/files/results/records/result-notices.ts';
+import {
+  recordReceivedResults,
+  ResultUploader,
+} from '../../../../src-main/services/files/results/transport/result-uploader.ts';
+import { SubmissionRecords } from '../../../../src-main/services/files/results/records/submission-records.ts';
+import { TailSender } from '../../../../src-main/services/files/results/transport/tail-sender.ts';
+import { TailStore } from '../../../../src-main/services/files/results/transport/tail-store.ts';
 import { pruneAttemptFolders } from '../../../../src-main/services/files/task-folders/attempt-folder-retention.ts';
 import { attemptFolder } from '../../../../src-main/services/files/task-folders/attempt-folder.ts';
 import { BlobExchange } from '../../../../src-main/services/files/transfer/blob-exchange.ts';

@@ -15,7 +15,7 @@ import { JobUploads } from '../../../../src-main/services/files/inputs/job-uploa
 import { RecentFolders } from '../../../../src-main/services/files/inputs/recent-folders.ts';
 import { openLedger } from '../../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../../src-main/services/files/manifests/manifest-store.ts';
-import { SubmissionRecords } from '../../../../src-main/services/files/results/submission-records.ts';
+import { SubmissionRecords } from '../../../../src-main/services/files/results/records/submission-records.ts';
 import { signJob } from '../../../../src-main/services/jobs/log/job-signature.ts';
 import type { TasksDependencies } from '../../../../src-main/services/jobs/tasks-dependencies.ts';
 import { createTasksService } from '../../../../src-main/services/jobs/tasks-service.ts';

@@ -10,7 +10,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { pause } from '../../../common/backoff.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import { filesOf, outputFilesMax } from '../../../../formats/staged-entries.ts';
-import { linkStaysInside } from '../../../files/results/result-paths.ts';
+import { linkStaysInside } from '../../../files/results/placing/result-paths.ts';
 import { createFolderInside } from '../../../files/task-folders/paths-inside.ts';
 import type { Transfer } from '../../../files/copies/replicator.ts';
 import type { TaskFiles } from '../../../files/copies/task-files.ts';

@@ -1,5 +1,5 @@
 import type { TaskFiles } from '../../../files/copies/task-files.ts';
-import type { ResultUploader } from '../../../files/results/result-uploader.ts';
+import type { ResultUploader } from '../../../files/results/transport/result-uploader.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 

@@ -7,7 +7,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
-import { resultsFolderOf } from '../../../files/results/destination.ts';
+import { resultsFolderOf } from '../../../files/results/placing/destination.ts';
 
 /** Only so many input folders are checked, because a shell may have expanded one pattern into thousands of paths. */
 const inputFoldersMax = 16;

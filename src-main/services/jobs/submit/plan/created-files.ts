@@ -3,7 +3,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { downloadsFolder } from '../../../files/paths/downloads-folder.ts';
-import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
+import { checkResultsFolder } from '../../../files/results/placing/results-folder-errors.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 /**

@@ -1,6 +1,10 @@
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { longJobFolderName, perTaskOutputPatterns, taskFolderNames } from '../../../files/results/per-task-folders.ts';
+import {
+  longJobFolderName,
+  perTaskOutputPatterns,
+  taskFolderNames,
+} from '../../../files/results/placing/per-task-folders.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 import { taskPlaceholderValues, needsFolderPerTask } from './task-values.ts';
 

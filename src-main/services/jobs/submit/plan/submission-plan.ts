@@ -39,7 +39,7 @@ import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-w
 import type { GitRules } from '../../../files/inputs/ignore-rules.ts';
 import { packLines } from '../../../files/manifests/long-list.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
-import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
+import { checkResultsFolder } from '../../../files/results/placing/results-folder-errors.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
 import type { FilePlaceholder, PlannedItem, TaskPlan } from '../../../programs/planning.ts';
 import { selectStdinFile } from '../../inputs/task-stdin.ts';

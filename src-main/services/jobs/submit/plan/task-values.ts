@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
-import { appendRuleFor } from '../../../files/results/appended-results.ts';
-import { longOutputsCollide, outputsCollide } from '../../../files/results/per-task-folders.ts';
+import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
+import { longOutputsCollide, outputsCollide } from '../../../files/results/placing/per-task-folders.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 const longJobSampleSize = 20;

@@ -8,7 +8,7 @@ import { ownHashes, smallFilesOf, withOwnHashes } from '../../../files/ledger/ow
 import { shortHash } from '../../../files/ledger/runs.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
-import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
+import { decidingAttemptName } from '../../../files/results/records/attempt-names.ts';
 import { literalOutputs } from './expected-outputs.ts';
 import type { RecordedResults, ResultLookupDependencies } from './recorded-results.ts';
 import { describeSource } from './split-source.ts';

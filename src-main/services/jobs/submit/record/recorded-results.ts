@@ -25,12 +25,12 @@ import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { readOutputList } from '../../../files/manifests/manifest-codec.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
 import { statEach } from '../../../files/paths/existence.ts';
-import { withAppendMarks } from '../../../files/results/appended-results.ts';
-import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
+import { withAppendMarks } from '../../../files/results/placing/appended-results.ts';
+import { decidingAttemptName } from '../../../files/results/records/attempt-names.ts';
 import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
-import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/records/submission-records.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import { spellingOf } from '../../../files/results/result-spelling.ts';
+import { spellingOf } from '../../../files/results/placing/result-spelling.ts';
 
 /** The parts of the node that are needed to look up earlier results. */
 export interface ResultLookupDependencies {

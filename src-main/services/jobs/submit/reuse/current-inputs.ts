@@ -12,7 +12,7 @@ import { toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-
 import { identityOf, isSameJob, pathKey } from '../../../files/ledger/runs.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
-import { appendRuleFor } from '../../../files/results/appended-results.ts';
+import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';

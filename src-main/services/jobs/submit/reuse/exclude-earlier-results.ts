@@ -3,7 +3,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
-import { appendRuleFor } from '../../../files/results/appended-results.ts';
+import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';

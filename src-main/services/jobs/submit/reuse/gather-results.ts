@@ -10,7 +10,7 @@ import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isUnmodifiedResult, type TaskResult } from '../../../files/ledger/runs.ts';
 import { sortedNaturally } from '../../../files/paths/natural-order.ts';
-import { appendRuleFor } from '../../../files/results/appended-results.ts';
+import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
 

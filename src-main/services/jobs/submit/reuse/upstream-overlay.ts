@@ -11,7 +11,7 @@ import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
-import { appendRuleFor } from '../../../files/results/appended-results.ts';
+import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import { hasWildcard } from '../record/expected-outputs.ts';
 import { throwResultsForgotten, throwResultGone, submissionRecordOf } from './gather-results.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';

@@ -10,7 +10,7 @@ import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import type { Signer } from '../../../../swarm/signature.ts';
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
-import type { Destination } from '../../../files/results/destination.ts';
+import type { Destination } from '../../../files/results/placing/destination.ts';
 import type { BlobExchange } from '../../../files/transfer/blob-exchange.ts';
 import type { ProposeOptions } from '../../../replica/replica.ts';
 import type { JobHooks } from '../../hooks/job-hooks.ts';

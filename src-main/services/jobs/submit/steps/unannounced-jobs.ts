@@ -3,7 +3,7 @@
  * the client reports a failed submission, so the job must not go on after a restart.
  */
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
-import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { SubmissionRecords } from '../../../files/results/records/submission-records.ts';
 import { noTimeoutMs, type Replica } from '../../../replica/replica.ts';
 import { cancelAbandonedCommand } from '../../assign/job-reconciler.ts';
 

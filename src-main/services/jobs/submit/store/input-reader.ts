@@ -30,7 +30,7 @@ import { filesOfPart } from '../../../files/manifests/part-store.ts';
 import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
-import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { SubmissionRecords } from '../../../files/results/records/submission-records.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { AbsentInputs } from '../../inputs/absent-inputs.ts';
 

@@ -14,7 +14,7 @@ import { Replicator } from '../../../../../src-main/services/files/copies/replic
 import { TaskFiles } from '../../../../../src-main/services/files/copies/task-files.ts';
 import { stagedFile } from '../../../../../src-main/formats/staged-entries.ts';
 import { ResultForwarder } from '../../../../../src-main/services/files/copies/result-forwarder.ts';
-import type { ResultUploader } from '../../../../../src-main/services/files/results/result-uploader.ts';
+import type { ResultUploader } from '../../../../../src-main/services/files/results/transport/result-uploader.ts';
 import { BlobExchange } from '../../../../../src-main/services/files/transfer/blob-exchange.ts';
 import { pacing, emptyTable, LocalReplica, ManualClock, plainJob, silentLogger } from '../../fakes.ts';
 import { StreamSwitch } from '../../paired-streams.ts';

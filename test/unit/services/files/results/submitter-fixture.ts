@@ -18,8 +18,8 @@ import {
   ResultDelivery,
   type ResultDeliveryOptions,
 } from '../../../../../src-main/services/files/results/result-delivery.ts';
-import { recordReceivedResults } from '../../../../../src-main/services/files/results/result-uploader.ts';
-import { SubmissionRecords } from '../../../../../src-main/services/files/results/submission-records.ts';
+import { recordReceivedResults } from '../../../../../src-main/services/files/results/transport/result-uploader.ts';
+import { SubmissionRecords } from '../../../../../src-main/services/files/results/records/submission-records.ts';
 import { LocalReplica, nothingRetained, plainJob, settled, silentLogger, undoStoreIn } from '../../fakes.ts';
 
 const session = sessionId('self#aa.1');

@@ -8,8 +8,8 @@ import { systemClock } from '../../../../../src-main/adapters/system/system-cloc
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import { ManifestParts } from '../../../../../src-main/services/files/manifests/manifest-parts.ts';
 import { ManifestStore } from '../../../../../src-main/services/files/manifests/manifest-store.ts';
-import { ResultUploader } from '../../../../../src-main/services/files/results/result-uploader.ts';
-import { SubmissionRecords } from '../../../../../src-main/services/files/results/submission-records.ts';
+import { ResultUploader } from '../../../../../src-main/services/files/results/transport/result-uploader.ts';
+import { SubmissionRecords } from '../../../../../src-main/services/files/results/records/submission-records.ts';
 import { BlobExchange } from '../../../../../src-main/services/files/transfer/blob-exchange.ts';
 import { Workspaces } from '../../../../../src-main/services/files/workspaces/workspaces.ts';
 import { AttachedTasks } from '../../../../../src-main/services/jobs/attach/attached-tasks.ts';

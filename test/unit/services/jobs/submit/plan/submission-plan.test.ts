@@ -16,7 +16,7 @@ import {
   outputsCollide,
   perTaskOutputPatterns,
   taskFolderNames,
-} from '../../../../../../src-main/services/files/results/per-task-folders.ts';
+} from '../../../../../../src-main/services/files/results/placing/per-task-folders.ts';
 import type { CheckedSubmission } from '../../../../../../shared/contract/submission.ts';
 import { storePlan } from '../../../../../../src-main/services/jobs/submit/store/store-plan.ts';
 import { planSubmission } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';

@@ -14,7 +14,7 @@ import { taskItemAt, packLines } from '../../../../../../src-main/services/files
 import { encodeManifest } from '../../../../../../src-main/services/files/manifests/manifest-codec.ts';
 import { openLedger, type Ledger } from '../../../../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../../../../src-main/services/files/manifests/manifest-store.ts';
-import { SubmissionRecords } from '../../../../../../src-main/services/files/results/submission-records.ts';
+import { SubmissionRecords } from '../../../../../../src-main/services/files/results/records/submission-records.ts';
 import { JobRecorder } from '../../../../../../src-main/services/jobs/submit/record/job-recorder.ts';
 import { jobsMax } from '../../../../../../src-main/core/machine/limits.ts';
 import { skipUpToDateTasks } from '../../../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';

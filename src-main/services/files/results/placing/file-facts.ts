@@ -1,0 +1,272 @@
+/**
+ * Compares each result with the file that is at its path on the submitter, and collects the `FileFacts` from which
+ * `core/delivery/file-fate.ts` decides what to do. Nothing here writes to the folder.
+ */
+import type { StagedEntry, StagedFile, StagedLink } from '../../../../../shared/domain/task.ts';
+import type { FileFacts } from '../../../../core/delivery/file-fate.ts';
+import { pieceBytes } from '../../../../core/machine/limits.ts';
+import type { AddedText, Version } from '../../../../formats/change-log.ts';
+import type { AppendedFiles } from '../../../../formats/job-records.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { PathStat } from '../../../../ports/user-files.ts';
+import { type PathState, pathStateOf } from '../../history/read-paths.ts';
+import { describeText, isSameVersion } from '../../history/versions.ts';
+import { isSameFile } from '../../manifests/compare-files.ts';
+import { lstat } from '../../paths/read-only-fs.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import { type AppendJournal, addedPart, appendRuleFor } from './appended-results.ts';
+import type { LocatedResult } from './result-paths.ts';
+import type { TaskChanges } from './task-changes.ts';
+
+/** The task that wrote a file, if that file is an earlier result that nobody has edited. */
+export interface Producer {
+  /** As in `job 81` or `task 81.3`. */
+  readonly name: string;
+  readonly relation: NonNullable<FileFacts['producer']>;
+  /** Whether the same command would produce the file again, so that undo needs no copy of it. */
+  readonly isRepeatable: boolean;
+}
+
+/** Which results are appended to the user's files instead of replacing them. */
+interface AppendPolicy extends AppendJournal {
+  /** The files that the command line appends to, as with `>>`. */
+  readonly files: AppendedFiles | undefined;
+  /** Whether an input that has only grown counts as appended to, although the command line does not show it. */
+  readonly treatsGrowthAsAppend: (path: string) => boolean;
+}
+
+/** The job's options and the look-ups that decide the fate of one task's results. */
+export interface ResultPolicy {
+  readonly store: ContentStore;
+  readonly overwrite: boolean;
+  readonly apply?: boolean;
+  /**
+   * Whether the task returns every file that it created or changed, and not only those that `--output` names. Such
+   * results replace an input only in a project or with `apply`.
+   */
+  readonly returnsCreatedFiles: boolean;
+  /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
+  readonly project?: { readonly namedOutputs: ReadonlySet<string>; readonly resultsStayed?: boolean } | undefined;
+  /** Whether the inputs were at their own paths in this folder, so that a missing one has been deleted or moved. */
+  readonly wereInputsInFolder?: boolean;
+  /** The folder of `--state`, whose files are meant to change. */
+  readonly state?: string | undefined;
+  /** Absent if this task's new lines must not be appended to any file. */
+  readonly appends?: AppendPolicy | undefined;
+  /** Whether the job names no log file. A `.log` result may then be one that the program appends to by itself. */
+  readonly hasUnknownLogs?: boolean;
+  /** Submission time by this machine's clock. */
+  readonly submittedAt: number;
+  readonly changes: TaskChanges;
+  /** The input that the task had at this path. */
+  given(name: string): StagedEntry | undefined;
+  /** The version of that input, with the hash of its content instead of that of a shared blob. */
+  givenVersion(name: string): Version | undefined;
+  /** Returns the producer of each file that is an unedited earlier result, by path. */
+  producersOf(files: ReadonlyMap<string, PathState>): Promise<ReadonlyMap<string, Producer>>;
+  /** Returns the paths to which an earlier result was delivered. */
+  deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>>;
+}
+
+/** A result together with everything that `examine` has found out about it. */
+export interface Findings extends LocatedResult {
+  readonly facts: FileFacts;
+  /**
+   * The file at the result's path. A large file is not hashed, and has no version, if its size matches neither the
+   * result nor the input.
+   */
+  readonly found: PathState;
+  readonly producer: Producer | undefined;
+  /** The lines that the task added to its input, if they can be added here. */
+  readonly added: AddedPart | null;
+  /** Whether the file at the path is still the version that the task was given. */
+  readonly isGivenVersion: boolean;
+}
+
+/** The range of a result's blob that the task appended to its input. */
+export type AddedPart = StagedFile & { readonly text: AddedText & { readonly isLines: boolean } };
+
+/** The facts about an existing file that are looked up for all results at once. */
+interface ExistingFileFacts {
+  readonly producer: Producer | undefined;
+  readonly isOpenDatabase: boolean;
+  readonly isEditedResult: boolean;
+}
+
+/** Returns the findings in the order of `results`. Throws on file system errors. */
+export async function examine(results: readonly LocatedResult[], policy: ResultPolicy): Promise<readonly Findings[]> {
+  const found = await findAtPaths(results, policy);
+  const files = new Map([...found].filter(([, { stat }]) => stat?.type === 'file'));
+  const [producers, areOpen] = await Promise.all([
+    policy.producersOf(files),
+    policy.store.userFiles.areOpenDatabases([...files.keys()]),
+  ]);
+  const databases = new Set([...files.keys()].filter((_, index) => areOpen[index]));
+  const withoutProducer = policy.project === undefined ? [] : [...files.keys()].filter((path) => !producers.has(path));
+  const editedResults = withoutProducer.length === 0 ? new Set() : await policy.deliveredAmong(withoutProducer);
+
+  const findings: Findings[] = [];
+  for (const result of results) {
+    const { path } = result;
+    const here = found.get(path) ?? { stat: null, version: null };
+    const existing = {
+      producer: producers.get(path),
+      isOpenDatabase: databases.has(path),
+      isEditedResult: editedResults.has(path),
+    };
+    findings.push(await findingsOf(result, here, existing, policy));
+  }
+  return findings;
+}
+
+async function findAtPaths(results: readonly LocatedResult[], policy: ResultPolicy): Promise<Map<string, PathState>> {
+  const { userFiles } = policy.store;
+  const stats = await userFiles.inspect(results.map(({ path }) => path));
+  const toHash: { path: string; bytes: number }[] = [];
+  for (const [index, { entry, path }] of results.entries()) {
+    const stat = stats[index];
+    // The path could not be inspected. `lstat` throws the error that says why.
+    if (stat === undefined) await lstat(toFsPath(path));
+    if (stat?.type !== 'file') continue;
+    const sizes = [entry, policy.given(entry.path)].map((file) => (file?.type === 'file' ? file.bytes : null));
+    if (stat.bytes <= pieceBytes || sizes.includes(stat.bytes)) toHash.push({ path, bytes: stat.bytes });
+  }
+
+  const hashes = await userFiles.hash(toHash);
+  const hashByPath = new Map(toHash.map(({ path }, index) => [path, hashes[index] ?? undefined]));
+  return new Map(
+    results.map(({ path }, index) => {
+      const stat = stats[index] ?? null;
+      return [path, { stat, version: pathStateOf(stat, hashByPath.get(path)).version }];
+    }),
+  );
+}
+
+async function findingsOf(
+  result: LocatedResult,
+  found: PathState,
+  { producer, isOpenDatabase, isEditedResult }: ExistingFileFacts,
+  policy: ResultPolicy,
+): Promise<Findings> {
+  const { changes, appends, project, state } = policy;
+  const { entry, path } = result;
+  const { stat = null } = found;
+  const given = policy.given(entry.path);
+  const givenVersion = policy.givenVersion(entry.path);
+  const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, policy.store));
+  const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), policy.store);
+  // This uses the change time (ctime), so a new hard link to the file counts as a change too.
+  const isRecent = stat !== null && stat.changedMs > policy.submittedAt && !changes.isAsJobLeftIt(path, found);
+  const sibling = changes.siblingAt(path);
+  const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
+
+  const rule = returned === 'cached' ? null : appendRuleFor(appends?.files, entry.path);
+  const mayBeAppend =
+    rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
+  const added = mayBeAppend ? await addedText(entry, policy) : null;
+
+  const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
+  const isNamedOutput = project?.namedOutputs.has(entry.path) === true;
+  const isUnsentEarlierResult = project?.resultsStayed === true && relation === 'earlier-run';
+  const isInStateFolder = state !== undefined && entry.path.startsWith(`${state}/`);
+  const facts: FileFacts = {
+    returned,
+    here: kindOfPath(stat, isReturned, isGivenVersion),
+    producer: sibling !== null && !isRecent ? 'sibling' : relation,
+    isRecent,
+    isFromHere:
+      policy.wereInputsInFolder === true &&
+      !result.isDiverted &&
+      given?.type === 'file' &&
+      entry.type === 'file' &&
+      !changes.isWrittenByThisTask(path),
+    apply: policy.apply === true,
+    overwrite: policy.overwrite,
+    editsInputs: !policy.returnsCreatedFiles || project !== undefined || isInStateFolder,
+    returnsCreatedFiles: policy.returnsCreatedFiles,
+    isExpectedOutput: given === undefined && (isNamedOutput || isUnsentEarlierResult),
+    isEditedResult: isEditedResult && given === undefined,
+    isAppend: added !== null && (stat === null || stat.type === 'file'),
+    lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, policy)),
+    mayBeAppendedLog: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
+    isHomeSetting: result.isHomeSetting,
+    isOpenDatabase,
+    isNameTaken: result.isNameTaken,
+  };
+  return { ...result, facts, found, producer, added, isGivenVersion };
+}
+
+function kindOfPath(stat: PathStat | null, isReturned: boolean, isGivenVersion: boolean): FileFacts['here'] {
+  if (stat === null) return 'nothing';
+  if (isReturned) return 'returned';
+  if (isGivenVersion) return 'given';
+  return stat.type === 'folder' ? 'folder' : 'other';
+}
+
+function kindOfResult(entry: StagedFile | StagedLink, returned: Version, given?: Version): FileFacts['returned'] {
+  if (entry.type === 'file' && entry.leftover !== undefined)
+    return entry.leftover === 'untouched' ? 'cached' : 'extended';
+  if (given === undefined) return 'created';
+  return entry.type === 'file' && isSameVersion(returned, given) ? 'unchanged' : 'edited';
+}
+
+/**
+ * Whether the file or link at `path` has the content of `entry`. Large files are also compared byte by byte, because
+ * release 0.1 gave them another kind of hash.
+ */
+export async function hasContentOf(
+  path: string,
+  { stat, version }: PathState,
+  entry: StagedEntry,
+  entryVersion: Version | undefined,
+  store: ContentStore,
+): Promise<boolean> {
+  if (entry.type === 'folder') return false;
+  if (entryVersion !== undefined && isSameVersion(version, entryVersion)) return true;
+  return (
+    entry.type === 'file' && entry.bytes > pieceBytes && stat?.bytes === entry.bytes && isSameFile(path, entry, store)
+  );
+}
+
+/**
+ * Returns the part that the task appended to a file; null if the result is not an append. Unless the command line shows
+ * that it appends to the file, only whole lines at the end of a non-empty input count.
+ */
+export async function addedText(entry: StagedEntry, policy: ResultPolicy): Promise<AddedPart | null> {
+  const { store, appends } = policy;
+  if (entry.type !== 'file' || appends === undefined) return null;
+  const given = policy.given(entry.path);
+  const rule = entry.leftover === 'untouched' ? null : appendRuleFor(appends.files, entry.path);
+  const hasGrown = given?.type === 'file' && given.bytes > 0 && entry.bytes > given.bytes;
+  if (rule === null && !hasGrown) return null;
+  // The result begins with lines that an earlier command has left in the workspace.
+  if (rule === 'merged' && entry.leftover === 'extended') return null;
+
+  let part: StagedFile | null = null;
+  if (given?.type === 'file') part = await addedPart(entry, given, store);
+  else if (rule === 'merged') part = entry;
+  if (part === null) return null;
+
+  const blob = await store.pathOf(part.hash);
+  if (blob === null && part.bytes > 0) return null;
+  const text = await describeText({ path: blob ?? '', at: part.at, bytes: part.bytes });
+  return rule !== null || text.isLines ? { ...part, text } : null;
+}
+
+/** Whether the task appended to a file that it was not sent, so that its result lacks the user's lines. */
+async function lacksOldLines(
+  { entry, path }: LocatedResult,
+  stat: PathStat,
+  producer: FileFacts['producer'],
+  policy: ResultPolicy,
+): Promise<boolean> {
+  if (entry.type !== 'file') return false;
+  if (stat.type === 'link') return true;
+  if (policy.given(entry.path) !== undefined || producer === 'this-task') return false;
+  // The worker's workspace may have kept the user's lines from an earlier command.
+  return (
+    entry.leftover !== 'extended' ||
+    stat.bytes > entry.bytes ||
+    !(await isSameFile(path, { ...entry, bytes: stat.bytes }, policy.store))
+  );
+}

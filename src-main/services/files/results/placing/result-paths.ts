@@ -1,0 +1,221 @@
+/** Works out where each of a task's results belongs in the user's folder, and creates the folders on the way. */
+import { homedir } from 'node:os';
+import { basename, dirname, join, posix } from 'node:path';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import type { StagedFile, StagedLink } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { Version } from '../../../../formats/change-log.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import { foldPath, sanitizePath } from '../../manifests/portable-paths.ts';
+import { conflictName } from '../../paths/name-suffix.ts';
+import { pathWithin } from '../../paths/path-matching.ts';
+import { access, constants, lstat, type Stats } from '../../paths/read-only-fs.ts';
+import { realPath } from '../../paths/real-path.ts';
+import type { TaskChanges } from './task-changes.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { defaultAclBitsIn } from './default-acl.ts';
+import { creationMode } from './result-modes.ts';
+
+/** Entries of a home folder that hold the user's settings and start-up programs. */
+export const homeSettingsName = /^(\.|(AppData|Library)$)/i;
+/** Version control folders, which contain hooks that get executed. */
+export const repositoryFolderName = /^\.(git|hg)$/i;
+
+export interface PathRules {
+  readonly store: ContentStore;
+  readonly changes: TaskChanges;
+  /** The user-facing name of the results' producer: `job 81`, `task 81.3`. */
+  readonly producerName: string;
+  /** The symlinks that results may be written through, each with the target that it must still have. */
+  readonly linkedInputs?: ReadonlyMap<string, string>;
+  readonly umask: number;
+  /** The platform whose file name rules apply to the folder. */
+  readonly platform: NodeJS.Platform;
+  /** Whether the task returns files that `--output` does not name. Such results never land in settings or hooks. */
+  readonly returnsCreatedFiles: boolean;
+  /** For each folder that the task has renamed, the version of the user's original, by the new name. */
+  readonly renamedFolders?: ReadonlyMap<string, Version> | undefined;
+}
+
+/** A result, and where it would go if nothing were in the way. */
+export interface LocatedResult {
+  readonly entry: StagedFile | StagedLink;
+  /** The entry's path, with names that this platform allows. */
+  readonly localName: string;
+  readonly path: string;
+  /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
+  readonly isNameTaken: boolean;
+  readonly isHomeSetting: boolean;
+  /** Whether one of its folders could not be used, so that `path` is in a folder beside that one. */
+  readonly isDiverted: boolean;
+  /** The permission bits that the default ACL of the result's folder allows; undefined if it has none. */
+  readonly defaultAclBits: number | undefined;
+}
+
+/** Resolves the paths of one task's results. No path leads through an existing symlink, except for `linkedInputs`. */
+export class ResultPaths {
+  /** The folders that did not exist before. */
+  readonly created = new Set<string>();
+  readonly #rules: PathRules;
+  readonly #remarks: Text[];
+  readonly #folders = new Map<string, string>();
+  /** The first result at each path, keyed by the path as this platform compares it. */
+  readonly #firstByFoldedPath = new Map<string, string>();
+  readonly #defaultAclBits = new Map<string, number | undefined>();
+  #root: string;
+  #home: string | null = null;
+
+  private constructor(root: string, rules: PathRules, remarks: Text[]) {
+    this.#root = root;
+    this.#rules = rules;
+    this.#remarks = remarks;
+  }
+
+  /** The instance adds a sentence to `remarks` for each result that does not go where the user would expect it. */
+  static async in(root: string, rules: PathRules, remarks: Text[]): Promise<ResultPaths> {
+    const paths = new ResultPaths((await realPath(root)) ?? root, rules, remarks);
+    if (rules.returnsCreatedFiles) paths.#home = await realPath(homedir());
+    return paths;
+  }
+
+  /** From now on, results go into this subfolder. */
+  async enter(subfolder: string): Promise<void> {
+    this.#root = await this.#ensureFolder(subfolder);
+    this.#folders.clear();
+  }
+
+  /** Returns the local path of a folder among the results, and creates the folder if it is missing. */
+  folderFor(path: string): Promise<string> {
+    return this.#ensureFolder(this.#sanitize(path));
+  }
+
+  /** Creates the result's parent folders. Returns null for a link that would lead out of the results folder. */
+  async locate(returned: StagedFile | StagedLink): Promise<LocatedResult | null> {
+    const { platform } = this.#rules;
+    if (returned.type === 'link' && !this.#staysInside(returned)) {
+      this.#remarks.push(msg('results.linkSkipped', { path: readableName(returned.path) }));
+      return null;
+    }
+    const entry =
+      returned.type === 'link' ? { ...returned, target: sanitizePath(returned.target, platform) } : returned;
+    const localName = this.#sanitize(entry.path);
+    const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
+    const isNameTaken = !this.#claimName(localName, entry.path);
+    const defaultAclBits = await this.defaultAclBitsFor(path);
+    const isDiverted = path !== join(this.#root, localName);
+    return {
+      entry,
+      localName,
+      path,
+      isNameTaken,
+      isDiverted,
+      isHomeSetting: this.#isHomeSetting(path),
+      defaultAclBits,
+    };
+  }
+
+  /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
+  async defaultAclBitsFor(path: string): Promise<number | undefined> {
+    const folder = dirname(path);
+    if (!this.#defaultAclBits.has(folder))
+      this.#defaultAclBits.set(folder, await defaultAclBitsIn(folder, this.#rules.store.userFiles));
+    return this.#defaultAclBits.get(folder);
+  }
+
+  #staysInside(link: StagedLink): boolean {
+    const { platform, linkedInputs } = this.#rules;
+    // In a linked folder, `..` does not lead back to the results folder.
+    const absolute = join(this.#root, sanitizePath(link.path, platform));
+    const withinLinkedFolders = [...(linkedInputs?.keys() ?? [])].flatMap((top) => pathWithin(top, absolute) ?? []);
+    return [link.path, ...withinLinkedFolders].every((path) => linkStaysInside({ ...link, path }, platform));
+  }
+
+  #isHomeSetting(path: string): boolean {
+    return dirname(path) === this.#home && homeSettingsName.test(basename(path));
+  }
+
+  /** Returns the path sanitised for this platform, with a remark if it changed. */
+  #sanitize(path: string): string {
+    const name = sanitizePath(path, this.#rules.platform);
+    if (name !== path) this.#remarks.push(msg('results.localName', { path: readableName(path), name }));
+    return name;
+  }
+
+  /** Reserves `localName` for the result at `path`. Returns false if another result has already taken it. */
+  #claimName(localName: string, path: string): boolean {
+    const folded = foldPath(localName, this.#rules.platform);
+    const first = this.#firstByFoldedPath.get(folded) ?? path;
+    this.#firstByFoldedPath.set(folded, first);
+    return first === path;
+  }
+
+  /**
+   * Creates a folder and its parents if they are missing. If something else is in the way, especially a symlink, it is
+   * left untouched and a folder beside it is used.
+   */
+  async #ensureFolder(name: string): Promise<string> {
+    const cached = name === '.' ? this.#root : this.#folders.get(name);
+    if (cached !== undefined) return cached;
+    const parent = await this.#ensureFolder(posix.dirname(name));
+    const wanted = join(parent, posix.basename(name));
+    // A worker must not be able to add a git hook or an SSH key by itself.
+    const isRepository =
+      repositoryFolderName.test(basename(wanted)) && (parent === this.#root || !this.created.has(parent));
+    const isProtected = this.#rules.returnsCreatedFiles && (isRepository || this.#isHomeSetting(wanted));
+    const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
+    const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
+    this.#folders.set(name, folder);
+    return folder;
+  }
+
+  async #useFolderBeside(wanted: string, name: string, isProtected: boolean): Promise<string> {
+    const isReadOnly = !isProtected && (await lstat(toFsPath(wanted)).catch(() => null))?.isDirectory() === true;
+    for (let count = 1; ; count++) {
+      const beside = conflictName(wanted, this.#rules.producerName, count);
+      if (!(await this.#tryUseFolder(beside, name))) continue;
+      this.#remarks.push(
+        msg(isReadOnly ? 'results.folderReadOnly' : 'results.pathBlocked', {
+          path: readableName(basename(wanted)),
+          other: readableName(basename(beside)),
+        }),
+      );
+      return beside;
+    }
+  }
+
+  /**
+   * Creates the folder if it is missing. Returns false if the path is a file, a symlink that was not an input, or a
+   * folder that was read-only before this job.
+   */
+  async #tryUseFolder(path: string, name: string): Promise<boolean> {
+    const target = this.#rules.linkedInputs?.get(path);
+    const isLinked = target !== undefined && (await realPath(path).catch(() => null)) === target;
+    const found = await lstat(toFsPath(isLinked ? target : path)).catch(() => this.#makeFolder(path, name));
+    if (!found.isDirectory()) return false;
+    const isOwnWritableFolder = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
+    if (isOwnWritableFolder || this.#rules.changes.hasMadeReadOnly(path, found.mode)) return true;
+    return succeeds(access(toFsPath(path), constants.W_OK | constants.X_OK));
+  }
+
+  async #makeFolder(path: string, name: string): Promise<Stats> {
+    const { changes, umask, renamedFolders } = this.#rules;
+    const mode = creationMode({ mode: 0o777 }, { umask, defaultAclBits: await this.defaultAclBitsFor(path) });
+    const version: Version = renamedFolders?.get(name) ?? { type: 'folder', mode };
+    const step = changes.creating(path, version);
+    if ((await changes.runSteps([step])).get(step)?.type === 'done') this.created.add(path);
+    return lstat(toFsPath(path));
+  }
+}
+
+/** Whether a symlink cannot lead out of the folder it is placed in, whatever else that folder contains. */
+export function linkStaysInside({ path, target }: StagedLink, platform: NodeJS.Platform): boolean {
+  const hasWindowsDriveOrSeparator = platform === 'win32' && /^[A-Za-z]:|\\/.test(target);
+  if (target.startsWith('/') || hasWindowsDriveOrSeparator) return false;
+  const parts = target.split('/').filter((part) => part !== '' && part !== '.');
+  const firstName = parts.findIndex((part) => part !== '..');
+  const levelsUp = firstName < 0 ? parts.length : firstName;
+  // A `..` after a name is refused, because that name may be another link.
+  return levelsUp < path.split('/').length && !parts.slice(levelsUp).includes('..');
+}

@@ -1,0 +1,408 @@
+import { dirname, join } from 'node:path';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { outputPatterns } from '../../../../../shared/domain/created-files.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { ContentHash, JobId, WallTime } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import { english, phrase, type Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { Instant } from '../../../../core/machine/time.ts';
+import type { Run } from '../../../../formats/ledger.ts';
+import { filesOf, isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { ContentStore, RetainedBlobs } from '../../../../ports/content-store.ts';
+import type { Logger } from '../../../../ports/logger.ts';
+import { KeyedMutex } from '../../../common/concurrency.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import type { UndoStore } from '../../history/undo-store.ts';
+import { isSameVersion } from '../../history/versions.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import { withOwnHashes } from '../../ledger/own-hashes.ts';
+import { formatProducer, placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
+import { taskItemAt } from '../../manifests/long-list.ts';
+import { type ResultList, readDifference } from '../../manifests/manifest-codec.ts';
+import type { ManifestStore } from '../../manifests/manifest-store.ts';
+import { sanitizePath } from '../../manifests/portable-paths.ts';
+import { withPosixModes } from '../../manifests/windows-modes.ts';
+import { realPath } from '../../paths/real-path.ts';
+import { splitFileOf } from '../../pieces/file-format.ts';
+import { isInGitFolder } from '../../paths/relative-paths.ts';
+import { withAppendMarks } from './appended-results.ts';
+import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
+import { partitionRequestedOutputs, editedInputsOf } from '../transport/requested-outputs.ts';
+import { ResultFolder, type ResultSource } from './result-folder.ts';
+import type { SubmissionHistory, SubmissionRecords } from '../records/submission-records.ts';
+import { InterruptedAppends } from './interrupted-appends.ts';
+import { JobChangeLog } from './job-change-log.ts';
+import { Producers } from './producers.ts';
+import { TaskChanges } from './task-changes.ts';
+import { TaskDifference } from './task-difference.ts';
+import { GivenFiles } from './given-files.ts';
+import { spellingOf } from './result-spelling.ts';
+import type { FollowedFiles } from '../../projects/followed-files.ts';
+
+const nodeUmask = process.umask();
+/** The wall clock may fall this far behind the monotonic one before it counts as set back. */
+const clockToleranceMs = 1_000;
+
+/** A job that this machine submitted. */
+export interface ResultsJob {
+  readonly id: JobId;
+  readonly taskCount: number;
+  readonly manifest: ContentHash;
+  readonly spec: JobSpec;
+  readonly submittedAt: WallTime;
+  readonly record: SubmissionHistory;
+  /** When this process learned of the job. */
+  readonly knownSince?: Instant;
+}
+
+export interface EndedTask {
+  readonly index: number;
+  /** The name of its deciding attempt. */
+  readonly name: string;
+  readonly failed: boolean;
+  readonly list: ResultList;
+  readonly isFromWindows: boolean;
+  /** The blobs that must stay in the store. Any other large blob may be moved into the folder instead of being copied. */
+  readonly retainedBlobs?: () => Promise<RetainedBlobs>;
+}
+
+/** What is known about a task's results before any is placed. */
+interface PreparedDelivery {
+  readonly entries: readonly StagedEntry[];
+  /** In a project, the paths that `--output` names; null for other jobs. */
+  readonly namedOutputs: ReadonlySet<string> | null;
+  /** The subfolder for the task's results; null if they go directly into the job's folder. */
+  readonly subfolder: string | null;
+  readonly run: Run;
+  readonly item: TaskItem;
+  readonly given: GivenFiles;
+  /** The result files as the ledger records them. */
+  readonly results: readonly PlacedResult[];
+  readonly changes: TaskChanges;
+  readonly difference: TaskDifference;
+  readonly source: ResultSource;
+}
+
+export interface PlacedResults {
+  /** The hashes of the blobs that hold the results. */
+  readonly contents: readonly ContentHash[];
+  /** Sentences for the user about where the results were placed. */
+  readonly remarks: readonly Text[];
+}
+
+export interface ResultPlacerOptions {
+  readonly store: ContentStore;
+  readonly records: SubmissionRecords;
+  readonly manifests: ManifestStore;
+  readonly ledger: Ledger;
+  readonly followedFiles: Pick<FollowedFiles, 'recordReturned'>;
+  readonly undo: UndoStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Writes the results of a finished task into the folder that the submitter chose. It gathers the task's inputs, results
+ * and options, has `ResultFolder` write the files, and then records them in the change log and the ledger.
+ * `delivery-io.ts` calls it once the results are in the store.
+ */
+export class ResultPlacer {
+  readonly #store: ContentStore;
+  readonly #ledger: Ledger;
+  readonly #followedFiles: ResultPlacerOptions['followedFiles'];
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** Locks on the paths that are being changed, keyed by the lower-case real path. */
+  readonly locks = new KeyedMutex();
+  readonly interruptedAppends: InterruptedAppends;
+  readonly #undo: UndoStore;
+  readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
+  readonly #manifests: ManifestStore;
+  readonly #records: SubmissionRecords;
+  readonly #producers: Producers;
+  readonly #taskFolderNames = new WeakMap<JobManifest, readonly string[]>();
+
+  constructor({ store, records, manifests, ledger, followedFiles, undo, clock, logger }: ResultPlacerOptions) {
+    this.#followedFiles = followedFiles;
+    this.#undo = undo;
+    this.#store = store;
+    this.#manifests = manifests;
+    this.#records = records;
+    this.#ledger = ledger;
+    this.#clock = clock;
+    this.#logger = logger;
+    this.interruptedAppends = new InterruptedAppends(records, store, this.locks);
+    this.#producers = new Producers(ledger, records);
+  }
+
+  /** Throws on disk or store errors. */
+  async place(job: ResultsJob, task: EndedTask): Promise<PlacedResults> {
+    const { record, spec } = job;
+    const delivery = await this.#prepare(job, task);
+    const { entries, subfolder, difference, changes, source, results } = delivery;
+    const folder = new ResultFolder(record.folder, source);
+    if (entries.length > 0 || subfolder === null) await folder.place(entries, subfolder, difference.movable);
+
+    const isLogged = await changes.report(difference.lines(folder, { isProject: spec.workdir !== undefined }));
+    if (folder.postponed.size > 0) {
+      // Results can only wait for their moves if those are on record. Otherwise they are written now.
+      const isRecorded = isLogged && (await succeeds(this.#records.recordPostponed(job.manifest, task.name)));
+      if (!isRecorded) await folder.place(resultsAt(entries, folder.postponed), subfolder);
+    }
+    if (record.superseded !== undefined && folder.appended.size > 0)
+      await succeeds(this.#records.recordHasChanges(job.manifest));
+
+    // Delivery frees space in the home, so it must not fail for lack of space there. Results that the ledger misses now
+    // are added when the job has ended.
+    await this.#ledger.files
+      .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
+      .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
+    await this.#recordProjectArrivals(job, delivery);
+
+    const deleted = difference.deleted.map(({ path }) => path);
+    const unloggedDeletions =
+      isLogged || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
+    const isPartial = task.failed && !record.isProject && entries.length > 0;
+    const producer = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
+    const inputBytes = splitFileOf(record.splits, task.index)?.source.bytes;
+    return {
+      contents: filesOf(entries).map((file) => file.hash),
+      remarks: [
+        ...(isPartial ? [msg('results.partialOutput', { task: producer, folder: subfolder ?? '' })] : []),
+        ...folder.remarks,
+        ...(await this.#describeEditsElsewhere(job, task, delivery, folder.appended)),
+        ...unloggedDeletions,
+        ...(record.expectSmaller === true ? largerThanInput(entries, inputBytes ?? delivery.given.bytes) : []),
+      ],
+    };
+  }
+
+  /** Writes results that `place` has postponed, because their inputs could not be moved after all. Throws like `place`. */
+  async placePostponed(job: ResultsJob, task: EndedTask, paths: ReadonlySet<string>): Promise<readonly Text[]> {
+    const { entries, subfolder, source, difference, changes, run } = await this.#prepare(job, task);
+    const origins = [...paths].flatMap((path) => difference.originOf(path)?.name ?? []);
+    const stats = await this.#store.userFiles.inspect(origins.map((name) => join(run.folder, name)));
+    const gone = origins.filter((name, index) => stats[index] === null && !changes.isWritten(join(run.folder, name)));
+    const folder = new ResultFolder(job.record.folder, source);
+    await folder.place(resultsAt(entries, paths), subfolder);
+    return [...folder.remarks, ...gone.map((name) => msg('results.renamedButGone', { path: readableName(name) }))];
+  }
+
+  async #prepare(job: ResultsJob, task: EndedTask): Promise<PreparedDelivery> {
+    const { record, spec } = job;
+    const store = this.#store;
+    const sent = await this.#manifests.read(job.manifest);
+    const item = sent === null ? undefined : taskItemAt(sent, task.index);
+    if (sent === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
+
+    // The list comes from the worker, and may name files that nobody asked for.
+    const listed = await readDifference(store, task.list);
+    const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
+    const spelling = spellingOf(job);
+    const returned = await spelling.spellEntries(requested);
+    const manifest = { ...sent, shared: await spelling.spellEntries(sent.shared) };
+    const present = presentEntries(returned).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
+    const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
+
+    const subfolder = await this.taskSubfolder(job, task);
+    const run = await runOf(job, record);
+    const inputs = await this.#records.parts.inputsOf(job.manifest, task.index, item);
+    const given = new GivenFiles(record, manifest, item, await spelling.spellEntries(inputs));
+    const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, subfolder, entries));
+
+    const changes = new TaskChanges({
+      job: await this.#changeLogOf(job, run.folder),
+      task: task.index,
+      attempt: task.name,
+      apply: record.apply === true,
+      linkedInputs: record.linkedInputs ?? [],
+      hashed: new Map(filesOf(entries).map((file, index) => [file, results[index]?.entry ?? file])),
+      sources: () => given.sources(),
+      retainedBlobs: task.retainedBlobs,
+      onNotable: () => this.#records.recordHasChanges(job.manifest),
+    });
+    const difference = await TaskDifference.of({
+      store,
+      job,
+      task,
+      subfolder,
+      given,
+      entries,
+      folder: run.folder,
+      submittedAt: this.#submissionTimeOf(job),
+      absent: returned.filter(isAbsent),
+      versionOf: (entry) => changes.versionOf(entry),
+    });
+
+    let namedOutputs: ReadonlySet<string> | null = null;
+    if (spec.workdir !== undefined) {
+      const named = partitionRequestedOutputs(requested, spec.outputs, item).requested;
+      namedOutputs = new Set((await spelling.spellEntries(named)).map(({ path }) => path));
+    }
+    const parts = { namedOutputs, entries, subfolder, run, item, given, results, changes, difference };
+    return { ...parts, source: await this.#sourceOf(job, task, parts) };
+  }
+
+  async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<PreparedDelivery, 'source'>): Promise<ResultSource> {
+    const { record, spec, taskCount } = job;
+    const { namedOutputs, subfolder, item, given, changes, difference } = delivery;
+    const apply = record.apply === true && !task.failed;
+    const isProject = namedOutputs !== null;
+    const isListOfTasks = taskCount > 1 || record.isSingle === false;
+    const mergesLines = (apply || isProject) && isListOfTasks;
+    const appends: ResultSource['appends'] = {
+      files: record.appended,
+      treatsGrowthAsAppend: (path) => mergesLines && !given.isTaskInput(path),
+      offsetOf: (name) => record.appendOffsets.of(task.index, name),
+      isWhole: (name) => record.appendOffsets.wholeAttemptOf(task.index, name) === task.name,
+      begin: (append, text) =>
+        this.#records.recordAppendBegun(job.manifest, { ...append, task: task.index, attempt: task.name }, text),
+      end: (name, isWhole) => this.#records.recordAppendEnded(job.manifest, { task: task.index, name, isWhole }),
+      recoverAt: (paths) => this.interruptedAppends.recoverAt(paths),
+    };
+    return {
+      store: this.#store,
+      mutex: this.locks,
+      producerName: english(formatProducer({ job: job.id, taskCount }, task.index)),
+      overwrite: record.overwrite === true,
+      apply,
+      returnsCreatedFiles: spec.createdFiles === true,
+      project: namedOutputs === null ? undefined : { namedOutputs, resultsStayed: record.resultsStayed === true },
+      wereInputsInFolder: subfolder === null && record.heldInputs === true && spec.state === undefined,
+      linkedInputs: new Map(record.linkedInputs),
+      state: taskCount === 1 ? spec.state : undefined,
+      submittedAt: this.#submissionTimeOf(job),
+      umask: record.umask ?? nodeUmask,
+      platform: process.platform,
+      hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
+      // A retry would add the lines of a failed task again.
+      appends: task.failed && subfolder !== null ? undefined : appends,
+      changes,
+      inheritedModes: difference.inheritedModes,
+      renamedFolders: await difference.renamedFolders(),
+      originOf: (name) => difference.originOf(name),
+      given: (name) => difference.given(name),
+      givenVersion: (name) => difference.givenVersion(name),
+      isSentFrom: (name, path) => given.sourceOf(name) === path,
+      deliveredAmong: (paths) => this.#producers.deliveredAmong(paths),
+      producersOf: (files) => this.#producers.of(files, { job, run: delivery.run, item, index: task.index }),
+    };
+  }
+
+  /**
+   * The time after which a change to a file counts as made since the job's submission. If the clock has been set back, such files have
+   * earlier times than the record's, so the time is counted back from now.
+   */
+  #submissionTimeOf({ record, knownSince = this.#clock.now() }: ResultsJob): number {
+    if (record.submittedAt === undefined) return Infinity;
+    const ageMs = this.#clock.now() - knownSince;
+    return Math.min(record.submittedAt, this.#clock.wall() - ageMs + clockToleranceMs);
+  }
+
+  /**
+   * Records which files have come back into a project. Only the next submission can tell which of them are ignored
+   * files.
+   */
+  async #recordProjectArrivals({ spec, record }: ResultsJob, delivery: PreparedDelivery): Promise<void> {
+    const { entries, subfolder, run, changes, namedOutputs } = delivery;
+    if (spec.workdir === undefined || subfolder !== null || record.sentFrom?.folder !== run.folder) return;
+    const arrivals = entries.map((entry) => ({
+      path: entry.path,
+      version: changes.versionOf(entry),
+      isUntouched: entry.type === 'file' && entry.leftover === 'untouched',
+      isOutput: namedOutputs?.has(entry.path) === true,
+    }));
+    await this.#followedFiles
+      .recordReturned(run.folder, arrivals)
+      .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
+  }
+
+  /**
+   * Remarks on each edited input that arrives at another path than it was read from, so that the original stays
+   * unchanged.
+   */
+  async #describeEditsElsewhere(
+    { record }: ResultsJob,
+    task: EndedTask,
+    { entries, subfolder, run, given, changes, difference }: PreparedDelivery,
+    appended: ReadonlySet<StagedEntry>,
+  ): Promise<readonly Text[]> {
+    // The user of `--into` or `--split` expects the originals to stay.
+    const expectsOriginalsToStay =
+      record.splits !== undefined || (record.sentFrom?.folder !== run.folder && record.apply !== true);
+    if (task.failed || expectsOriginalsToStay) return [];
+    const remarks: Text[] = [];
+    for (const file of filesOf(entries)) {
+      if (appended.has(file)) continue;
+      const input = difference.givenVersion(file.path);
+      const source = given.sourceOf(file.path);
+      const path = join(run.folder, subfolder ?? '', file.path);
+      if (input?.type !== 'file' || source === null || source === path) continue;
+      if (!isSameVersion(input, changes.versionOf(file)) && (await realPath(dirname(path))) !== dirname(source))
+        remarks.push(
+          msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }),
+        );
+    }
+    return remarks;
+  }
+
+  /** Drops a job's cached change log. It is read from disk again if more results are delivered. */
+  forget(record: SubmissionHistory): void {
+    this.#changeLogs.delete(record);
+  }
+
+  #changeLogOf({ id, manifest, record, spec }: ResultsJob, folder: string): Promise<JobChangeLog> {
+    const opening =
+      this.#changeLogs.get(record) ??
+      JobChangeLog.open(this.#undo.logOf(id, manifest, folder), this.#store, spec.workdir);
+    this.#changeLogs.set(record, opening);
+    return opening;
+  }
+
+  /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
+  async taskSubfolder(
+    { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec' | 'submittedAt'>,
+    { index, failed }: { readonly index: number; readonly failed: boolean },
+  ): Promise<string | null> {
+    let taskFolder: string | null = null;
+    if (record.perTask && record.named === true)
+      taskFolder = record.taskFolders?.[index] ?? (await this.#folderFor(manifest, index)) ?? String(index);
+    else if (record.perTask) taskFolder = String(index);
+
+    if (!failed) return taskFolder === null ? null : sanitizePath(taskFolder, process.platform);
+    // A project gets the results of a failed task directly: a formatter or a shell that exits with an error has still
+    // made its edits.
+    if (taskFolder === null && record.isProject === true) return null;
+    const name = phrase`${taskFolder ?? formatProducer({ job: id, taskCount }, index)} (failed)`;
+    return sanitizePath(english(name), process.platform);
+  }
+
+  /** Returns undefined if the manifest is no longer in the store. */
+  async #folderFor(hash: ContentHash, index: number): Promise<string | undefined> {
+    const manifest = await this.#manifests.read(hash);
+    if (manifest === null) return undefined;
+    const item = manifest.long === undefined ? undefined : taskItemAt(manifest, index);
+    if (item !== undefined) return longJobFolderName(item);
+    const folders = this.#taskFolderNames.get(manifest) ?? taskFolderNames(manifest.items);
+    this.#taskFolderNames.set(manifest, folders);
+    return folders[index];
+  }
+}
+
+const largerThanInput = (results: readonly StagedEntry[], original: number): readonly Text[] =>
+  filesOf(results)
+    .filter(({ bytes }) => bytes > original)
+    .map(({ path, bytes }) =>
+      msg('results.largerThanInput', {
+        path: readableName(path),
+        size: byteAmount(bytes),
+        original: byteAmount(original),
+      }),
+    );
+
+const resultsAt = (entries: readonly StagedEntry[], paths: ReadonlySet<string>): readonly StagedEntry[] =>
+  entries.filter(({ path }) => paths.has(path));

@@ -1,0 +1,209 @@
+/** Builds the writer's steps for one task's results, each with its lines for the job's change log, and runs them. */
+import { sep } from 'node:path';
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
+import type { AddedText, ChangeLine, LineOf, Version } from '../../../../formats/change-log.ts';
+import type { PlacingOptions } from '../../../../ports/content-store.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import type { PathState } from '../../history/read-paths.ts';
+import { entryVersion, isReadOnlyByJob, isSameVersion } from '../../history/versions.ts';
+import type { Outcomes } from '../../writer/folder-writer.ts';
+import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../../writer/steps.ts';
+import type { JobChangeLog } from './job-change-log.ts';
+
+interface TaskChangesOptions {
+  readonly job: JobChangeLog;
+  readonly task: number;
+  readonly attempt: string;
+  /** Whether the job has `--apply`, so that nothing is replaced without a copy. */
+  readonly apply: boolean;
+  readonly linkedInputs: readonly (readonly [string, string])[];
+  /** Replaces each small result, which shares a blob with others, by an entry with the hash of its own content. */
+  readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
+  /** The absolute paths of the files that the results are made from, and whether all tasks share those files. */
+  readonly sources: () => { readonly paths: readonly string[]; readonly isShared: boolean };
+  readonly retainedBlobs?: PlacingOptions['retainedBlobs'];
+  /** Called before logging a line that the job's summary may have to mention. */
+  readonly onNotable: () => Promise<void>;
+}
+
+export const contentOf = (entry: StagedEntry, origin?: Origin): Content =>
+  entry.type === 'file' ? { type: 'blob', file: entry, origin } : { type: 'copy' };
+
+/**
+ * Steps go ahead even if the home has no space to log them, because delivery is what frees space there. The exception
+ * is a file that `--apply` replaces, which must be undoable.
+ */
+export class TaskChanges {
+  readonly #options: TaskChangesOptions;
+  #hasLoggedSources = false;
+
+  constructor(options: TaskChangesOptions) {
+    this.#options = options;
+  }
+
+  versionOf(entry: StagedEntry): Version {
+    return entryVersion(this.#options.hashed.get(entry) ?? entry);
+  }
+
+  /**
+   * Returns `appended` if the job's first write to this path was an append, and `wrote` if it was another task's write.
+   */
+  siblingAt(path: string): 'appended' | 'wrote' | null {
+    const { job, task } = this.#options;
+    const written = job.writtenAt(this.nameOf(path));
+    if (written?.isAppend === true) return 'appended';
+    return written === undefined || written.task === task ? null : 'wrote';
+  }
+
+  /** Whether any task of the job has written this path. */
+  isWritten(path: string): boolean {
+    return this.#options.job.writtenAt(this.nameOf(path)) !== undefined;
+  }
+
+  isWrittenByThisTask(path: string): boolean {
+    return this.#options.job.writtenAt(this.nameOf(path))?.task === this.#options.task;
+  }
+
+  /** Whether the job itself has made the folder with this mode read-only, so that the writer may still change it. */
+  hasMadeReadOnly(path: string, mode: number): boolean {
+    return isReadOnlyByJob(mode, this.#options.job.writtenAt(this.nameOf(path))?.lastVersion);
+  }
+
+  isAsJobLeftIt(path: string, found: PathState): boolean {
+    return this.#options.job.isAsLeft(this.nameOf(path), found);
+  }
+
+  /** The name under which a path is logged. Undo follows no links, so a path in a linked folder is resolved first. */
+  nameOf = (path: string): string => {
+    const { job, linkedInputs } = this.#options;
+    const linked = linkedInputs.find(([link]) => path.startsWith(link + sep));
+    if (linked === undefined) return job.log.nameOf(path);
+    const [link, target] = linked;
+    return job.log.nameOf(target + path.slice(link.length));
+  };
+
+  creating(path: string, to: Version, content: Content = { type: 'copy' }): CreateStep {
+    const lines = [...(to.type === 'folder' ? [] : this.#sourcesLines()), this.#placedLine(path, null, to)];
+    return { type: 'create', name: this.nameOf(path), to, content, lines, isUndoOptional: true };
+  }
+
+  /**
+   * `note` is explained at the `placed` line in `formats/change-log.ts`. With `apply`, even a rerun keeps an undo copy.
+   */
+  replacing(path: string, expected: PathState, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
+    const { apply } = this.#options;
+    const isRepeatable = note === 'rerun' && !apply;
+    const line = {
+      ...this.#placedLine(path, expected.version, to),
+      note: note === 'rerun' && apply ? undefined : note,
+    };
+    const isUndoOptional = !apply || isSameVersion(expected.version, to);
+    const name = this.nameOf(path);
+    return { type: 'replace', name, expected, to, content, lines: [line], isRepeatable, isUndoOptional };
+  }
+
+  /** Renames the earlier result at `path` to `aside`. */
+  settingAside(path: string, expected: PathState, aside: string): RenameStep {
+    const newName = this.nameOf(aside);
+    const lines = [
+      { ...this.#placedLine(path, expected.version, null), movedTo: newName },
+      this.#placedLine(aside, null, expected.version),
+    ];
+    return { type: 'rename', name: this.nameOf(path), newName, expected, metadata: {}, lines, isUndoOptional: true };
+  }
+
+  /** `logged` is absent if the append continues one that a crash has interrupted. */
+  appending(
+    path: string,
+    step: Pick<AppendStep, 'part' | 'createMode' | 'metadata'>,
+    logged?: { readonly offset: number; readonly text: AddedText; readonly before: Version | null | undefined },
+  ): AppendStep {
+    const name = this.nameOf(path);
+    const lines: ChangeLine[] = [];
+    if (logged !== undefined) {
+      const { offset, before } = logged;
+      const { bytes, digest, head } = logged.text;
+      if (before === null) lines.push(...this.#sourcesLines());
+      lines.push({
+        kind: 'appended',
+        task: this.#options.task,
+        path: name,
+        offset,
+        text: { bytes, digest, head },
+        before,
+      });
+    }
+    return { ...step, type: 'append', name, lines, isUndoOptional: true };
+  }
+
+  /** The line that records that an edited input was saved `beside` the original, for a later `skein apply`. */
+  editSavedBeside(
+    entry: StagedEntry,
+    { path, beside, given, isAppend }: { path: string; beside: string; given: Version; isAppend: boolean },
+  ): LineOf<'edited'> {
+    const { task } = this.#options;
+    const after = this.versionOf(entry);
+    return { kind: 'edited', task, path: this.nameOf(path), given, after, beside: this.nameOf(beside), isAppend };
+  }
+
+  collided(path: string, isConflict: boolean): LineOf<'collided'> {
+    const { task, attempt } = this.#options;
+    return { kind: 'collided', task, path: this.nameOf(path), attempt, isConflict };
+  }
+
+  /** Runs all steps, and then throws a FailureError if any of them has failed. */
+  async runSteps(steps: readonly Step[]): Promise<Outcomes> {
+    const outcomes = await this.trySteps(steps);
+    throwIfFailed(outcomes);
+    return outcomes;
+  }
+
+  /** Like `runSteps`, but returns the failures among the outcomes. */
+  async trySteps(steps: readonly Step[]): Promise<Outcomes> {
+    const { job, retainedBlobs, onNotable } = this.#options;
+    if (steps.length === 0) return new Map();
+    if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line)))) await succeeds(onNotable());
+    // Keep a copy of each edit that is saved beside its input, so that `skein apply` works even if that file is gone.
+    await job.writer.copies.keepResults(steps.flatMap(editsSavedBeside));
+    return job.runSteps(steps, retainedBlobs);
+  }
+
+  /** Logs which inputs the task deleted and which files it withheld. Returns whether the lines were written. */
+  async report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
+    const { job, onNotable } = this.#options;
+    if (lines.length === 0) return true;
+    await job.begin();
+    return (await succeeds(onNotable())) && succeeds(job.log.add(lines, { sync: true }));
+  }
+
+  #isNotable(line: ChangeLine): boolean {
+    if (line.kind === 'placed') return line.note === 'unseen' || (this.#options.apply && line.before !== null);
+    // Each task that starts from an empty file may write a header, which the summary warns about.
+    if (line.kind === 'appended') return line.offset === 0;
+    return line.kind === 'edited' || line.kind === 'collided';
+  }
+
+  #placedLine(path: string, before: Version | null, after: Version | null): LineOf<'placed'> {
+    return { kind: 'placed', task: this.#options.task, path: this.nameOf(path), before, after };
+  }
+
+  /** The `sources` line, which is logged once per task, or once per job if all tasks share their sources. */
+  #sourcesLines(): readonly ChangeLine[] {
+    const { job, task, sources } = this.#options;
+    if (this.#hasLoggedSources || job.hasSharedSources) return [];
+    this.#hasLoggedSources = true;
+    const { paths, isShared } = sources();
+    job.hasSharedSources = isShared;
+    return paths.length === 0 ? [] : [{ kind: 'sources', ...(!isShared && { task }), paths: paths.map(this.nameOf) }];
+  }
+}
+
+export function throwIfFailed(outcomes: Outcomes): void {
+  for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);
+}
+
+function editsSavedBeside(step: Step) {
+  if (!('content' in step) || step.content.type !== 'blob' || step.to.type !== 'file') return [];
+  return step.lines.some(({ kind }) => kind === 'edited') ? [{ file: step.content.file, version: step.to }] : [];
+}

@@ -1,0 +1,300 @@
+/**
+ * Works out which of its inputs one task has deleted or renamed, and which files it withheld. Delivery only writes this
+ * to the change log: files are moved and deleted when the job has ended, or by `skein apply`.
+ */
+import { join, posix } from 'node:path';
+import type { AbsentEntry, StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { FileVersion, LineOf, Move, Version } from '../../../../formats/change-log.ts';
+import { filesOf } from '../../../../formats/staged-entries.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { readPaths } from '../../history/read-paths.ts';
+import { areSameFiles } from '../../history/same-files.ts';
+import { entryVersion, isSameVersion } from '../../history/versions.ts';
+import { foldName } from '../../manifests/portable-paths.ts';
+import { findRenames, type Renames } from './find-moves.ts';
+import type { GivenFiles } from './given-files.ts';
+import { givenVersions } from './given-versions.ts';
+import type { SubmissionHistory } from '../records/submission-records.ts';
+import type { Origin } from '../../writer/steps.ts';
+import { parentsOf } from '../../paths/relative-paths.ts';
+
+interface DifferenceOptions {
+  readonly store: ContentStore;
+  readonly job: { readonly taskCount: number; readonly record: SubmissionHistory };
+  readonly task: {
+    readonly index: number;
+    readonly name: string;
+    readonly failed: boolean;
+    readonly isFromWindows: boolean;
+  };
+  /** The real path of the results folder. */
+  readonly folder: string;
+  /** The subfolder for the task's results; null if they go directly into `folder`. */
+  readonly subfolder: string | null;
+  /** A file that has changed after this time may differ from the input that was read from it. */
+  readonly submittedAt: number;
+  readonly given: GivenFiles;
+  readonly entries: readonly StagedEntry[];
+  /** The entries of the result list that name deleted or withheld files. */
+  readonly absent: readonly AbsentEntry[];
+  readonly versionOf: (entry: StagedEntry) => Version;
+}
+
+const noRenames: Renames = { moves: [], origins: new Map(), folders: new Map(), inheritedModes: new Set() };
+
+export class TaskDifference {
+  /**
+   * The inputs that the task has deleted. The list comes from the worker, so paths that were not inputs are ignored.
+   */
+  readonly deleted: readonly StagedEntry[];
+  readonly #options: DifferenceOptions;
+  #versions: ReadonlyMap<string, Version> = new Map();
+  #renames = noRenames;
+  /**
+   * Inputs of which the task changed only the letter case of the name, if this disk ignores case. Keyed by the new
+   * name.
+   */
+  #respelled: ReadonlyMap<string, StagedEntry> = new Map();
+
+  /** The inputs that the task has left as they were, and that have the content of one that it has deleted. */
+  #survivingTwins: LineOf<'deleted'>['results'] = [];
+
+  private constructor(options: DifferenceOptions) {
+    const { absent, given } = options;
+    this.#options = options;
+    const paths = absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
+    const inputs = paths.flatMap((path) => given.get(path) ?? []);
+    // The worker creates the parent folders of an input, so the task can delete them although they are not inputs.
+    const parents = parentsOf(inputs.map(({ path }) => path).filter((path) => this.#isFromHere(path)));
+    const folders = paths.filter((path) => parents.has(path) && given.get(path) === undefined);
+    this.deleted = [
+      ...inputs,
+      ...folders.map((path) => ({ type: 'folder' as const, path, mode: 0o755, modifiedMs: null })),
+    ];
+  }
+
+  static async of(options: DifferenceOptions): Promise<TaskDifference> {
+    const { store, job, folder, subfolder, given, entries } = options;
+    const difference = new TaskDifference(options);
+    const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
+    const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
+    difference.#versions = await givenVersions([...new Set([...difference.deleted, ...returned, ...aliases])], {
+      store,
+      submittedAt: options.submittedAt,
+      pathOf: (name) => join(folder, name),
+    });
+    if (subfolder !== null) return difference;
+    difference.#respelled = await difference.#findRespelled();
+    difference.#renames = await difference.#findRenames();
+    if (job.taskCount === 1) difference.#survivingTwins = await difference.#findSurvivingTwins();
+    return difference;
+  }
+
+  /** The input that the task had at this path. */
+  given(name: string): StagedEntry | undefined {
+    return this.#options.given.get(name) ?? this.#respelled.get(name);
+  }
+
+  /** The version of an input that the task has deleted or returned. */
+  givenVersion(name: string): Version | undefined {
+    return this.#versions.get(this.#respelled.get(name)?.path ?? name);
+  }
+
+  get inheritedModes(): ReadonlySet<string> {
+    return this.#renames.inheritedModes;
+  }
+
+  /**
+   * The results that `--apply` may produce by moving an input when the job has ended. There are none with `resultsTo`,
+   * because the reader of a task's message expects its results to be in place.
+   */
+  get movable(): ReadonlySet<string> {
+    const { job, task } = this.#options;
+    const mayMove = job.record.apply === true && job.record.resultsTo === undefined && !task.failed;
+    const moves = mayMove ? this.#renames.moves : [];
+    return new Set(
+      moves.filter(({ from, to }) => this.#isFromHere(from) && !this.#respelled.has(to)).map(({ to }) => to),
+    );
+  }
+
+  /** The user's file that the task has renamed to `name`, if there is one. */
+  originOf(name: string): Origin | undefined {
+    const origin = this.#renames.origins.get(name);
+    return origin !== undefined && this.#isFromHere(origin.name) ? origin : undefined;
+  }
+
+  /** The current versions of the user's folders that the task has renamed, by their new names. */
+  async renamedFolders(): Promise<ReadonlyMap<string, Version>> {
+    const { store, folder } = this.#options;
+    const renamed = [...this.#renames.folders].filter(([, from]) => this.#isFromHere(from));
+    const found = await readPaths(
+      store.userFiles,
+      renamed.map(([, from]) => join(folder, from)),
+    );
+    const versions = new Map<string, Version>();
+    for (const [index, [to]] of renamed.entries()) {
+      const { stat, version } = found[index] ?? {};
+      if (stat?.type === 'folder' && version) versions.set(to, version);
+    }
+    return versions;
+  }
+
+  /** The lines for the change log, once delivery has `appended` some results and `postponed` others. */
+  lines(
+    { appended, postponed }: { readonly appended: ReadonlySet<StagedEntry>; readonly postponed: ReadonlySet<string> },
+    { isProject }: { readonly isProject: boolean },
+  ): readonly LineOf<'deleted' | 'withheld'>[] {
+    const { job, task, given, absent, entries, versionOf } = this.#options;
+    if (task.failed && job.record.isProject !== true) return [];
+
+    const withheld = absent.flatMap(({ type, path }) => (type === 'withheld' ? path : []));
+    const outputs = absent.flatMap(({ type, path, isCache }) => (type === 'withheld' && isCache !== true ? path : []));
+    // The summary mentions withheld files other than caches. Outside a project, it mentions only withheld inputs.
+    const mentioned = isProject ? outputs : outputs.filter((path) => given.get(path) !== undefined);
+    const lines: LineOf<'deleted' | 'withheld'>[] =
+      mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: isProject }];
+
+    const moves: Move[] = this.#renames.moves
+      .filter(({ to }) => postponed.has(to))
+      .map((move) => ({ ...move, isShared: this.#isShared(move.from) }));
+    if (this.deleted.length + moves.length === 0) return lines;
+
+    const results = entries.map((entry) => ({
+      path: entry.path,
+      ...(!appended.has(entry) && { version: versionOf(entry) }),
+    }));
+    lines.push({
+      kind: 'deleted',
+      task: task.index,
+      files: this.#deletedFiles(),
+      results: [...results, ...this.#unchangedAliases(), ...this.#survivingTwins],
+      withheld,
+      hasFailed: task.failed,
+      ...(moves.length > 0 && { moves, attempt: task.name }),
+    });
+    return lines;
+  }
+
+  #deletedFiles(): LineOf<'deleted'>['files'] {
+    const { outsideFolder } = this.#options.job.record;
+    const hasSuccessor = outsideFolder === undefined ? () => true : this.#successorTest();
+    const newNames = new Map([...this.#renames.folders].map(([to, from]) => [from, to]));
+    return this.deleted.map((entry) => {
+      const given = this.#versions.get(entry.path) ?? entryVersion(entry);
+      return {
+        path: entry.path,
+        given,
+        isFromHere: this.#isFromHere(entry.path),
+        isShared: this.#isShared(entry.path),
+        renamedTo: newNames.get(entry.path),
+        ...(given.type === 'file' && !hasSuccessor(entry.path, given.hash) && { outsideFolder }),
+      };
+    });
+  }
+
+  /**
+   * Returns a test for whether a deleted file has a successor: a result with its content, or with its name and another
+   * extension.
+   */
+  #successorTest(): (name: string, hash: string) => boolean {
+    const { entries, versionOf } = this.#options;
+    const hashes = new Set<string>();
+    const stems = new Set<string>();
+    for (const file of filesOf(entries)) {
+      const version = versionOf(file);
+      if (version.type === 'file') hashes.add(version.hash);
+      stems.add(posix.parse(file.path).name);
+    }
+    return (name, hash) => hashes.has(hash) || stems.has(posix.parse(name).name) || stems.has(posix.basename(name));
+  }
+
+  /**
+   * Inputs that are other names for a deleted file. The task may have moved the file onto such a name, which then looks
+   * unchanged. It must still exist before the file is deleted here.
+   */
+  #unchangedAliases(): LineOf<'deleted'>['results'] {
+    const { given, entries } = this.#options;
+    const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
+    return this.deleted
+      .flatMap(({ path }) => given.aliasesOf(path))
+      .filter(({ path }) => !changed.has(path))
+      .map(({ path }) => ({ path, version: this.#versions.get(path) }));
+  }
+
+  /**
+   * The versions of the inputs that the task has changed, plus identical inputs from which a result could equally have
+   * been copied.
+   */
+  async #withTwins(returned: ReadonlyMap<string, Version>): Promise<ReadonlyMap<string, Version>> {
+    const { given, store } = this.#options;
+    const versions = new Map(this.#versions);
+    const changed = new Set([...versions.values()].flatMap((version) => (version.type === 'file' ? version.hash : [])));
+    for (const [name, result] of returned) {
+      if (result.type !== 'file' || !changed.has(result.hash) || isSameVersion(versions.get(name) ?? null, result))
+        continue;
+      // Two of each kind are enough to show that a match by content, or by content and time, is ambiguous.
+      const { sameContent, sameTime } = await given.twinsOf(result, store);
+      for (const twin of [...sameContent.slice(0, 2), ...sameTime.slice(0, 2)])
+        if (!versions.has(twin.path)) versions.set(twin.path, entryVersion({ ...twin, hash: result.hash }));
+    }
+    return versions;
+  }
+
+  /**
+   * For each deleted content that no result has, finds an unchanged input with that content. A command that removes
+   * duplicates relies on that copy, so it must still exist before the deletion is applied.
+   */
+  async #findSurvivingTwins(): Promise<LineOf<'deleted'>['results']> {
+    const { given, store, entries, versionOf } = this.#options;
+    const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
+    const lost = new Map<string, FileVersion>();
+    for (const { path } of this.deleted) {
+      const version = this.#versions.get(path);
+      if (version?.type === 'file' && version.bytes > 0) lost.set(version.hash, version);
+    }
+    for (const version of entries.map(versionOf)) if (version.type === 'file') lost.delete(version.hash);
+    const twins: LineOf<'deleted'>['results'] = [];
+    for (const version of lost.values()) {
+      const { sameContent } = await given.twinsOf(version, store);
+      const twin = sameContent.find(({ path }) => !changed.has(path) && this.#isFromHere(path));
+      if (twin !== undefined) twins.push({ path: twin.path, version: entryVersion({ ...twin, hash: version.hash }) });
+    }
+    return twins;
+  }
+
+  async #findRespelled(): Promise<ReadonlyMap<string, StagedEntry>> {
+    const { store, folder, entries, given } = this.#options;
+    const deleted = new Map(filesOf(this.deleted).map((input) => [foldName(input.path), input]));
+    const pairs = filesOf(entries).flatMap(({ path }) => {
+      const input = given.get(path) === undefined ? deleted.get(foldName(path)) : undefined;
+      return input === undefined ? [] : { path, input };
+    });
+    const areSame = await areSameFiles(
+      store.userFiles,
+      pairs.map(({ path, input }) => [join(folder, path), join(folder, input.path)]),
+    );
+    return new Map(pairs.filter((_, index) => areSame[index]).map(({ path, input }) => [path, input]));
+  }
+
+  async #findRenames(): Promise<Renames> {
+    const { entries, versionOf, task, given } = this.#options;
+    const written = entries.filter((entry) => entry.type !== 'file' || entry.leftover === undefined);
+    const returned = new Map(written.map((entry) => [entry.path, versionOf(entry)]));
+    return findRenames({
+      given: await this.#withTwins(returned),
+      returned,
+      deleted: new Set(this.deleted.map(({ path }) => path).filter((path) => given.get(path) !== undefined)),
+      hasModes: !task.isFromWindows,
+    });
+  }
+
+  /** Whether the input was read, as a whole file, from its own path in the results folder. */
+  #isFromHere(name: string): boolean {
+    const { job, given, folder } = this.#options;
+    return job.record.splits === undefined && given.sourceOf(name) === join(folder, name);
+  }
+
+  #isShared(name: string): boolean {
+    return this.#options.job.taskCount > 1 && this.#options.given.isShared(name);
+  }
+}

@@ -1,0 +1,538 @@
+import { join } from 'node:path';
+import { contentHash, type ContentHash } from '../../../../../shared/domain/ids.ts';
+import { isObject, parseJson } from '../../../../../shared/domain/json.ts';
+import type { JobManifest, ResultEntry } from '../../../../../shared/domain/task.ts';
+import { english, isMessage, storedText, type Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { AttemptNumberMap } from '../../../../core/delivery/attempt-map.ts';
+import type { Job } from '../../../../core/tasks/job.ts';
+import { type AddedText, type Settlement, settlementSchema } from '../../../../formats/change-log.ts';
+import { splitFileSchema, type JobSources, type SplitFile } from '../../../../formats/job-inputs.ts';
+import {
+  type BegunAppend,
+  begunAppendSchema,
+  type EndedAppend,
+  endedAppendSchema,
+  submissionRecordSchema,
+  type SubmissionRecord,
+} from '../../../../formats/job-records.ts';
+import { appendedTextsSchema } from '../../../../formats/ledger.ts';
+import { lineLogs, records } from '../../../../formats/records.ts';
+import { isHash, serializeEntries, parseResultEntries } from '../../../../formats/staged-entries.ts';
+import { restoreMessages, withForms } from '../../../../formats/texts.ts';
+import { LineLog } from '../../../../store/line-log.ts';
+import { listKeys, StoredRecord, type RecordType } from '../../../../store/record.ts';
+import { KeyedMutex } from '../../../common/concurrency.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import { absentInputSchema, type AbsentInput } from '../../inputs/source-files.ts';
+import type { ResultList } from '../../manifests/manifest-codec.ts';
+import { PartStore } from '../../manifests/part-store.ts';
+import { downloadsFolder } from '../../paths/downloads-folder.ts';
+import { splitFileOf } from '../../pieces/file-format.ts';
+import { AppendOffsets } from '../placing/appended-results.ts';
+import { outputsCollide } from '../placing/per-task-folders.ts';
+import { ResultNotices } from './result-notices.ts';
+
+/** A submission record with the events appended since. Updated live as further events are recorded. */
+export interface SubmissionHistory extends SubmissionRecord {
+  /** Attempts whose outputs have arrived. */
+  readonly received: Pick<AttemptNumberMap, 'has' | 'names' | 'ofTask' | 'size'>;
+  /** Attempts whose outputs have been written to their folder. */
+  readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
+  /** Attempts that are received and not delivered. */
+  readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
+  /**
+   * Delivered attempts with results that have not been written yet, because they are renamed inputs. When the job has
+   * ended, the inputs are moved, and the results are written only if that fails.
+   */
+  readonly postponed: ReadonlySet<string>;
+  /** The result lists that are stored as blobs. */
+  readonly listBlobs: readonly ContentHash[];
+  /** Attempts for which a message was sent to the `resultsTo` queue. */
+  readonly published: ReadonlySet<string>;
+  /** The attempts whose own results were replaced when the pieces of their file were joined. */
+  readonly joined: ReadonlySet<string>;
+  /** The attempts whose results wait to be joined in the results folder instead of the store. */
+  readonly spilled: ReadonlySet<string>;
+  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf' | 'wholeAttemptOf'>;
+  /** Whether the job's change log has anything that its summary may have to mention. */
+  readonly hasChanges?: boolean;
+  readonly settlement?: Settlement | undefined;
+  /** Whether Skein holds the job because its results cannot be placed. */
+  readonly ownsHold?: boolean;
+  /** The missing input for which Skein holds the job. */
+  readonly absent?: AbsentInput | undefined;
+  /** Sentences for the user about where outputs were placed. */
+  readonly notices: Pick<ResultNotices, 'shown'>;
+  /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
+  readonly ended: boolean;
+  /** The job's progress when it was last copied into the ledger. */
+  readonly inLedger?: string;
+}
+
+/** Identifies an attempt within the submission records. */
+export interface RecordedAttempt {
+  readonly manifest: ContentHash;
+  /** See `attemptName`. */
+  readonly name: string;
+}
+
+/** Outputs that have arrived. */
+interface Received {
+  readonly list: ResultList;
+  /** Sentences for the user about the outputs. */
+  readonly remarks: readonly Text[];
+}
+
+interface LiveHistory extends SubmissionRecord {
+  /** For each attempt, the file offset of the line with its result list. */
+  readonly received: AttemptNumberMap;
+  readonly delivered: AttemptNumberMap;
+  readonly waiting: AttemptNumberMap;
+  readonly postponed: Set<string>;
+  readonly listBlobs: ContentHash[];
+  readonly published: Set<string>;
+  readonly joined: Set<string>;
+  readonly spilled: Set<string>;
+  readonly appendOffsets: AppendOffsets;
+  absent?: AbsentInput | undefined;
+  readonly notices: ResultNotices;
+  splits?: SubmissionRecord['splits'];
+  existing?: string | undefined;
+  /** `existing` as it was at submission. */
+  readonly existingAtFirst: string | undefined;
+  hasChanges?: boolean;
+  settlement?: Settlement | undefined;
+  ownsHold?: boolean;
+  ended: boolean;
+  inLedger?: string;
+}
+
+interface WriteOptions {
+  /** Whether to wait until the line has been flushed to disk. */
+  readonly sync: boolean;
+}
+
+const ledgerPrefix = 'ledger ';
+const remarkPrefix = 'remark ';
+const addedPrefix = 'added ';
+const noticePrefix = 'notice ';
+const publishedPrefix = 'told ';
+const spilledPrefix = 'spilled ';
+const cutPrefix = 'cut ';
+const absentPrefix = 'absent ';
+const postponedPrefix = 'postponed ';
+const settledPrefix = 'settled ';
+const appendBegunPrefix = 'append-begun ';
+const appendEndedPrefix = 'append-ended ';
+
+/**
+ * The durable state of this machine's submissions, from which delivery resumes after a restart. Each submission has one
+ * append-only file, named by its manifest hash: the `SubmissionRecord`, followed by one line per event, such as the
+ * arrival or delivery of a task's results.
+ */
+export class SubmissionRecords {
+  readonly parts: PartStore;
+  readonly #home: string;
+  readonly #recovering = new KeyedMutex();
+  /** The submissions written or read since this process started. */
+  readonly #histories = new Map<ContentHash, LiveHistory>();
+  readonly #reading = new Map<ContentHash, Promise<LiveHistory | null>>();
+  readonly #files = new Map<ContentHash, LineLog>();
+
+  constructor(home: string) {
+    this.#home = home;
+    this.parts = new PartStore(home);
+  }
+
+  /** Throws a FailureError on disk errors. */
+  async write(manifest: ContentHash, record: SubmissionRecord): Promise<void> {
+    await this.#fileOf(manifest).replace(`${JSON.stringify(record)}\n`);
+    this.#histories.set(manifest, newHistory(record));
+  }
+
+  /**
+   * Saves the original request so that the job can be resubmitted. It gets its own file because it may contain a long
+   * list. Throws a FailureError on disk errors.
+   */
+  writeRequest(manifest: ContentHash, request: Record<string, unknown>): Promise<void> {
+    return this.#recordOf(records.submissionRequest, manifest).write(request);
+  }
+
+  /** Returns null if no request is saved: it was deleted, or an older version submitted the job. */
+  readRequest(manifest: ContentHash): Promise<Record<string, unknown> | null> {
+    return this.#recordOf(records.submissionRequest, manifest).read();
+  }
+
+  writeSources(manifest: ContentHash, sources: JobSources): Promise<void> {
+    return this.#recordOf(records.jobSources, manifest).write(sources);
+  }
+
+  readSources(manifest: ContentHash): Promise<JobSources | null> {
+    return this.#recordOf(records.jobSources, manifest).read();
+  }
+
+  /**
+   * Replaces a lost record, with a results folder in Downloads. Does nothing if the job has a record. Throws on disk
+   * errors.
+   */
+  recover(
+    { id, manifest, spec }: Pick<Job, 'id' | 'manifest' | 'spec'>,
+    { items, long, ...tasks }: JobManifest,
+  ): Promise<void> {
+    return this.#recovering.run(manifest, async () => {
+      if ((await this.read(manifest)) !== null) return;
+      const folder = join(await downloadsFolder(), 'Skein', english(msg('node.job', { job: id })));
+      const splits = submissionRecordSchema.shape.splits.parse(tasks.splits);
+      // The pieces of one file have the same outputs, which are joined.
+      const files = items.filter((_, index) => (splitFileOf(splits, index)?.first ?? index) === index);
+      const perTask = long !== undefined || outputsCollide(spec.outputs, files);
+      await this.write(manifest, { folder, perTask, named: true, splits, isRecovered: true });
+      await this.recordRemarks(manifest, [msg('results.recoveredInto', { folder })]);
+    });
+  }
+
+  /** Returns null if the record is missing or damaged. Throws on file system errors. */
+  async read(manifest: ContentHash): Promise<SubmissionHistory | null> {
+    return this.#historyOf(manifest);
+  }
+
+  /** Returns an attempt's result list; null if it is not recorded or is damaged. Throws on file system errors. */
+  async listOf(manifest: ContentHash, name: string): Promise<ResultList | null> {
+    const lineOffset = (await this.#historyOf(manifest))?.received.get(name);
+    return lineOffset === undefined
+      ? null
+      : (parseReceivedEvent(await this.#fileOf(manifest).lineAt(lineOffset))?.list ?? null);
+  }
+
+  /** Yields the result lists of all received attempts, in order of arrival. Throws on file system errors. */
+  async *lists(manifest: ContentHash): AsyncGenerator<{ readonly name: string; readonly list: ResultList }, undefined> {
+    for await (const { line } of this.#logOf(manifest).lines()) {
+      const received = parseReceivedEvent(line.toString('utf8'));
+      if (received !== null) yield received;
+    }
+  }
+
+  /** The lists with which these attempts arrived, even if a join has replaced them. Throws on file system errors. */
+  async listsBeforeJoin(manifest: ContentHash, names: ReadonlySet<string>): Promise<ReadonlyMap<string, ResultList>> {
+    const lists = new Map<string, ResultList>();
+    for await (const { name, list } of this.lists(manifest))
+      if (names.has(name) && !lists.has(name)) lists.set(name, list);
+    return lists;
+  }
+
+  /** Returns the manifest hashes of all recorded submissions. Throws on file system errors. */
+  async all(): Promise<readonly ContentHash[]> {
+    const names = await listKeys(this.#home, lineLogs.submission);
+    return names.filter((name) => /^[0-9a-f]{64}$/.test(name)).map((name) => contentHash(name));
+  }
+
+  /** The event is on disk when this resolves; from then on the sender may delete the outputs. */
+  async recordReceived(manifest: ContentHash, name: string, { list, remarks }: Received): Promise<void> {
+    if ((await this.#historyOf(manifest))?.joined.has(name) === true) return;
+    await this.recordRemarks(manifest, remarks);
+    const text = typeof list === 'string' ? list : JSON.stringify(serializeEntries(list));
+    const lineOffset = await this.#append(manifest, `received ${name} ${text}`, { sync: true });
+    const history = await this.#historyOf(manifest);
+    if (history !== null) addReceived(history, lineOffset, name, list);
+  }
+
+  /** Permanently replaces the result list of a piece's attempt with that from the join. Throws on disk errors. */
+  async recordJoined(manifest: ContentHash, name: string, list: readonly ResultEntry[]): Promise<void> {
+    const event = ['joined', name, JSON.stringify(serializeEntries(list))].join(' ');
+    await this.#record(manifest, event, { sync: list.length > 0 });
+  }
+
+  /** Records a split file's final pieces, once cutting it has finished. */
+  recordCut(manifest: ContentHash, split: SplitFile): Promise<void> {
+    return this.#record(manifest, cutPrefix + JSON.stringify(split), { sync: true });
+  }
+
+  recordSpilled(manifest: ContentHash, name: string): Promise<void> {
+    return this.#record(manifest, spilledPrefix + name, { sync: true });
+  }
+
+  /** Records that a task is about to append to a file, and the text that it adds. */
+  async recordAppendBegun(manifest: ContentHash, append: BegunAppend, text?: AddedText): Promise<void> {
+    const { bytes, digest, head } = text ?? {};
+    const texts = JSON.stringify([{ path: append.name, bytes, digest, head }]);
+    await Promise.all([
+      this.#record(manifest, appendBegunPrefix + JSON.stringify(append), { sync: true }),
+      this.#record(manifest, `${addedPrefix}${append.task} ${texts}`, { sync: false }),
+    ]);
+  }
+
+  /**
+   * Takes effect in memory even if the write fails. A whole append needs no sync, since recovery would find its lines. For an absent one,
+   * it could find the same lines of another job.
+   */
+  async recordAppendEnded(manifest: ContentHash, append: EndedAppend): Promise<void> {
+    const appendOffsets = (await this.#historyOf(manifest))?.appendOffsets;
+    if (appendOffsets?.isOpen(append.task, append.name) !== true) return;
+    appendOffsets.end(append);
+    await succeeds(this.#append(manifest, appendEndedPrefix + JSON.stringify(append), { sync: !append.isWhole }));
+  }
+
+  /** The appends that have begun and not ended, in the records that have been read. */
+  openAppends(): readonly (BegunAppend & { readonly manifest: ContentHash })[] {
+    const appends = [];
+    for (const [manifest, { appendOffsets }] of this.#histories)
+      for (const append of appendOffsets.open()) appends.push({ ...append, manifest });
+    return appends;
+  }
+
+  async recordHasChanges(manifest: ContentHash): Promise<void> {
+    if ((await this.#historyOf(manifest))?.hasChanges !== true)
+      await this.#record(manifest, 'has-changes', { sync: true });
+  }
+
+  /** Not synced: it precedes the attempt's `delivered` line, so if a crash loses it, the attempt is placed again. */
+  recordPostponed(manifest: ContentHash, name: string): Promise<void> {
+    return this.#record(manifest, postponedPrefix + name, { sync: false });
+  }
+
+  /** Takes effect in memory even if the write fails, so that the job does not stay unsettled. */
+  async recordSettled(manifest: ContentHash, settlement: Settlement): Promise<void> {
+    await succeeds(this.#append(manifest, settledPrefix + JSON.stringify(settlement), { sync: true }));
+    const history = await this.#historyOf(manifest);
+    if (history !== null) setSettlement(history, settlement);
+  }
+
+  /** Records the missing input for which Skein holds the job; null when it is back. */
+  recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
+    return this.#record(manifest, absentPrefix + JSON.stringify(absent), { sync: true });
+  }
+
+  recordHold(manifest: ContentHash, isOwned: boolean): Promise<void> {
+    return this.#record(manifest, isOwned ? 'held' : 'released', { sync: true });
+  }
+
+  /** Not synced: it precedes every `delivered` line, so if a crash loses it, all results are placed again. */
+  recordFolderCreated(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'folder-created', { sync: false });
+  }
+
+  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
+  recordRetried(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'retried', { sync: false });
+  }
+
+  /** Not synced: losing this event in a crash only repeats the copy. */
+  recordInLedger(manifest: ContentHash, progress: string): Promise<void> {
+    return this.#record(manifest, ledgerPrefix + progress, { sync: false });
+  }
+
+  /** Appends an event to the file, and applies it to the history in memory. */
+  async #record(manifest: ContentHash, event: string, options: WriteOptions): Promise<void> {
+    const lineOffset = await this.#append(manifest, event, options);
+    const history = await this.#historyOf(manifest);
+    if (history !== null) applyEvent(history, lineOffset, event);
+  }
+
+  /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
+  recordDelivered(manifest: ContentHash, name: string): Promise<void> {
+    return this.#record(manifest, `delivered ${name}`, { sync: false });
+  }
+
+  /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
+  async recordPublished(manifest: ContentHash, names: readonly string[]): Promise<void> {
+    await this.#append(manifest, publishedPrefix + names.join(' '), { sync: false });
+    const published = (await this.#historyOf(manifest))?.published;
+    for (const name of names) published?.add(name);
+  }
+
+  async recordRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
+    if (remarks.length === 0) return;
+    const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
+    for (const remark of remarks)
+      if (notices.add(remark)) await this.#append(manifest, remarkLine(remark), { sync: false });
+  }
+
+  async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
+    await this.#append(manifest, ended ? 'ended' : 'open', { sync: false });
+    const history = await this.#historyOf(manifest);
+    if (history !== null) history.ended = ended;
+  }
+
+  async forget(manifest: ContentHash): Promise<void> {
+    this.#histories.delete(manifest);
+    this.#reading.delete(manifest);
+    const log = this.#fileOf(manifest);
+    this.#files.delete(manifest);
+    await log.remove();
+    await this.parts.forget(manifest);
+    await this.#recordOf(records.submissionRequest, manifest).remove();
+    await this.#recordOf(records.jobSources, manifest).remove();
+  }
+
+  /** Returns the offset of the appended line. */
+  #append(manifest: ContentHash, event: string, { sync }: WriteOptions): Promise<number> {
+    return this.#fileOf(manifest).append(event, sync);
+  }
+
+  #fileOf(manifest: ContentHash): LineLog {
+    const file = this.#files.get(manifest) ?? this.#logOf(manifest);
+    this.#files.set(manifest, file);
+    return file;
+  }
+
+  async #historyOf(manifest: ContentHash): Promise<LiveHistory | null> {
+    const cached = this.#histories.get(manifest);
+    if (cached !== undefined) return cached;
+    const reading = this.#reading.get(manifest) ?? this.#read(manifest);
+    this.#reading.set(manifest, reading);
+    try {
+      const history = await reading;
+      const isForgotten = this.#reading.get(manifest) !== reading;
+      if (history !== null && !isForgotten) this.#histories.set(manifest, history);
+      return history;
+    } finally {
+      if (this.#reading.get(manifest) === reading) this.#reading.delete(manifest);
+    }
+  }
+
+  async #read(manifest: ContentHash): Promise<LiveHistory | null> {
+    let history: LiveHistory | null = null;
+    for await (const { at: lineOffset, line } of this.#logOf(manifest).lines()) {
+      if (line.length === 0 && history !== null) continue;
+      const event = line.toString('utf8');
+      if (history !== null) applyEvent(history, lineOffset, event);
+      else history = parseRecordLine(event);
+      if (history === null) return null;
+    }
+    return history;
+  }
+
+  #logOf(manifest: ContentHash): LineLog {
+    return new LineLog(lineLogs.submission, this.#home, manifest);
+  }
+
+  #recordOf<Value>(type: RecordType<Value>, key: ContentHash): StoredRecord<Value> {
+    return new StoredRecord(type, this.#home, { key });
+  }
+}
+
+const newHistory = (record: SubmissionRecord): LiveHistory => ({
+  ...record,
+  received: new AttemptNumberMap(),
+  delivered: new AttemptNumberMap(),
+  waiting: new AttemptNumberMap(),
+  postponed: new Set(),
+  listBlobs: [],
+  published: new Set(),
+  joined: new Set(),
+  spilled: new Set(),
+  appendOffsets: new AppendOffsets(),
+  notices: new ResultNotices(),
+  existingAtFirst: record.existing,
+  ended: false,
+});
+
+function parseRecordLine(line: string): LiveHistory | null {
+  const { data } = submissionRecordSchema.safeParse(parseJson(line));
+  return data === undefined ? null : newHistory(data);
+}
+
+/** A message is stored with its form, so that it can be translated. */
+const remarkLine = (text: Text): string =>
+  isMessage(text) ? noticePrefix + JSON.stringify(withForms({ text })) : remarkPrefix + JSON.stringify(text);
+
+function addReceived(history: LiveHistory, lineOffset: number, name: string, list: ResultList): void {
+  history.received.set(name, lineOffset);
+  if (!history.delivered.has(name)) history.waiting.set(name);
+  if (typeof list === 'string' && history.listsResults !== true) history.listBlobs.push(list);
+}
+
+function setSettlement(history: LiveHistory, settlement: Settlement | undefined): void {
+  history.settlement = settlement;
+  if (settlement?.notices.some(({ kind }) => kind === 'not-written') !== true) history.postponed.clear();
+}
+
+/** Applies one line of the file to the history. A line that a crash has cut short fails to parse, and is ignored. */
+function applyEvent(history: LiveHistory, lineOffset: number, event: string): void {
+  applyResultEvent(history, lineOffset, event);
+  applyRemarkEvent(history, event);
+  applyChangeEvent(history, event);
+  applyJobEvent(history, event);
+}
+
+/** The JSON value of an event that starts with `prefix`. */
+const payloadOf = (event: string, prefix: string): unknown => parseJson(event.slice(prefix.length));
+
+/** The events that say how far the results of an attempt have got. */
+function applyResultEvent(history: LiveHistory, lineOffset: number, event: string): void {
+  const received = parseReceivedEvent(event);
+  if (received !== null) {
+    addReceived(history, lineOffset, received.name, received.list);
+    if (event.startsWith('joined')) history.joined.add(received.name);
+  }
+
+  const [, delivered] = /^delivered (\d+#\d+)$/.exec(event) ?? [];
+  if (delivered !== undefined) {
+    history.delivered.set(delivered);
+    history.waiting.delete(delivered);
+  }
+
+  if (event.startsWith(publishedPrefix))
+    for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
+  if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));
+  if (event.startsWith(postponedPrefix)) history.postponed.add(event.slice(postponedPrefix.length));
+}
+
+/** Records of Skein 0.7 and 0.8 have each remark in both forms. `ResultNotices` drops the repeat. */
+function applyRemarkEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(noticePrefix)) {
+    const notice = restoreMessages(payloadOf(event, noticePrefix));
+    if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
+  }
+  if (event.startsWith(remarkPrefix)) {
+    const remark = payloadOf(event, remarkPrefix);
+    if (typeof remark === 'string') history.notices.add(storedText(remark));
+  }
+}
+
+/** The events about the job's changes to files in its folder. */
+function applyChangeEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(appendBegunPrefix)) {
+    const { data } = begunAppendSchema.safeParse(payloadOf(event, appendBegunPrefix));
+    if (data !== undefined) history.appendOffsets.begin(data);
+  }
+  if (event.startsWith(appendEndedPrefix)) {
+    const { data } = endedAppendSchema.safeParse(payloadOf(event, appendEndedPrefix));
+    if (data !== undefined) history.appendOffsets.end(data);
+  }
+  // Releases up to 0.8 wrote this event instead.
+  const [, task, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
+  if (task !== undefined) history.appendOffsets.add(Number(task), String(parseJson(path)), Number(offset));
+
+  const [, addingTask, texts = ''] = /^added (\d+) (.+)$/s.exec(event) ?? [];
+  if (addingTask !== undefined)
+    for (const text of appendedTextsSchema.safeParse(parseJson(texts)).data ?? [])
+      history.appendOffsets.addText(Number(addingTask), text);
+
+  if (event === 'has-changes') history.hasChanges = true;
+  if (event.startsWith(settledPrefix))
+    setSettlement(history, settlementSchema.safeParse(payloadOf(event, settledPrefix)).data);
+}
+
+/** The events about the job as a whole. */
+function applyJobEvent(history: LiveHistory, event: string): void {
+  if (event.startsWith(absentPrefix)) history.absent = absentInputSchema.safeParse(payloadOf(event, absentPrefix)).data;
+  if (event.startsWith(cutPrefix)) {
+    const cut = splitFileSchema.safeParse(payloadOf(event, cutPrefix)).data;
+    if (cut !== undefined) history.splits = history.splits?.map((split) => (split.first === cut.first ? cut : split));
+  }
+  if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);
+  if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
+  if (event === 'folder-created') history.existing = history.folder;
+  if (event === 'retried' && history.waiting.size === 0) history.existing = history.existingAtFirst;
+  if (event === 'ended' || event === 'open') history.ended = event === 'ended';
+}
+
+/** Returns null for any other kind of event. */
+function parseReceivedEvent(event: string): { readonly name: string; readonly list: ResultList } | null {
+  const [, name, text = ''] = /^(?:received|joined) (\d+#\d+) (.+)$/s.exec(event) ?? [];
+  if (name === undefined) return null;
+  const list = isHash(text) ? text : parseResultEntries(parseJson(text));
+  return list === null ? null : { name, list };
+}

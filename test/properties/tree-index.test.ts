@@ -101,7 +101,7 @@ it.skipIf(process.platform === 'win32')('an index finds what a full scan finds',
   );
 });
 
-it('lists only the folders that have changed, and applies rules only to new names', async () => {
+it('lists only the folders that have changed, and applies rules only to them and to new names', async () => {
   const { root, store, select } = await temporaryStore();
   for (const file of ['p/.gitignore', 'p/a/one', 'p/b/two']) await select(file, '*.o');
   const { slow, clock, tick } = withSlowClock(store.statReader);
@@ -114,8 +114,8 @@ it('lists only the folders that have changed, and applies rules only to new name
   await select('p/b/three.o', '');
   onTestFinished(() => void vi.restoreAllMocks());
   const listings = vi.spyOn(slow, 'listAll');
-  const decisions = vi.spyOn(IgnoreRules.prototype, 'excludedBy');
+  const decisions = vi.spyOn(IgnoreRules.prototype, 'verdictOn');
   expect([...(await scan()).ignored.keys()]).toEqual(['b/three.o']);
   expect(listings.mock.calls).toEqual([[[join(root, 'p/b')]]]);
-  expect(decisions.mock.calls.map(([asked]) => asked)).toEqual(['three.o']);
+  expect(decisions.mock.calls.map(([asked]) => asked)).toEqual(['b', 'three.o']);
 });

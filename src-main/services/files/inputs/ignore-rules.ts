@@ -6,10 +6,11 @@ import { readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
+import type { IgnorePattern, IgnorePatterns } from '../../../../shared/domain/task.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { nullIfOutOfReach, readFailure } from '../../common/file-failure.ts';
+import { machineFileKindOf, type MachineFileKind } from './machine-files.ts';
 import { nodeStateIn } from './node-state.ts';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import ignore, { type Ignore } from 'ignore';
@@ -26,6 +27,27 @@ interface Layer {
   /** The current folder relative to that of the ignore file: empty, or ending in `/`. */
   readonly prefix: string;
 }
+
+/** What the rules say about an entry. */
+export interface Verdict {
+  /** Why the entry is left out; null if it is included. */
+  readonly excludedBy: RuleSource | MachineFileKind | null;
+  /** The pattern by which git ignores the entry, whether its files stay or travel. Absent if a stronger rule leaves the entry out. */
+  readonly pattern?: IgnorePattern;
+}
+
+const included: Verdict = { excludedBy: null };
+
+/** Where the rules are in a project. */
+interface ProjectPlace {
+  readonly root: string;
+  /** The current folder relative to `root`: empty, or ending in `/`. */
+  readonly path: string;
+  readonly staying: IgnorePatterns['staying'];
+}
+
+export const isSamePattern = (one: IgnorePattern, other: IgnorePattern): boolean =>
+  one.folder === other.folder && one.line === other.line;
 
 /** The tracked entries of a folder, by name. */
 export type TrackedTree = Map<string, TrackedTree>;
@@ -52,8 +74,9 @@ interface GitState {
   readonly mode: 'off' | 'in-repository' | 'on';
   readonly rules?: GitRules | undefined;
   readonly tracked?: TrackedTree | undefined;
-  /** Git ignores the folder, which is entered only for its tracked files. */
-  readonly isIgnored?: boolean;
+  /** The pattern by which git ignores the folder. As in git, it decides about everything inside that is not tracked. */
+  readonly ignoredBy?: IgnorePattern | undefined;
+  readonly project?: ProjectPlace | undefined;
 }
 
 /**
@@ -87,8 +110,9 @@ export class IgnoreRules {
   }
 
   /** The rules at the top of a project. Files above it do not count, because its copy on a worker is elsewhere. */
-  static ofProject(folder: string, { exclude, git }: IgnorePatterns, rules?: GitRules): IgnoreRules {
-    const fromFiles = new IgnoreRules([], { mode: 'on', rules }).#withFilesOf(folder);
+  static ofProject(folder: string, { exclude, git, staying }: IgnorePatterns, rules?: GitRules): IgnoreRules {
+    const project = { root: folder, path: '', staying };
+    const fromFiles = new IgnoreRules([], { mode: 'on', rules, project }).#withFilesOf(folder);
     return new IgnoreRules(
       [
         ...layerOf('exclude', exclude),
@@ -110,10 +134,30 @@ export class IgnoreRules {
 
   /** Returns the rule source that excludes this entry of the folder; null if it is included. */
   excludedBy(name: string, isFolder: boolean): RuleSource | null {
-    const source = this.#matchedBy(name, isFolder);
+    const { source } = this.#match(name, isFolder);
+    return source === '.gitignore' && this.#isTracked(name) ? null : source;
+  }
+
+  /**
+   * Decides about an entry of a project. If the project lists the patterns that stay, the files of git's other patterns are
+   * included, and those of `machine-files.ts` are not.
+   */
+  verdictOn(name: string, isFolder: boolean): Verdict {
+    const { source, pattern, isReincluded } = this.#match(name, isFolder);
+    if (source !== null && source !== '.gitignore') return { excludedBy: source };
     // Git's rules do not apply to tracked files.
-    if (source === '.gitignore' && this.#git.tracked?.has(composed(name)) === true) return null;
-    return source;
+    if (isReincluded || this.#isTracked(name)) return included;
+
+    const { project } = this.#git;
+    if (project?.staying === undefined) return pattern === undefined ? included : { excludedBy: source, pattern };
+    const kind = machineFileKindOf(join(project.root, project.path, name), isFolder);
+    if (kind !== null) return { excludedBy: kind };
+    if (pattern === undefined) return included;
+    return { excludedBy: project.staying.some((other) => isSamePattern(other, pattern)) ? source : null, pattern };
+  }
+
+  #isTracked(name: string): boolean {
+    return this.#git.tracked?.has(composed(name)) === true;
   }
 
   /**
@@ -121,7 +165,7 @@ export class IgnoreRules {
    * folder.
    */
   named(): IgnoreRules {
-    return new IgnoreRules(this.#layers, { ...this.#git, isIgnored: false }, this.#isNodeState);
+    return new IgnoreRules(this.#layers, { ...this.#git, ignoredBy: undefined }, this.#isNodeState);
   }
 
   /**
@@ -140,14 +184,20 @@ export class IgnoreRules {
     return new IgnoreRules([...rules.#layers, ...layerOf('.gitignore', patterns)], rules.#git, rules.#isNodeState);
   }
 
-  #matchedBy(name: string, isFolder: boolean): RuleSource | null {
-    if (this.#isNodeState?.(name) === true) return 'node-state';
+  /** `isReincluded` means that a `!` line of Skein's own rules names the entry. */
+  #match(name: string, isFolder: boolean): { source: RuleSource | null; pattern?: IgnorePattern; isReincluded?: true } {
+    if (this.#isNodeState?.(name) === true) return { source: 'node-state' };
+    const { ignoredBy, project } = this.#git;
     for (const { source, matcher, prefix } of this.#layers) {
-      const { ignored, unignored } = matcher.test(prefix + composed(name) + (isFolder ? '/' : ''));
-      if (ignored) return source;
-      if (unignored) break;
+      const { rule, unignored } = matcher.test(prefix + composed(name) + (isFolder ? '/' : ''));
+      if (rule === undefined && !unignored) continue;
+      if (source !== '.gitignore') return unignored ? { source: null, isReincluded: true } : { source };
+      if (rule === undefined || ignoredBy !== undefined) break;
+      const path = composed(project?.path ?? '');
+      const folder = path.length > prefix.length ? path.slice(0, -prefix.length - 1) : '.';
+      return { source, pattern: { folder, line: rule.pattern } };
     }
-    return this.#git.isIgnored === true ? '.gitignore' : null;
+    return ignoredBy === undefined ? { source: null } : { source: '.gitignore', pattern: ignoredBy };
   }
 
   /** The rules that the subfolder `name` inherits, without its own ignore files. */
@@ -159,10 +209,14 @@ export class IgnoreRules {
       return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
     });
     const tracked = this.#git.tracked?.get(composed(name));
+    const { project } = this.#git;
+    // Any other ignored folder is entered only because the user has named it.
+    const staysIgnored = tracked !== undefined || project?.staying !== undefined;
     return new IgnoreRules(layers, {
       ...this.#git,
       tracked,
-      isIgnored: tracked !== undefined && this.#matchedBy(name, true) === '.gitignore',
+      ignoredBy: staysIgnored ? this.#match(name, true).pattern : undefined,
+      project: project && { ...project, path: `${project.path}${name}/` },
     });
   }
 
@@ -171,10 +225,10 @@ export class IgnoreRules {
     const mayHave = (name: string): boolean => listing?.includes(name) ?? true;
     const read = (name: RuleSource): readonly Layer[] =>
       layerOf(name, mayHave(name) ? readIgnoreFile(join(folder, name)) : []);
-    const { mode, rules, tracked } = this.#git;
+    const { mode, rules, tracked, project } = this.#git;
     const isRepository = mode !== 'off' && mayHave('.git') && statOrNull(join(folder, '.git')) !== null;
     const git: GitState = isRepository
-      ? { mode: 'on', rules, tracked: rules?.repositories.get(folder)?.tracked ?? tracked }
+      ? { mode: 'on', rules, project, tracked: rules?.repositories.get(folder)?.tracked ?? tracked }
       : this.#git;
     return new IgnoreRules(
       [

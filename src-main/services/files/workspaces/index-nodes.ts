@@ -1,5 +1,6 @@
 /** The nodes of a `TreeIndex`: the state of each file and folder that is cached from one scan to the next. */
 import type { FileStat } from '../../../ports/file-stats.ts';
+import type { Verdict } from '../inputs/ignore-rules.ts';
 
 export interface IndexEntry {
   readonly name: string;
@@ -8,10 +9,10 @@ export interface IndexEntry {
   readonly absolute: string;
   /** Null if the entry has disappeared. */
   stat: FileStat | null;
-  /** Whether the last scan included the entry. A scan's `override` takes precedence over `isExcluded`. */
+  /** Whether the last scan included the entry. A scan's `override` takes precedence over `verdict`. */
   isIncluded: boolean;
   /** The cached verdict of the ignore rules; undefined until they have been applied to the entry. */
-  isExcluded?: boolean | undefined;
+  verdict?: Verdict | undefined;
   /** Present for an included folder. */
   folder?: IndexFolder | undefined;
 }
@@ -28,7 +29,7 @@ export interface IndexFolder {
   statWhenListed: FileStat | null;
   /** The names of the entries that affect the ignore rules; undefined until they have been looked for. */
   ruleFiles: readonly string[] | undefined;
-  /** The contents of `ruleFiles` from which the entries' `isExcluded` was computed. */
+  /** The contents of `ruleFiles` from which the entries' `verdict` was computed. */
   ruleText: string;
   /** Increases whenever the rules of this folder or of an ancestor have changed. */
   rulesVersion: number;

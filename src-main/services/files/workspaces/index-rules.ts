@@ -1,16 +1,14 @@
 /** Applies ignore rules to the entries of a `TreeIndex`, and caches each entry's verdict until the rules change. */
 import { join } from 'node:path';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
-import { type GitRules, IgnoreRules, isRuleFile, ruleTextOf } from '../inputs/ignore-rules.ts';
+import { type GitRules, IgnoreRules, isRuleFile, ruleTextOf, type Verdict } from '../inputs/ignore-rules.ts';
 import type { IndexEntry, IndexFolder } from './index-nodes.ts';
 
 /** The rules that apply to the entries of one folder. */
 interface Scope {
   readonly rules: IgnoreRules;
-  /**
-   * Whether the folder itself is ignored. A scan enters such a folder only for the paths that its `override` includes.
-   */
-  readonly isInIgnored: boolean;
+  /** Present if the folder itself is left out. A scan enters such a folder only for the paths that its `override` includes. */
+  readonly inherited?: Verdict | undefined;
 }
 
 /**
@@ -57,16 +55,20 @@ export class IndexRules {
     folder.ruleText = text ?? '';
     folder.rulesVersion = ++this.#lastVersion;
     this.#scopes.delete(folder);
-    for (const entry of folder.entries) entry.isExcluded = undefined;
+    for (const entry of folder.entries) entry.verdict = undefined;
   }
 
   excludes(folder: IndexFolder, entry: IndexEntry): boolean {
-    if (entry.isExcluded === undefined) {
-      const { rules, isInIgnored } = this.#scopeOf(folder);
-      entry.isExcluded = isInIgnored || rules.excludedBy(entry.name, entry.stat?.type === 'folder') !== null;
+    return this.verdictOn(folder, entry).excludedBy !== null;
+  }
+
+  verdictOn(folder: IndexFolder, entry: IndexEntry): Verdict {
+    if (entry.verdict === undefined) {
+      const { rules, inherited } = this.#scopeOf(folder);
+      entry.verdict = inherited ?? rules.verdictOn(entry.name, entry.stat?.type === 'folder');
       this.#decisions++;
     }
-    return entry.isExcluded;
+    return entry.verdict;
   }
 
   /** Call after a scan, to limit the memory that the matchers use. */
@@ -84,16 +86,15 @@ export class IndexRules {
 
   #buildScope(folder: IndexFolder): Scope {
     const { parent, entry, ruleFiles } = folder;
-    if (parent === null)
-      return { rules: IgnoreRules.ofProject(this.#root, this.#ignore, this.#git), isInIgnored: false };
+    if (parent === null) return { rules: IgnoreRules.ofProject(this.#root, this.#ignore, this.#git) };
 
     const { rules } = this.#scopeOf(parent);
     const repository = this.#ignore.nested?.find(({ path }) => path === entry.path);
     if (repository !== undefined)
-      return { rules: rules.enterRepository(entry.name, this.#pathOf(folder), repository.git), isInIgnored: false };
+      return { rules: rules.enterRepository(entry.name, this.#pathOf(folder), repository.git) };
     return {
       rules: rules.enter(entry.name, this.#pathOf(folder), ruleFiles),
-      isInIgnored: this.excludes(parent, entry),
+      inherited: this.excludes(parent, entry) ? entry.verdict : undefined,
     };
   }
 

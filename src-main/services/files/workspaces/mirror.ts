@@ -132,7 +132,7 @@ export async function revertMirror(
 async function reconcile(
   root: string,
   wanted: ReadonlyMap<string, StagedEntry>,
-  { found, ignored }: TreeScan,
+  { found, ignored }: Pick<TreeScan, 'found' | 'ignored'>,
   options: UpdateOptions,
 ): Promise<Map<string, MirroredEntry>> {
   const { store, before, fetch } = options;
@@ -190,7 +190,7 @@ async function reconcile(
 }
 
 /** The changes that commands have made to a folder since it was mirrored, apart from ignored files. */
-export interface Changes extends TreeScan {
+export interface Changes extends Pick<TreeScan, 'found' | 'ignored'> {
   readonly changed: readonly SelectedEntry[];
   readonly deleted: readonly string[];
   /** The paths of the `changed` and `deleted` entries. */

@@ -11,7 +11,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStat, TreeReader, FolderListing } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
-import type { GitRules } from '../inputs/ignore-rules.ts';
+import type { GitRules, Verdict } from '../inputs/ignore-rules.ts';
 import { type IndexEntry, type IndexFolder, newFolder } from './index-nodes.ts';
 import { IndexRules } from './index-rules.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -32,6 +32,8 @@ export interface TreeScan {
   readonly found: ReadonlyMap<string, FileStat>;
   /** The topmost paths that were left out. */
   readonly ignored: ReadonlyMap<string, FileStat>;
+  /** For the paths of both lists that the rules leave out or that git ignores, apart from those that `override` has decided about. */
+  readonly verdicts: ReadonlyMap<string, Verdict>;
 }
 
 /** A change this soon after another may leave a folder's times as they are, because file systems read the clock in ticks. */
@@ -70,7 +72,7 @@ export class TreeIndex {
         for (const folder of level) count += this.#select(folder, override);
         if (count > entriesMax) throw tooManyFiles();
       }
-      return this.#collect();
+      return this.#collect(override);
     } catch (error) {
       this.#reset();
       if (error instanceof FailureError) throw error;
@@ -153,7 +155,8 @@ export class TreeIndex {
     return count;
   }
 
-  #collect(): TreeScan {
+  #collect(override: ScanOptions['override']): TreeScan {
+    const verdicts = new Map<string, Verdict>();
     const found = new Map<string, FileStat>();
     const ignored = new Map<string, FileStat>();
     const knownEntries = [this.#rootFolder.entry];
@@ -163,22 +166,27 @@ export class TreeIndex {
         if (entry.stat === null) continue;
         if (entry.isIncluded) found.set(entry.path, entry.stat);
         else ignored.set(entry.path, entry.stat);
+        const { verdict } = entry;
+        const isNotable = verdict !== undefined && (verdict.excludedBy !== null || verdict.pattern !== undefined);
+        if (isNotable && override?.(entry.path) === undefined) verdicts.set(entry.path, verdict);
       }
       for (const entry of folder.entries) if (entry.folder !== undefined) visit(entry.folder);
     };
     visit(this.#rootFolder);
     this.#knownEntries = knownEntries;
-    return { found, ignored };
+    return { found, ignored, verdicts };
   }
 }
 
 /** An unchanged entry keeps its stat object, because `hasCurrentListing` and the mirror compare stats by identity. */
 function setStat(entry: IndexEntry, stat: FileStat | null): void {
   if (stat === entry.stat) return;
-  if (stat?.type !== entry.stat?.type) entry.isExcluded = undefined;
   const isUnchanged =
     stat !== null && entry.stat !== null && hasSameStat(stat, entry.stat) && stat.mode === entry.stat.mode;
-  if (!isUnchanged) entry.stat = stat;
+  if (isUnchanged) return;
+  // A new entry can turn a folder into a Python environment or a cache.
+  if (stat?.type !== entry.stat?.type || stat?.type === 'folder') entry.verdict = undefined;
+  entry.stat = stat;
 }
 
 const hasCurrentListing = ({ entry, statWhenListed }: IndexFolder): boolean =>

@@ -13,12 +13,12 @@ from . import _worker
 
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
-    after allowDamaged apply argv assign atOnce batch cores createdFiles cutFirst cwd download each eachResult env exclude
-    expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isPiece keepRunning list listSkipped
-    lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once origin
-    outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable replicas resultsTo
-    retries setup setupFiles skipOwnResults skipResults slots solveAgain split state stdin stdoutTo stopAfter ticket
-    timeoutMs timeoutUsual umask uses verify webhook with workflow
+    after allowDamaged answers apply argv assign atOnce batch cores createdFiles cutFirst cwd download each eachResult
+    env exclude expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isPiece keepRunning list
+    listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once
+    onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable
+    replicas resultsTo retries setup setupFiles skipOwnResults skipResults slots solveAgain split state stdin stdoutTo
+    stopAfter ticket timeoutMs timeoutUsual umask unasked uses verify webhook with workflow
 """.split()
 
 

@@ -33,6 +33,7 @@ const meanings: Readonly<Record<FailureCode, string>> = {
   cancelled: 'the operation was cancelled or interrupted',
   'not-running': 'the node is not running, or is shutting down',
   internal: 'an unexpected error',
+  'needs-answer': 'the user has to say which files travel; the hint names the flags that answer',
 };
 
 /** Matches one code in `skein help exit-codes`, with any continuation lines. */

@@ -1,5 +1,6 @@
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
+import { folderAnswersSchema } from './questions.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 const pathSchema = z.string().check(z.minLength(1), z.maxLength(4_096));
@@ -40,6 +41,12 @@ export const files = {
         hidden: z.optional(z.array(z.string())),
       }),
     ),
+  /** The remembered answers about which files travel, for every folder that has some. */
+  answers: procedure.output(z.object({ folders: z.array(folderAnswersSchema) })),
+  /** Remembers answers for a folder. They replace earlier answers about the same subjects. */
+  storeAnswers: procedure.input(folderAnswersSchema).output(z.object({})),
+  /** Forgets a folder's answers, so that Skein asks again. */
+  forgetAnswers: procedure.input(z.object({ folder: pathSchema })).output(z.object({})),
   /**
    * Turns a browser upload (see `uploads.ts`) into a folder that jobs can be submitted from. The folder is retained for
    * a week after its last use. Results that would be written into it go to `results` instead.

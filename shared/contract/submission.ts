@@ -4,6 +4,7 @@ import { jobDependenciesMax } from '../domain/job-dependencies.ts';
 import { requirementsMax } from '../domain/job-requirements.ts';
 import { argvLengthMax, jobPriorities, placementPolicies, taskMemoryMin } from '../domain/task.ts';
 import { copiedFieldSchemas, eachSchema, intInRange, text } from './submission-fields.ts';
+import { answersSchema } from './questions.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 import { interactiveModes } from '../domain/attach.ts';
 
@@ -41,8 +42,18 @@ export const submissionSchema = z.object({
    * `.skeinignore` files.
    */
   exclude: z.optional(z.array(text(4_096)).check(z.maxLength(1_000))),
-  /** Also excludes `.git` and the files that git ignores. */
+  /** `.git` and the files that git ignores stay here, except those that `inputs` names. */
   gitignore: z.optional(z.boolean()),
+  /**
+   * Answers about which files travel, which count before those that are remembered for the folder. The node fills them in when
+   * it stores a plan. With this field, a secret that it does not list stays here without a question.
+   */
+  answers: z.optional(answersSchema),
+  /**
+   * Set by the node for what releases up to 0.8 have stored, which asks no questions: only named files travel, or in a
+   * project those that git does not ignore.
+   */
+  unasked: z.optional(z.object({ sendsSecrets: z.boolean() })),
   /**
    * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
    * submitting machine. A command over files or lines without a placeholder gets the element as its last argument. More

@@ -12,6 +12,7 @@ import {
   swarmTimelineSchema,
 } from './job-views.ts';
 import { adviceSchema } from './machine-status.ts';
+import { questionSchema } from './questions.ts';
 import { text } from './submission-fields.ts';
 import { submissionSchema, jobTemplateSchema } from './submission.ts';
 import { logChunkSchema, outputCursorSchema, outputSchema, outputStreams } from './task-output.ts';
@@ -103,6 +104,11 @@ export const tasks = {
     .output(eventIterator(z.object({ job: z.nullable(z.number()) }))),
   /** Returns how much of a submission's input has been read; null before reading starts and after it ends. */
   reading: procedure.input(z.object({ ticket: text(100) })).output(z.object({ transfer: z.nullable(transferSchema) })),
+  /**
+   * The questions for which `submit` fails with `needs-answer`. `files.storeAnswers` answers them. Answers can lead to further
+   * questions: the whole folder may have ignored files or secrets.
+   */
+  questions: procedure.input(submissionSchema).output(z.object({ questions: z.array(questionSchema) })),
   /** Every task that `submit` would make, with its command and files. Of more than 100,000 tasks only the first are listed. */
   dryRun: procedure.input(submissionSchema).output(
     z.object({

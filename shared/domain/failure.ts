@@ -33,6 +33,7 @@ export const failureCodes = [
   'cancelled',
   'not-running',
   'internal',
+  'needs-answer',
 ] as const;
 
 export type FailureCode = (typeof failureCodes)[number];

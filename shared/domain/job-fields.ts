@@ -40,12 +40,22 @@ export const jobFields = {
     help: 'send the whole project (the git repository, or else this folder) to every task, without ignored files and secrets. Files that a task edits replace yours; skein undo restores them',
     kind: { type: 'switch' },
   },
+  onlyNamed: {
+    flag: '--only-named',
+    help: 'send only the files that the command and the options name, even if the command could read others in this folder',
+    kind: { type: 'switch' },
+    copied: 'submission',
+  },
   exclude: {
     flag: '--exclude <pattern>',
     help: 'skip matching files in folders and globs, in .gitignore syntax; repeatable. A .skeinignore file works the same way',
     kind: { type: 'texts' },
   },
-  gitignore: { flag: '--gitignore', help: 'skip .git and the files that git ignores', kind: { type: 'switch' } },
+  gitignore: {
+    flag: '--gitignore',
+    help: 'leave .git and the files that git ignores here, except those of --input',
+    kind: { type: 'switch' },
+  },
   outputs: {
     flag: '--output <glob...>',
     help: 'return only these files instead of all files that a task created. Relative to the task’s folder; placeholders allowed; repeatable. A modified input replaces your copy unless you also changed it',

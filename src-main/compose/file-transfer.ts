@@ -52,6 +52,7 @@ import { createEnvironmentParts } from './environments.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { ProjectIndexes } from '../services/files/projects/project-indexes.ts';
+import { RememberedAnswers } from '../services/files/projects/remembered-answers.ts';
 import { FollowedFiles } from '../services/files/projects/followed-files.ts';
 
 /** With the components that only other areas use. */
@@ -250,6 +251,7 @@ export async function openFileParts(
     ledger,
     followedFiles,
     projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
+    answers: new RememberedAnswers(home.root, logger),
     traffic,
     recorder,
     outputReader: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),

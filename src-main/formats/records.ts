@@ -29,6 +29,7 @@ import { encodeMessage, explained } from './request-type.ts';
 import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
 import { restoreMessages } from './texts.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
+import { folderAnswersSchema } from '../../shared/contract/questions.ts';
 import { parkedFilesSchema } from './change-log.ts';
 
 const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
@@ -128,6 +129,13 @@ const machineRecords = {
     file: '.skein-saved-jobs.json',
     about: 'the jobs saved from here that have secrets, which other members do not get',
     format: json(validElements(z.object({ name: z.string(), text: z.string(), shared: z.string() }))),
+    bytesMax: 64 * MiB,
+    ifDamaged: 'ignore',
+  }),
+  answers: defineRecord({
+    file: '.skein-answers.json',
+    about: 'your answers about which files travel from each folder',
+    format: json(validElements(folderAnswersSchema)),
     bytesMax: 64 * MiB,
     ifDamaged: 'ignore',
   }),

@@ -66,6 +66,7 @@ import type { HintExchange } from './swarm/peer-hints.ts';
 import type { Waker } from './swarm/waker.ts';
 import type { Topics } from './topics/topics.ts';
 import type { ProjectIndexes } from './files/projects/project-indexes.ts';
+import type { RememberedAnswers } from './files/projects/remembered-answers.ts';
 import type { FollowedFiles } from './files/projects/followed-files.ts';
 
 /** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
@@ -149,6 +150,7 @@ export interface FileParts {
   readonly ledger: Ledger;
   readonly followedFiles: FollowedFiles;
   readonly projectIndexes: ProjectIndexes;
+  readonly answers: RememberedAnswers;
   readonly recorder: JobRecorder;
   readonly jobInfo: JobInfo;
 }

@@ -24,6 +24,7 @@ export const exitCodes = {
 const byFailure: Readonly<Partial<Record<FailureCode, number>>> = {
   'bad-input': exitCodes.usage,
   'invitation-malformed': exitCodes.usage,
+  'needs-answer': exitCodes.usage,
   'not-found': exitCodes.notFound,
   'not-a-member': exitCodes.notAuthorised,
   'not-authorised': exitCodes.notAuthorised,

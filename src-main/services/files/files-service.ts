@@ -12,21 +12,35 @@ import { succeeds } from '../common/succeeds.ts';
 import { expandDropped } from './inputs/dropped-files.ts';
 import type { JobUploads } from './inputs/job-uploads.ts';
 import type { RecentFolders } from './inputs/recent-folders.ts';
+import type { RememberedAnswers } from './projects/remembered-answers.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
 const entriesMax = 500;
 
-/** The `files` API: lists this machine's folders for the job form, and stores files that a browser uploads for it. */
+/** The `files` API: lists this machine's folders for the job form, and stores their answers and the files that a browser uploads. */
 export function createFilesService(
   recent: RecentFolders,
-  holder: PeerHolder<{ readonly jobUploads: JobUploads; readonly store: ContentStore }>,
+  holder: PeerHolder<{
+    readonly jobUploads: JobUploads;
+    readonly store: ContentStore;
+    readonly answers: RememberedAnswers;
+  }>,
 ): SkeinServices['files'] {
   return {
     places: async () => ({ home: homedir(), recent: [...recent.list()] }),
     look: async ({ path }) => listFolder(path),
     expand: async ({ folder, paths }) =>
       expandDropped(absolutePath(folder), paths, requirePeer(holder).store.statReader),
+    answers: async () => ({ folders: [...(await requirePeer(holder).answers.all())] }),
+    storeAnswers: async ({ folder, answers }) => {
+      await requirePeer(holder).answers.add(absolutePath(folder), answers);
+      return {};
+    },
+    forgetAnswers: async ({ folder }) => {
+      await requirePeer(holder).answers.forget(absolutePath(folder));
+      return {};
+    },
     keepUpload: async ({ upload, addTo }) => requirePeer(holder).jobUploads.keep(upload, addTo),
     forgetUpload: async ({ upload }) => {
       await requirePeer(holder).jobUploads.forget(upload);

@@ -117,6 +117,7 @@ export function createTasksService(
     },
     reading: async ({ ticket }) => ({ transfer: readProgress.of(ticket) }),
     preview: async (input) => preview(requirePeer(holder), input),
+    questions: async () => ({ questions: [] }),
     dryRun: async (input) => dryRunOf(await planOnly(requirePeer(holder), input)),
     list: async () => listFrame(),
     // If the machine joins or leaves a swarm, subscribers just see the list fill or empty.

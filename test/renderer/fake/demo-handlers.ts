@@ -302,6 +302,7 @@ export function demoHandlers(
     'management.about': () => ({ info: { isManaged: true, installation: 'deb' } }),
     'management.call': () => ({ output: { accepts: { from: 'everyone' }, slots: 8, paused: null } }),
     'management.changes': () => [{ at: Date.now(), by: nodes.studio, procedure: 'policy.set', input: { slots: 4 } }],
+    'tasks.questions': () => ({ questions: [] }),
     'tasks.findByFile': () => ({ matches: [] }),
     'startup.get': () => ({ on: false }),
     'startup.set': (input) => ({ on: field(input, 'on') }),

@@ -5,6 +5,9 @@ export const fakeFiles: SkeinServices['files'] = {
   places: async () => ({ home: '/home/anna', recent: [] }),
   look: async ({ path }) => ({ path, parent: null, writable: true, entries: [], total: 0 }),
   expand: async ({ paths }) => ({ files: paths }),
+  answers: async () => ({ folders: [] }),
+  storeAnswers: async () => ({}),
+  forgetAnswers: async () => ({}),
   keepUpload: async ({ upload }) => ({ folder: `/uploads/${upload}`, results: '/home/anna/Downloads' }),
   forgetUpload: async () => ({}),
 };

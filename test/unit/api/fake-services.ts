@@ -321,6 +321,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       lastErrors: notStubbed('tasks.lastErrors'),
       timeline: notStubbed('tasks.timeline'),
       swarmTimeline: notStubbed('tasks.swarmTimeline'),
+      questions: async () => ({ questions: [] }),
       unaskedFiles: async () => ({ files: [], patterns: [] }),
       reading: notStubbed('tasks.reading'),
       preview: notStubbed('tasks.preview'),

@@ -21,7 +21,7 @@ const jobFlagGroups: HelpGroups = {
   'General:': '--name --tty --shards --fresh --wait --dry-run --env --cwd --no-stdin --private',
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
-  'Input files:': '--project --input --exclude --gitignore --list-skipped --skip-results --no-copy',
+  'Input files:': '--project --only-named --input --exclude --gitignore --list-skipped --skip-results --no-copy',
   'Programs:': '--with --solve-again --uses --download --setup --setup-files',
   'Results:':
     '--output --no-output --stdout --keep-order --joblog --into --apply --overwrite --expect-smaller --verify --allow-damaged --results-to',

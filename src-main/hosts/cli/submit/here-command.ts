@@ -42,7 +42,7 @@ export function addHereCommand(program: Command, run: ActionFactory): void {
     .summary('run a command in this project on another machine')
     .addHelpText('after', help)
     .usage('[options] -- COMMAND…');
-  addEachFlags(addRunFlags(command, ['cwd', 'gitignore', 'overwrite', 'outputFolder', 'gather', 'noCopy']))
+  addEachFlags(addRunFlags(command, ['cwd', 'project', 'onlyNamed', 'overwrite', 'outputFolder', 'gather', 'noCopy']))
     .option('--shards <n>', 'run n copies across the machines; {index} counts from 1 to {count}')
     .option(
       '--fresh',

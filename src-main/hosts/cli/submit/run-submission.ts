@@ -15,7 +15,6 @@ export interface RunFlags extends SubmissionFlags {
 /** Adds the flags that `run` and `here` have in common. */
 export const addRunFlags = (command: Command, without: readonly JobFieldName[] = []): Command =>
   addTaskFlags(command, [
-    'project',
     'split',
     'replicas',
     'race',

@@ -47,6 +47,7 @@ export function addSplitCommand(program: Command, run: ActionFactory): void {
     'stdoutTo',
     'matrix',
     'batch',
+    'onlyNamed',
     'listSkipped',
     'skipResults',
     'verify',

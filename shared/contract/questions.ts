@@ -1,0 +1,52 @@
+/** The questions about which files travel to the workers, and their answers. The node asks, and clients only show. */
+import * as z from 'zod/mini';
+import { textSchema } from './common-schemas.ts';
+import { text } from './submission-fields.ts';
+
+/** What an answer is about. Paths are relative to the folder of the question. */
+export const subjectSchema = z.discriminatedUnion('type', [
+  /** The whole folder. If it stays, only the files that are named travel. */
+  z.object({ type: z.literal('folder') }),
+  /** The files that one line of git's ignore rules matches. `folder` is where the line applies, `.` for the top one. */
+  z.object({ type: z.literal('pattern'), folder: text(4_096), line: text(4_096) }),
+  /** The repository's `.git`. */
+  z.object({ type: z.literal('git') }),
+  /** A file that looks like a secret. */
+  z.object({ type: z.literal('secret'), path: text(4_096) }),
+]);
+export type Subject = z.infer<typeof subjectSchema>;
+
+export const answerSchema = z.object({ subject: subjectSchema, travels: z.boolean() });
+export type Answer = z.infer<typeof answerSchema>;
+
+export const answersSchema = z.array(answerSchema).check(z.maxLength(10_000));
+
+/** One thing that either travels or stays. */
+const itemSchema = z.object({
+  subject: subjectSchema,
+  /** The folder's name, the pattern, or the file's path. */
+  label: z.string(),
+  files: z.number(),
+  bytes: z.number(),
+  /** Counting stopped early, so there are more files and bytes. */
+  hasMore: z.boolean(),
+  /** A few of the files and folders, if the label does not name them. */
+  examples: z.array(z.string()),
+  /** False for a folder that is never sent whole, such as the user's home. */
+  canTravel: z.boolean(),
+});
+export type QuestionItem = z.infer<typeof itemSchema>;
+
+/** A question is answered by one answer for each item. */
+export const questionSchema = z.object({
+  kind: z.enum(['folder', 'ignored', 'secrets']),
+  /** The real path of the folder for which the answers are remembered. */
+  folder: z.string(),
+  /** Why Skein asks, in a sentence that names no flags. */
+  reason: textSchema,
+  items: z.array(itemSchema),
+});
+export type Question = z.infer<typeof questionSchema>;
+
+export const folderAnswersSchema = z.object({ folder: text(4_096), answers: answersSchema });
+export type FolderAnswers = z.infer<typeof folderAnswersSchema>;

@@ -1,0 +1,15 @@
+/** Names the subjects of answers. It stands apart from the schemas because clients do not load those. */
+import type { Subject } from './questions.ts';
+
+/** Equal for equal subjects. */
+export function subjectKey(subject: Subject): string {
+  if (subject.type === 'pattern') return `pattern\0${subject.folder}\0${subject.line}`;
+  return subject.type === 'secret' ? `secret\0${subject.path}` : subject.type;
+}
+
+/** The name by which a user refers to a subject. */
+export function subjectLabel(subject: Subject): string {
+  if (subject.type === 'pattern') return subject.folder === '.' ? subject.line : `${subject.folder}/: ${subject.line}`;
+  if (subject.type === 'secret') return subject.path;
+  return subject.type === 'git' ? '.git' : '.';
+}

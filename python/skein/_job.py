@@ -13,7 +13,7 @@ from . import _worker
 
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
-    after allowDamaged answers apply argv assign atOnce batch cores createdFiles cutFirst cwd download each eachResult
+    after allowDamaged answers apply argv assign atOnce awaitsWriters batch cores createdFiles cutFirst cwd download each eachResult
     env exclude expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isPiece keepRunning list
     listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once
     onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable

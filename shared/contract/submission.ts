@@ -35,8 +35,13 @@ export const submissionSchema = z.object({
   cwd: text(4_096),
   /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */
   inputs: z._default(z.array(text(4_096)), []),
-  /** Also sends the regular files under `cwd` that the command mentions. The CLI and the UI set this. */
+  /** Also sends the regular files under `cwd` that the command mentions. True by default. */
   namedFiles: z.optional(z.boolean()),
+  /**
+   * Waits briefly for input files that may still be being written. The command line and the window set this. A program
+   * usually writes its inputs just before it submits them, and need not wait.
+   */
+  awaitsWriters: z.optional(z.boolean()),
   /**
    * Patterns in `.gitignore` syntax. Matching paths are excluded from folders and globs, as are those matched by
    * `.skeinignore` files.
@@ -82,10 +87,7 @@ export const submissionSchema = z.object({
   ),
   /** Globs of the result files to return, relative to the attempt's folder; may contain placeholders. */
   outputs: z._default(z.array(text(4_096)), []),
-  /**
-   * Without `outputs` or `noOutput`, returns the files that tasks created or changed. The command line and the window
-   * set this.
-   */
+  /** Without `outputs` or `noOutput`, returns the files that tasks created or changed. True by default. */
   createdFiles: z.optional(z.boolean()),
   noOutput: z.optional(z.boolean()),
   /** Permission bits to clear on new result files; defaults to the umask of the node process. */

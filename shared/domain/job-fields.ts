@@ -11,6 +11,8 @@ export interface JobField {
   readonly flag: string;
   readonly help: string;
   readonly kind: FieldKind;
+  /** For a switch that is on by default: the flag that turns it off. False then differs from no value. */
+  readonly off?: { readonly flag: string; readonly help: string };
   /**
    * The API schema and the state of the submit form follow from this row, and with `spec` also a member of `JobSpec` that
    * gets the value unchanged. Only for switches, counts and texts.
@@ -74,8 +76,12 @@ export const jobFields = {
   },
   apply: {
     flag: '--apply',
-    help: 'replace, rename and delete your own files as the tasks did with their copies; skein undo restores them for seven days',
+    help: 'replace, rename and delete your own files as the tasks did with their copies, which is the default without --into; skein undo restores them for seven days',
     kind: { type: 'switch' },
+    off: {
+      flag: '--no-apply',
+      help: 'do not delete or rename your own files, and save new versions of them beside them; skein apply carries out the changes later',
+    },
     copied: 'submission',
   },
   noCopy: {
@@ -360,12 +366,14 @@ export const copiedFieldNames = Object.entries<JobField>(jobFields).flatMap(([na
   copied ? [name as CopiedFieldName] : [],
 );
 
-/** Picks the copied fields that are set. A switch that is off is omitted, so that equal jobs have equal specs. */
+/** Picks the copied fields that are set. A switch that is off by default is omitted, so that equal jobs have equal specs. */
 export const copiedFieldsOf = (source: Readonly<CopiedFields>, names = copiedFieldNames): CopiedFields =>
   Object.fromEntries(
-    names.flatMap((name) =>
-      source[name] === false || String(source[name] ?? '') === '' ? [] : [[name, source[name]]],
-    ),
+    names.flatMap((name) => {
+      const value = source[name];
+      const isUnset = value === false ? !('off' in jobFields[name]) : String(value ?? '') === '';
+      return isUnset ? [] : [[name, value]];
+    }),
   );
 
 export const specFieldsOf = (source: Readonly<CopiedFields>): SpecFields =>
@@ -376,6 +384,3 @@ export const specFieldsOf = (source: Readonly<CopiedFields>): SpecFields =>
 
 /** Returns the flag without its value, such as `--name`. */
 export const flagName = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;
-
-/** Defaults that the CLI and the UI add to a submission. They are off for API calls and older plans. */
-export const fileDefaults = { namedFiles: true, createdFiles: true } as const;

@@ -145,6 +145,8 @@ export type Batch = z.infer<typeof batchSchema>;
 
 export const storedPlanSchema = z.object({
   shown: withTexts(planSchema),
+  /** The version of the plan's submissions. See `stored-submission.ts`. */
+  version: z.optional(z.int()),
   submission: submissionSchema,
   /** For a schedule that starts a workflow. `submission` is then that of its first step. */
   workflow: z.optional(namedStepsSchema),

@@ -75,6 +75,7 @@ const plainFlags = (submission: CommandLineSubmission): readonly string[] =>
   Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const value = submission[name as JobFieldName];
     if (value === undefined || value === '') return [];
+    if (value === false && field.off !== undefined) return [field.off.flag];
     if (field.kind.type === 'switch') return value ? [flagName(field)] : [];
     return formatFieldValue(field.kind, value).map((text) => flag(flagName(field), text));
   });

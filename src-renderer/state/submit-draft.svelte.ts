@@ -6,13 +6,7 @@ import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { parseArrayOption } from '../../shared/contract/each-options.ts';
 import type { JobSchedule } from '../../shared/domain/plan.ts';
 import { formatArrayOption } from '../../shared/domain/job-field-values.ts';
-import {
-  copiedFieldNames,
-  copiedFieldsOf,
-  fileDefaults,
-  jobFields,
-  type CopiedFields,
-} from '../../shared/domain/job-fields.ts';
+import { copiedFieldNames, copiedFieldsOf, jobFields, type CopiedFields } from '../../shared/domain/job-fields.ts';
 import { taskMemoryMin, type Assigner, type PlacementPolicy } from '../../shared/domain/task.ts';
 import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
@@ -377,7 +371,7 @@ function toSubmission(draft: SubmitDraft): Submission {
     env,
     cwd: draft.cwd,
     inputs: splitLines(draft.inputs),
-    ...fileDefaults,
+    awaitsWriters: true,
     ...(splitLines(draft.exclude).length === 0 ? {} : { exclude: splitLines(draft.exclude) }),
     ...(draft.project ? { project: draft.project } : {}),
     ...(draft.gitignore ? { gitignore: true } : {}),

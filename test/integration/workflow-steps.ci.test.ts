@@ -5,7 +5,6 @@ import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { PlanRun } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
-import { fileDefaults } from '../../shared/domain/job-fields.ts';
 
 const waitMs = 60_000;
 let swarm: LocalSwarm;
@@ -26,7 +25,7 @@ async function folderWith(files: Record<string, string>) {
     }
   };
   await write(files);
-  const start = (asked: Omit<Submission, 'cwd'>) => node.api.tasks.submit({ ...fileDefaults, ...asked, cwd });
+  const start = (asked: Omit<Submission, 'cwd'>) => node.api.tasks.submit({ ...asked, cwd });
   return {
     cwd,
     write,
@@ -42,7 +41,7 @@ async function folderWith(files: Record<string, string>) {
     /** Runs the workflow steps given as YAML, and returns each step's run with its final state. */
     steps: async (text: string): Promise<PlanRun[]> => {
       const read = await node.api.jobFiles.read({ text: `steps:${text}`, folder: cwd, name: `${cwd}.yaml` });
-      const steps = read.steps.map((step) => ({ ...step, submission: { ...step.submission, ...fileDefaults } }));
+      const steps = read.steps;
       const { plans } = await node.api.plans.follow({ name: read.name, steps });
       const runs: PlanRun[] = [];
       for (const { id } of plans) {
@@ -211,7 +210,6 @@ describe.concurrent('new-only', { timeout: 120_000 }, () => {
       argv: ['cp', '{file}', '{stem}-copy.jpg'],
       each: eachFile('*.jpg'),
       cwd: folder.cwd,
-      ...fileDefaults,
     };
     const when = { type: 'every' as const, text: 'day at 02:00', timeZone: 'UTC' };
     const { plan } = await node.api.plans.add({ submission, when });
@@ -386,7 +384,7 @@ it('plans know the outcome and the results of jobs that have left the log', { ti
   const folder = await folderWith({});
   const failed = String((await folder.submit({ argv: ['false'] })).job);
   const made = String((await folder.submit({ argv: sh('head -c 600000 /dev/zero >big') })).job);
-  const count = { ...fileDefaults, cwd: folder.cwd, argv: sh('wc -c <big >count'), gather: [made] };
+  const count = { cwd: folder.cwd, argv: sh('wc -c <big >count'), gather: [made] };
   const { plan } = await node.api.plans.add({
     submission: { ...count, gather: ['last'] },
     when: { type: 'at', text: 'tomorrow 23:00', timeZone: 'UTC' },

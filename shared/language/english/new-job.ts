@@ -248,7 +248,7 @@ export const newJob = {
   'newJob.copyNeedsList': 'The original job’s list is on {name}. Enter the list for this one below.',
   'newJob.copyIsPartial': 'Not all settings could be read from {name}. Check the files, numbers and packages.',
   'newJob.stepsScheduled': 'Runs {when}.',
-  'newJob.apply': 'Carry out edits, renames and deletions here too',
+  'newJob.keepOriginals': 'Keep my files as they are',
   'newJob.sendAsProject': 'Send the whole folder, without ignored files and secrets',
   'newJob.anyMachine': 'Any',
   'newJob.runOn': 'Run on',

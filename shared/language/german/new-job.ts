@@ -257,7 +257,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.copyNeedsList': 'Die Liste des ursprünglichen Auftrags liegt auf {name}. Gib die Liste für diesen unten ein.',
   'newJob.copyIsPartial': 'Nicht alle Einstellungen ließen sich von {name} lesen. Prüfe Dateien, Zahlen und Pakete.',
   'newJob.stepsScheduled': 'Läuft {when}.',
-  'newJob.apply': 'Änderungen, Umbenennungen und Löschungen auch hier ausführen',
+  'newJob.keepOriginals': 'Meine Dateien unverändert lassen',
   'newJob.sendAsProject': 'Den ganzen Ordner senden, ohne ignorierte Dateien und Geheimnisse',
   'newJob.anyMachine': 'Beliebig',
   'newJob.runOn': 'Ausführen auf',

@@ -44,7 +44,8 @@ function fromWorkdir(submission: CheckedSubmission): CheckedSubmission {
   };
 }
 
-function valueOf({ kind }: JobField, value: unknown): unknown {
+function valueOf({ kind, off }: JobField, value: unknown): unknown {
+  if (value === false && off !== undefined) return false;
   if (value === undefined || value === false || value === '') return undefined;
   if (kind.type === 'switch') return true;
   if (kind.type === 'variables') return Object.keys(value as object).length === 0 ? undefined : value;

@@ -27,17 +27,34 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     when.type === 'at'
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
+  const compared = (submission: CheckedSubmission): CheckedSubmission =>
+    known.submission.unasked === undefined ? submission : withoutFileRules(submission);
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
     missed,
     overlap,
     name: workflow?.name,
-    steps: (workflow?.steps ?? [{ submission }]).map((step) => ({ ...step, submission: identify(step.submission) })),
+    steps: (workflow?.steps ?? [{ submission }]).map((step) => ({
+      ...step,
+      submission: identify(compared(step.submission)),
+    })),
   });
   return (
     isSameTime &&
     [byOrigin, byTasks].some((identify) => isSameAsStored(settings(known, identify), settings(wanted, identify)))
   );
 }
+
+/** The command that made a schedule in an earlier release must not make a second one, although its defaults have changed. */
+const withoutFileRules = (submission: CheckedSubmission): CheckedSubmission => ({
+  ...submission,
+  apply: submission.apply === true,
+  namedFiles: undefined,
+  createdFiles: undefined,
+  awaitsWriters: undefined,
+  onlyNamed: undefined,
+  answers: undefined,
+  unasked: undefined,
+});
 
 /** A list that has grown is still the same list. */
 const byOrigin = (submission: CheckedSubmission): object =>

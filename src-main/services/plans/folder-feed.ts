@@ -35,6 +35,7 @@ import { findWrittenFiles } from '../jobs/submit/guess/written-files.ts';
 import type { Feed } from './feeds.ts';
 import { HiddenEdits } from './hidden-edits.ts';
 import { isRunUnfinished } from './run-state.ts';
+import { appliesChanges } from '../jobs/submit/resolve/file-rules.ts';
 
 /** A file counts as complete once it has not changed for this long and no process is writing it. */
 const settleMs = 3_000;
@@ -204,7 +205,7 @@ export class FolderFeed implements Feed {
     { submission, seen = {} }: StoredPlan,
     files: readonly SelectedFile[],
   ): Promise<ReadonlySet<string>> {
-    if (submission.apply !== true) return new Set();
+    if (!appliesChanges(submission)) return new Set();
     const { replica, submissions } = this.#options.peer();
     const present = new Set(files.map(({ absolute }) => absolute));
     const removed = new Set<string>();

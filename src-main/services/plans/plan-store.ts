@@ -8,6 +8,7 @@ import { records } from '../../formats/records.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { readRecords, StoredRecord } from '../../store/record.ts';
 import { parseSchedule } from './parse-schedule.ts';
+import { submissionVersion, upgradePlan } from '../../formats/stored-submission.ts';
 
 const plansMax = 1_000;
 
@@ -34,7 +35,7 @@ export class PlanStore {
     for (const [key, file] of files.sort(([one], [other]) => Number(one) - Number(other)))
       for (const plan of file !== null && 'plans' in file ? file.plans : [file]) {
         if (plan !== null && fileIdOf(plan) === Number(key) && hasValidTime(plan))
-          plans.#plans.set(plan.shown.id, plan);
+          plans.#plans.set(plan.shown.id, upgradePlan(plan));
         else logger.warn('ignoring a damaged schedule or workflow step', { file: key });
         plans.#lastId = Math.max(plans.#lastId, Number(key), plan?.shown.id ?? 0);
       }
@@ -63,7 +64,11 @@ export class PlanStore {
   /** Like `add`, for several plans; `make` receives the id that the first of them will get. */
   async addAll(make: (first: number) => readonly UnnumberedPlan[]): Promise<readonly StoredPlan[]> {
     const first = planNumberBase + shortPlanNumber(this.#lastId) + 1;
-    const added = make(first).map((plan, index) => ({ ...plan, shown: { ...plan.shown, id: first + index } }));
+    const added = make(first).map((plan, index) => ({
+      ...plan,
+      version: submissionVersion,
+      shown: { ...plan.shown, id: first + index },
+    }));
     if (this.#plans.size + added.length > plansMax)
       throw failureError('limit-reached', msg('schedule.tooManyPlans', { max: plansMax }), msg('schedule.removePlans'));
     this.#lastId = first + added.length - 1;

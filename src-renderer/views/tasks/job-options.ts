@@ -189,7 +189,14 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
         option('noOutput', t('newJob.noOutputs'), toggle(field('noOutput'))),
         option('stdoutTo', t('newJob.stdoutTo'), copiedText('stdoutTo'), { placeholder: '{stem}.txt' }),
         option('overwrite', t('newJob.overwrite'), toggle(field('overwrite'))),
-        option('apply', t('newJob.apply'), copiedSwitch('apply')),
+        option(
+          'apply',
+          t('newJob.keepOriginals'),
+          toggle({
+            get: () => draft.copied.apply === false,
+            set: (on) => (draft.copied.apply = on ? false : undefined),
+          }),
+        ),
         option('allowDamaged', t('newJob.allowDamaged'), copiedSwitch('allowDamaged'), {
           applies: () => Boolean(draft.copied.verify),
         }),

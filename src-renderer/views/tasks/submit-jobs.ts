@@ -1,7 +1,6 @@
 import { asList } from '../../../shared/domain/as-list.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { namingPlan, submitJob } from '../../../shared/contract/submit-job.ts';
-import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { isWorkflow, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { formatBytes } from '../../format/bytes.ts';
 import { formatNameSummary } from '../../format/names.ts';
@@ -11,7 +10,7 @@ import { t, translated } from '../../../shared/language/i18n.ts';
 import type { Submission } from '../../../shared/contract/submission.ts';
 import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
-const defaults = { ...fileDefaults, mayReadInPlace: true };
+const defaults = { awaitsWriters: true, mayReadInPlace: true };
 
 /** One job or several steps, with an optional schedule, as `jobFiles.read` returns them. */
 export interface JobsToSubmit {

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { parseHashedFiles } from '../../../src-main/adapters/disk/blobs/hashed-files.ts';
 import { ClusterProcesses } from '../../e2e/cluster/node-processes.ts';
-import { commandLine, release7, release8, startWithJobs, unpack } from './released-home.ts';
+import { commandLine, contentsOf, release7, release8, startWithJobs, unpack } from './released-home.ts';
 
 let processes: ClusterProcesses;
 beforeEach(async () => {
@@ -64,4 +64,37 @@ it('in a home of Skein 0.8, the stored hashes can be read, and hide no edit that
   await utimes(edited, atime, mtime);
   await client.policy.resume();
   expect(commandLine(home, dirname(edited))('here -- cat 1999 2000')).toBe('x\ny');
+}, 90_000);
+
+it('in a home of Skein 0.8, a job that runs again deletes nothing, unlike the same command typed anew', async () => {
+  const work = await unpack(release8.commit, processes.folder);
+  const { home, client } = await startWithJobs(processes, release8.jobCount);
+  await client.policy.resume();
+  const { jobs } = (await client.tasks.list()).view;
+  const folder = join(work, 'held');
+  const skein = commandLine(home, folder);
+  await writeFile(join(folder, 'edit.txt'), 'mine\n');
+  await writeFile(join(folder, 'gone.txt'), 'mine\n');
+
+  skein(`again ${jobs.find(({ name }) => name === 'held')?.id} --wait`);
+  expect(await contentsOf(folder)).toMatchObject({ 'edit.txt': 'mine\n', 'gone.txt': 'mine\n' });
+
+  skein('run -- sh -c', 'echo newer > edit.txt; rm gone.txt');
+  expect(await readFile(join(folder, 'edit.txt'), 'utf8')).toBe('newer\n');
+  expect(await contentsOf(folder)).not.toHaveProperty(['gone.txt']);
+}, 90_000);
+
+it('in a home of Skein 0.8, schedules and watches keep their defaults, and their command makes no second one', async () => {
+  const work = await unpack(release8.commit, processes.folder);
+  const { home, client } = await startWithJobs(processes, release8.jobCount);
+  const before = (await client.plans.list()).view.plans.map(({ id }) => id);
+  for (const selector of ['nightly', 'inbox', 'weekly'])
+    expect((await client.plans.show({ selector })).submission).toMatchObject({ apply: false, unasked: {} });
+
+  const { submission, plan } = await client.plans.show({ selector: 'nightly' });
+  const { name, argv, cwd, outputFolder, umask } = submission;
+  const typedAnew = { name, argv, cwd, outputFolder, umask, awaitsWriters: true };
+  await client.plans.add({ submission: typedAnew, when: { type: 'every', text: plan.when.text, timeZone: 'UTC' } });
+  expect((await client.plans.list()).view.plans.map(({ id }) => id)).toEqual(before);
+  expect(commandLine(home, work)('plans')).toContain('nightly');
 }, 90_000);

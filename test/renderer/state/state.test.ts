@@ -20,7 +20,7 @@ import type { Task } from '../../../shared/contract/job-views.ts';
 import { submissionSchema, type Submission } from '../../../shared/contract/submission.ts';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { ok } from '../../../shared/domain/failure.ts';
-import { copiedFieldNames, fileDefaults, jobFields } from '../../../shared/domain/job-fields.ts';
+import { copiedFieldNames, jobFields } from '../../../shared/domain/job-fields.ts';
 import { demoJobs, demoLocks, nodes } from '../fake/demo-swarm.ts';
 
 const frame = (sequence: number, view: string): Frame<string> => ({
@@ -275,7 +275,7 @@ describe('the submit form', () => {
       const asked = submissionSchema.parse({ ...rest, ...more, each: one });
       const draft = new SubmitDraft();
       draft.fill(asked);
-      expect(submissionSchema.parse(draft.submission)).toEqual({ ...asked, ...fileDefaults });
+      expect(submissionSchema.parse(draft.submission)).toEqual({ ...asked, awaitsWriters: true });
     }
   });
 
@@ -317,7 +317,7 @@ describe('the submit form', () => {
       exclude: ['*.log'],
       gitignore: true,
       project: true,
-      ...fileDefaults,
+      awaitsWriters: true,
     } as const;
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(

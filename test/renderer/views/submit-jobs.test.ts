@@ -4,9 +4,8 @@ import { submitJobs, type JobsToSubmit } from '../../../src-renderer/views/tasks
 const submission = {
   argv: ['sort', '{file}'],
   cwd: '/home/ada',
-  createdFiles: true,
   mayReadInPlace: true,
-  namedFiles: true,
+  awaitsWriters: true,
 };
 
 /** Runs `submitJobs` against a fake app, and returns the API calls and navigations that it made. */

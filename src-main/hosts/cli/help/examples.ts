@@ -18,7 +18,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   here: [
     'skein here -- cargo build --release',
     "skein here --on gpu-box --setup 'uv sync' -- uv run train.py",
-    'skein here --apply -- ./tidy.sh',
+    'skein here --no-apply -- ./tidy.sh',
     'skein here -t -- bash',
     "skein here --each-file '*.c' --output '{stem}.o' -- gcc -Iinc -c {file}",
     'skein here --shards 6 -- npx vitest run --shard {index}/{count}',

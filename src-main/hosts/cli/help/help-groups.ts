@@ -24,7 +24,7 @@ const jobFlagGroups: HelpGroups = {
   'Input files:': '--project --only-named --input --exclude --gitignore --list-skipped --skip-results --no-copy',
   'Programs:': '--with --solve-again --uses --download --setup --setup-files',
   'Results:':
-    '--output --no-output --stdout --keep-order --joblog --into --apply --overwrite --expect-smaller --verify --allow-damaged --results-to',
+    '--output --no-output --stdout --keep-order --joblog --into --no-apply --apply --overwrite --expect-smaller --verify --allow-damaged --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign --race --no-race',
   'Resources:': '--cores --memory --gpus --slots --at-once --priority',
   'Failures and time limits:': '--retries --timeout --timeout-usual --stop-after --once',

@@ -9,10 +9,10 @@ export const commonCommands: Readonly<Record<string, readonly string[]>> = {
 
 /** The flags that `-h` shows, in this order, for commands that have too many. Other commands show all of theirs. */
 export const commonFlags: Readonly<Record<string, string>> = {
-  run: '--on --needs --input --with --output --into --apply --tty --env --timeout --dry-run',
-  here: '--on --needs --setup --with --input --output --apply --fresh --tty --each-file --shards --env --dry-run',
+  run: '--on --needs --input --with --output --into --no-apply --tty --env --timeout --dry-run',
+  here: '--on --needs --setup --with --input --output --no-apply --fresh --tty --each-file --shards --env --dry-run',
   submit:
-    '--each-file --each-line --array --input --project --with --output --into --apply --on --needs --every --file --wait --dry-run',
+    '--each-file --each-line --array --input --project --with --output --into --no-apply --on --needs --every --file --wait --dry-run',
   split: '--by --to --pipe --header --no-header --input --with --overwrite --on --retries --dry-run',
   accept: '--from --only --ask --when --cores --memory --slots --always',
 };
@@ -41,7 +41,7 @@ export const flagSummaries: readonly FlagSummaries[] = [
       '--setup': 'install dependencies first, once per machine',
       '--output': 'return only these files; edited inputs replace yours',
       '--into': 'save the results in this folder',
-      '--apply': 'repeat the tasks’ edits and deletions in your folder',
+      '--no-apply': 'keep your own files as they are',
       '--overwrite': 'let results replace existing files',
       '--fresh': 'first delete the other machine’s copy of the project',
       '--on': 'run only on this machine; “all” runs on every one',

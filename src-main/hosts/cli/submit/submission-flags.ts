@@ -4,7 +4,6 @@ import { type Submission } from '../../../../shared/contract/submission.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../../shared/contract/each-options.ts';
 import { hasRawBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import {
-  fileDefaults,
   flagName,
   jobFields,
   type FieldKind,
@@ -39,12 +38,13 @@ const repeatableKinds: ReadonlySet<string> = new Set(['texts', 'machines', 'vari
 
 /** Adds the flags that describe a single task's requirements and options. */
 export function addTaskFlags(command: Command, without: readonly JobFieldName[] = []): Command {
-  for (const [name, { flag, help, kind }] of Object.entries<JobField>(jobFields)) {
+  for (const [name, { flag, help, kind, off }] of Object.entries<JobField>(jobFields)) {
     if (without.some((omitted) => omitted === name)) continue;
     if (repeatableKinds.has(kind.type)) command.option(flag, help, collect);
     // Commander would otherwise treat --no-output as the negation of --output.
     else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
     else command.option(flag, kind.type === 'choice' ? `${help} (one of: ${kind.words.join(', ')})` : help);
+    if (off !== undefined) command.option(off.flag, off.help);
   }
   if (!without.includes('race'))
     command.option('--no-race', 'run each task once, even if the recipe or job file says race');
@@ -67,7 +67,7 @@ export async function buildSubmission(context: CliContext, flags: SubmissionFlag
 }
 
 /** The defaults of every CLI submission. Results get this shell's umask, not the node process's. */
-export const cliDefaults = (): Partial<Submission> => ({ ...fileDefaults, umask: process.umask() });
+export const cliDefaults = (): Partial<Submission> => ({ awaitsWriters: true, umask: process.umask() });
 
 /** The arguments after `--`, or null if there are none. Throws `bad-input` if they cannot be a job's command. */
 export function commandArgv({ command: argv }: CliContext): string[] | null {

@@ -32,6 +32,7 @@ import { splitFileOf } from '../../pieces/file-format.ts';
 import { AppendOffsets } from '../placing/appended-results.ts';
 import { outputsCollide } from '../placing/per-task-folders.ts';
 import { ResultNotices } from './result-notices.ts';
+import { submissionVersion, upgradeRequest } from '../../../../formats/stored-submission.ts';
 
 /** A submission record with the events appended since. Updated live as further events are recorded. */
 export interface SubmissionHistory extends SubmissionRecord {
@@ -156,12 +157,13 @@ export class SubmissionRecords {
    * list. Throws a FailureError on disk errors.
    */
   writeRequest(manifest: ContentHash, request: Record<string, unknown>): Promise<void> {
-    return this.#recordOf(records.submissionRequest, manifest).write(request);
+    return this.#recordOf(records.submissionRequest, manifest).write({ ...request, version: submissionVersion });
   }
 
   /** Returns null if no request is saved: it was deleted, or an older version submitted the job. */
-  readRequest(manifest: ContentHash): Promise<Record<string, unknown> | null> {
-    return this.#recordOf(records.submissionRequest, manifest).read();
+  async readRequest(manifest: ContentHash): Promise<Record<string, unknown> | null> {
+    const request = await this.#recordOf(records.submissionRequest, manifest).read();
+    return request && upgradeRequest(request);
   }
 
   writeSources(manifest: ContentHash, sources: JobSources): Promise<void> {

@@ -20,7 +20,7 @@ function inputFoldersOf({ cwd, inputs, each }: CheckedSubmission): readonly stri
 
 function wantsResults({ outputs, stdoutTo, createdFiles, noOutput, split }: CheckedSubmission): boolean {
   const namesResults = outputs.length > 0 || stdoutTo !== undefined || split !== undefined;
-  return namesResults || (createdFiles === true && noOutput !== true);
+  return namesResults || (createdFiles !== false && noOutput !== true);
 }
 
 /** The mount point of the unplugged disk that a folder belongs on, if any. Throws `disk-failed` if the ledger cannot tell. */

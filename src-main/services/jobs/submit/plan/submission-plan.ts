@@ -64,6 +64,7 @@ import { fromWorkdir, outsideEntryMover } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 import type { FollowedProject } from '../../../files/projects/followed-files.ts';
+import { fileRulesOf } from '../resolve/file-rules.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
 export interface SubmissionPlan extends TaskPlan {
@@ -106,6 +107,7 @@ export interface SubmissionPlan extends TaskPlan {
   /** The text that earlier runs appended and that this run replaces, as pairs of a task's index and its text. */
   readonly superseded?: readonly (readonly [number, AppendedTexts])[];
   readonly apply: boolean;
+  readonly isStrict: boolean;
   /** The folder that the inputs' paths are relative to, and the patterns of `--input`. */
   readonly sources: Pick<CheckedSubmission, 'cwd' | 'inputs'>;
   readonly workflowStartedAt: number | undefined;
@@ -236,7 +238,8 @@ export async function planSubmission(
     namedPaths: new Set(namedFiles.keys()),
     stdin: claimedMessages === null ? submission.stdin?.type : 'file',
     isFollowed: submission.isFollowed === true,
-    awaitsWriters: submission.namedFiles === true,
+    awaitsWriters: submission.awaitsWriters === true,
+    isStrict: fileRulesOf(submission).isStrict,
     items,
     remarks: [
       ...(gitignore?.warnings ?? []),

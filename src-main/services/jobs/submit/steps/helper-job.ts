@@ -26,6 +26,8 @@ export const helperSubmission = (
     name,
     argv,
     uses,
+    namedFiles: false,
+    createdFiles: false,
   });
 
 /** Waits for a helper job and deletes it. Returns what its tasks have printed, or null if it was cancelled. */

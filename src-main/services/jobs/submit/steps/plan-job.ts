@@ -10,7 +10,6 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import { msg } from '../../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
-import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import type { UserFiles } from '../../../../ports/user-files.ts';
@@ -50,6 +49,7 @@ import { handedFiles } from '../select/handed-files.ts';
 import { fromWorkdir, inWorkdir, withProjectRoot } from '../select/project-files.ts';
 import { withFollowedWarnings } from '../check/followed-warnings.ts';
 import { withComposedNames } from '../plan/composed-plan.ts';
+import { fileRulesOf } from '../resolve/file-rules.ts';
 
 export interface SubmissionPlanDependencies
   extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
@@ -220,13 +220,15 @@ function withPlacementHints(
  * tasks create, and `each-result` makes one task per file. Throws `bad-input`.
  */
 function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
-  const { stdoutTo, outputs, eachResult, workflow, each, apply, noOutput } = submission;
-  if (apply === true) refuseTogether('--apply', { '--no-output': noOutput === true });
+  const { stdoutTo, outputs, eachResult, workflow, each } = submission;
+  const { namedFiles, createdFiles, apply } = fileRulesOf(submission);
   if (eachResult !== undefined && workflow?.each === undefined)
     throw usageError(msg('submit.eachResultNeedsSteps'), msg('jobFile.seeSubmitHelp'));
   return {
     ...submission,
-    ...(apply === true && { createdFiles: true }),
+    namedFiles,
+    createdFiles,
+    apply,
     outputs: stdoutTo === undefined ? outputs : [...outputs, stdoutTo],
     each: eachResult === undefined ? each : { type: 'files', globs: ['*'] },
   };

@@ -137,6 +137,7 @@ export async function storePlan(
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
     isFollowed: plan.isFollowed,
     ...(plan.apply && { returnsEdits: true }),
+    ...(plan.isStrict && { roots: await rootsOf(plan.sources.cwd) }),
     ...(plan.projectList && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
     ...(hasUncopied && storage.taskFiles !== 'copy-meanwhile' && { inPlace: true }),
@@ -164,6 +165,10 @@ export async function storePlan(
     await onUncopied?.(hash, { shared: referenced.sources, tasks });
   return hash;
 }
+
+/** The top of a disk stands for no task's folder: every path lies in it. */
+const rootsOf = async (cwd: string): Promise<readonly string[]> =>
+  [...new Set([cwd, await realFolder(cwd)])].filter((root) => root !== dirname(root));
 
 /** The folders in which patterns start to search. A list of plain paths names none. */
 async function startFoldersOf(patterns: readonly string[]): Promise<ReadonlySet<string>> {

@@ -59,6 +59,7 @@ export async function storeSubmission(
       linkedInputs: await linkedInputs(plan.sources.cwd, plan.sources.inputs, plan.shared),
       sentFrom: await sourcesOfInputs(plan),
       apply: plan.apply,
+      isStrict: plan.isStrict,
       outsideFolder: await outsideFolderOf(plan),
       resultsStayed: plan.projectList?.resultsStayed,
       uncompared: plan.projectList?.uncompared?.slice(),

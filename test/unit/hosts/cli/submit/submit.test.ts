@@ -156,8 +156,7 @@ describe('submitting jobs', () => {
     expect(submitted).toEqual({
       name: 'squeeze',
       ticket: expect.any(String),
-      namedFiles: true,
-      createdFiles: true,
+      awaitsWriters: true,
       umask: process.umask(),
       argv: ['gzip', '--best', '--json', '{index}'],
       env: { A: '1', B: 'x=y' },

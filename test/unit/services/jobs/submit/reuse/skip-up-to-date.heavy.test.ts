@@ -124,6 +124,7 @@ const remainingPlan = (about: Partial<SubmissionPlan>): Promise<SubmissionPlan> 
       namedPaths: new Set(),
       awaitsWriters: false,
       apply: false,
+      isStrict: true,
       sources: { cwd: home, inputs: [] },
       workflowStartedAt: undefined,
       taskCount: about.long?.count ?? about.items?.length ?? 0,

@@ -31,6 +31,7 @@
   import SettingsView from './views/settings/SettingsView.svelte';
   import PageKeeper from './views/parts/PageKeeper.svelte';
   import LostLockNotices from './views/locks/LostLockNotices.svelte';
+  import FileQuestionDialog from './views/tasks/FileQuestionDialog.svelte';
   import TasksView from './views/tasks/TasksView.svelte';
   import TableView from './views/table/TableView.svelte';
   import TopicsView from './views/topics/TopicsView.svelte';
@@ -136,6 +137,7 @@
 <FileDrop />
 <PageKeeper />
 <ClickedInvitation />
+<FileQuestionDialog />
 {#if !lost}<PairingSequence />{/if}
 {#if lost}<DisconnectedBanner />{/if}
 {#if app.paletteOpen}<CommandPalette />{/if}

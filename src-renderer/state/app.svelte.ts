@@ -15,6 +15,7 @@ import type { Submission } from '../../shared/contract/submission.ts';
 import { failureError } from '../../shared/domain/failure.ts';
 import type { Connect } from '../api/connect.ts';
 import { UiClock } from './clock.svelte.ts';
+import { FileQuestions } from './file-questions.svelte.ts';
 import { JobInputFiles } from './job-input-files.svelte.ts';
 import { accumulateJobs } from './accumulate-jobs.ts';
 import type { NodeUploadClient } from './browser-upload.svelte.ts';
@@ -64,6 +65,7 @@ export class App {
   readonly line = Object.assign(new SubmitDraft(), { hasPlaceholders: false });
   /** The trial run of the job in the submit form. */
   readonly trial = new TrialRun();
+  readonly questions = new FileQuestions();
   readonly sendDraft = new SendDraft();
   /** The input files for the saved job that is about to run. */
   savedJobFiles = $state.raw(new JobInputFiles());

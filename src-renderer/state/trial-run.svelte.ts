@@ -36,7 +36,7 @@ export class TrialRun {
     return this.#submissionJson === JSON.stringify(toTrialSubmission(submission));
   }
 
-  /** Submits the trial and resolves when its output and files are known. */
+  /** Submits the trial and resolves when its output and files are known. Rejects only if the user must answer a question first. */
   async run(client: SkeinClient, name: string, submission: Submission): Promise<void> {
     this.clear();
     const { signal } = this.#abort;
@@ -55,7 +55,11 @@ export class TrialRun {
       await this.output.follow(client.tasks.readOutput, { selector, attempt: undefined, only: undefined });
       if (!signal.aborted) this.made = await pollUncollectedFiles(client, selector, signal);
     } catch (error) {
-      if (!signal.aborted) this.failure = failureOf(error);
+      if (signal.aborted) return;
+      this.failure = failureOf(error);
+      if (this.failure.code !== 'needs-answer') return;
+      this.clear();
+      throw error;
     }
   }
 

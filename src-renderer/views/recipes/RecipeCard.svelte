@@ -124,9 +124,11 @@
         resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd ?? resultsIn,
       });
       if (watch !== null) await addPlan(app, ...watch);
-      await submitJobs(app, allowDamaged ? allowingDamage(now) : now, { tab: 'progress' });
-      rememberChoices(job, values);
-      app.savedJobFiles.clear();
+      await app.questions.around(app.client, now.steps, async () => {
+        await submitJobs(app, allowDamaged ? allowingDamage(now) : now, { tab: 'progress' });
+        rememberChoices(job, values);
+        app.savedJobFiles.clear();
+      });
     } catch (error) {
       // Only now may the node know of files that need the user's consent.
       if (isProject) await check(app.client).catch(() => undefined);

@@ -63,8 +63,10 @@
   async function submit({ name, steps, later }: ParsedRecipe): Promise<void> {
     busy = true;
     try {
-      await submitJobs(app, { name, steps, later });
-      files.clear();
+      await app.questions.around(app.client, steps, async () => {
+        await submitJobs(app, { name, steps, later });
+        files.clear();
+      });
     } catch (error) {
       failure = failureOf(error);
     } finally {

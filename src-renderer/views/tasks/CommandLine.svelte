@@ -32,13 +32,15 @@
     const [problem] = line.problems;
     operation.failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
     if (operation.failure !== null || operation.busy) return;
-    await operation.run(async () => {
-      const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
-      await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
-      line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
-      line.command = '';
-      line.chosenShell = null;
-    });
+    await operation.run(() => app.questions.around(app.client, [line], submitLine));
+  }
+
+  async function submitLine(): Promise<void> {
+    const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
+    await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
+    line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
+    line.command = '';
+    line.chosenShell = null;
   }
 
   /** A typed line opens in a fresh form and keeps its meaning. Without one, the form is as it was left. */

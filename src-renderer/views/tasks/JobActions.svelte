@@ -70,8 +70,10 @@
 
   async function submit(submission: Submission): Promise<void> {
     awaitingUpload = null;
-    const submitted = await submitJob(app.client.tasks, { ...submission, skipOwnResults: true, mayReadInPlace: true });
-    app.router.go('tasks', String(submitted.job));
+    await app.questions.around(app.client, [{ submission }], async () => {
+      const { job } = await submitJob(app.client.tasks, { ...submission, skipOwnResults: true, mayReadInPlace: true });
+      app.router.go('tasks', String(job));
+    });
   }
 
   const toggleHold = (): unknown => app.notices.attempt(() => app.client.tasks.arrange({ selector, held: !isHeld }));

@@ -33,14 +33,16 @@
   async function submit(): Promise<void> {
     tried = true;
     if ((problems.length > 0 && draft.steps === null) || operation.busy) return;
-    await operation.run(async () => {
-      const submission = draft.steps ? draft.submission : await withoutShellLess(app, draft, draft.submission);
-      const alone = { name: '', steps: [{ name: '', submission }], later: draft.plan };
-      await submitJobs(app, draft.steps ?? alone);
-      // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
-      draft.clear();
-      app.trial.clear();
-    });
+    await operation.run(() => app.questions.around(app.client, draft.steps?.steps ?? [draft], submitDraft));
+  }
+
+  async function submitDraft(): Promise<void> {
+    const submission = draft.steps ? draft.submission : await withoutShellLess(app, draft, draft.submission);
+    const alone = { name: '', steps: [{ name: '', submission }], later: draft.plan };
+    await submitJobs(app, draft.steps ?? alone);
+    // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
+    draft.clear();
+    app.trial.clear();
   }
 
   /** Runs one task as a trial, to show what the command does before hundreds have run. */
@@ -49,7 +51,10 @@
     if (problems.length > 0) return;
     const { name, command, submission } = draft;
     app.trial.leave(app.client);
-    void app.trial.run(app.client, t('newJob.trialName', { name: name.trim() || command }).slice(0, 120), submission);
+    const trialName = t('newJob.trialName', { name: name.trim() || command }).slice(0, 120);
+    void app.notices.attempt(() =>
+      app.questions.around(app.client, [{ submission }], () => app.trial.run(app.client, trialName, submission)),
+    );
   }
 
   function closeTrial(): void {

@@ -2,25 +2,31 @@
   import Check from '@lucide/svelte/icons/check';
   import Minus from '@lucide/svelte/icons/minus';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+  import type { FolderAnswers as RememberedAnswers, Question } from '../../../shared/contract/questions.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { firstQuestion } from '../../state/file-questions.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import FileQuestion, { questionTitle } from './FileQuestion.svelte';
+  import FolderAnswers from './FolderAnswers.svelte';
 
   type Preview = Awaited<ReturnType<SkeinClient['tasks']['preview']>>;
   /** `isBrief` leaves out the tasks. */
   const { draft, isBrief = false }: { draft: SubmitDraft; isBrief?: boolean } = $props();
   const app = useApp();
   const quietMs = 350;
-  let shown = $state.raw<{ preview: Preview } | { failure: Failure } | null>(null);
+  let shown = $state.raw<{ preview: Preview } | { question: Question } | { failure: Failure } | null>(null);
+  let remembered = $state.raw<RememberedAnswers | undefined>();
 
   // Requests a preview from the node once typing pauses. A superseded response is dropped.
   $effect(() => {
     const submission = draft.submission;
     const client = app.connection.client;
+    void app.questions.revision;
     if (draft.problems.length > 0 || client === null) {
       shown = null;
       return;
@@ -42,11 +48,22 @@
   }
 
   async function ask(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal): Promise<void> {
+    const outcome = await previewOrQuestion(client, submission, signal).catch((error: unknown) => ({
+      failure: failureOf(error),
+    }));
+    const { folders } = await client.files.answers(undefined, { signal }).catch(() => ({ folders: [] }));
+    if (signal.aborted) return;
+    shown = outcome;
+    remembered = folders.find(({ folder }) => folder === submission.cwd);
+  }
+
+  async function previewOrQuestion(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal) {
     try {
-      const preview = await client.tasks.preview(submission, { signal });
-      if (!signal.aborted) shown = { preview };
+      return { preview: await client.tasks.preview(submission, { signal }) };
     } catch (error) {
-      if (!signal.aborted) shown = { failure: failureOf(error) };
+      const question = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, [{ submission }]) : null;
+      if (question === null) throw error;
+      return { question };
     }
   }
 </script>
@@ -55,6 +72,9 @@
   {#if shown === null}<p class="hint">
       {draft.command === '' ? t('newJob.previewEmpty') : (draft.problems[0]?.message ?? t('newJob.looking'))}
     </p>
+  {:else if 'question' in shown}
+    <h3>{questionTitle(shown.question)}</h3>
+    {#key shown.question}<FileQuestion question={shown.question} />{/key}
   {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
       class="caution"
     >
@@ -107,6 +127,7 @@
       </div>
     {/if}
   {/if}
+  {#if shown !== null && remembered !== undefined}<FolderAnswers {remembered} />{/if}
 </div>
 
 {#snippet paths(title: string, list: Preview['sent'])}

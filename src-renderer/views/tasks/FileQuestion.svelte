@@ -1,0 +1,115 @@
+<script lang="ts" module>
+  import type { Question, QuestionItem } from '../../../shared/contract/questions.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+
+  export const questionTitle = ({ kind }: Question): string =>
+    ({ folder: t('newJob.askFolder'), ignored: t('newJob.askIgnored'), secrets: t('newJob.askSecrets') })[kind];
+</script>
+
+<script lang="ts">
+  import { SvelteSet } from 'svelte/reactivity';
+  import { subjectKey } from '../../../shared/contract/subjects.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
+  import { formatBytes } from '../../format/bytes.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
+
+  /** One question about which files travel. The node remembers the answer for the folder. */
+  const { question, onanswered }: { question: Question; onanswered?: () => void } = $props();
+  const app = useApp();
+  const operation = new Operation();
+  const ticked = new SvelteSet<string>();
+  const isTicked = ({ subject }: QuestionItem): boolean => ticked.has(subjectKey(subject));
+
+  function sizeOf({ files, bytes, hasMore }: QuestionItem): string {
+    const size = `${t('common.fileCount', { count: files })}, ${formatBytes(bytes)}`;
+    return hasMore ? t('newJob.moreThan', { size }) : size;
+  }
+
+  function tick({ subject }: QuestionItem, on: boolean): void {
+    if (on) ticked.add(subjectKey(subject));
+    else ticked.delete(subjectKey(subject));
+  }
+
+  async function answer(travels: (item: QuestionItem) => boolean): Promise<void> {
+    const answers = question.items.map((item) => ({ subject: item.subject, travels: travels(item) }));
+    if (!(await operation.run(() => app.client.files.storeAnswers({ folder: question.folder, answers })))) return;
+    app.questions.revision += 1;
+    onanswered?.();
+  }
+</script>
+
+{#snippet described(item: QuestionItem)}
+  <span class="min-w-0 grow">
+    <code>{item.label}</code>
+    {#if item.examples.length > 0}<span class="hint block truncate">{item.examples.join(', ')}</span>{/if}
+  </span>
+  <span class="hint flex-none">{sizeOf(item)}</span>
+{/snippet}
+
+<div class="grid grid-cols-1 gap-3">
+  <p>{translated(question.reason)}</p>
+  <ul class="items">
+    {#each question.items as item (subjectKey(item.subject))}
+      <li>
+        {#if question.kind === 'folder'}<div class="item">{@render described(item)}</div>
+        {:else}<label class="item"
+            ><input
+              type="checkbox"
+              checked={isTicked(item)}
+              disabled={!item.canTravel}
+              onchange={(event) => tick(item, event.currentTarget.checked)}
+            />{@render described(item)}</label
+          >{/if}
+      </li>
+    {/each}
+  </ul>
+  {#if operation.failure}<FailureCard title={t('newJob.answerFailed')} failure={operation.failure} />{/if}
+  <div class="flex flex-wrap items-center justify-end gap-2">
+    <p class="hint me-auto">{t('newJob.answerIsRemembered')}</p>
+    {#if question.kind === 'folder'}
+      <button type="button" class="button" disabled={operation.busy} onclick={() => void answer(() => false)}
+        >{t('newJob.sendOnlyNamed')}</button
+      >
+      {#if question.items.every(({ canTravel }) => canTravel)}<button
+          type="button"
+          class="button button-primary"
+          disabled={operation.busy}
+          onclick={() => void answer(() => true)}>{t('newJob.sendWholeFolder')}</button
+        >{/if}
+    {:else}
+      <button
+        type="button"
+        class="button button-primary"
+        disabled={operation.busy}
+        onclick={() => void answer(isTicked)}
+        >{t('newJob.sendTicked', { count: question.items.filter(isTicked).length })}</button
+      >
+    {/if}
+  </div>
+</div>
+
+<style>
+  .items {
+    max-height: 40vh;
+    overflow-y: auto;
+    border: 1px solid var(--line);
+    border-radius: var(--radius);
+  }
+  li + li {
+    border-block-start: 1px solid var(--line);
+  }
+  .item {
+    display: flex;
+    align-items: baseline;
+    gap: 10px;
+    padding: 8px 12px;
+  }
+  input {
+    flex: none;
+    translate: 0 3px;
+  }
+  code {
+    overflow-wrap: anywhere;
+  }
+</style>

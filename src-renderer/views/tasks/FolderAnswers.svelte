@@ -1,0 +1,35 @@
+<script lang="ts">
+  import type { Answer, FolderAnswers } from '../../../shared/contract/questions.ts';
+  import { subjectLabel } from '../../../shared/contract/subjects.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+
+  /** What Skein remembers about the files of a folder, and a way to be asked again. */
+  const { remembered }: { remembered: FolderAnswers } = $props();
+  const app = useApp();
+
+  function sentences({ answers }: FolderAnswers): string {
+    const whole = answers.find(({ subject }) => subject.type === 'folder');
+    const parts = answers.filter((answer) => answer !== whole);
+    const names = (some: readonly Answer[]): string =>
+      formatNameSummary(some.map(({ subject }) => subjectLabel(subject)));
+    const { true: travelling, false: staying } = Object.groupBy(parts, ({ travels }) => `${travels}` as const);
+    return [
+      ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredOnlyNamed')] : []),
+      ...(travelling ? [t('newJob.answeredTravels', { names: names(travelling) })] : []),
+      ...(staying ? [t('newJob.answeredStays', { names: names(staying) })] : []),
+    ].join(' ');
+  }
+
+  async function forget(): Promise<void> {
+    await app.notices.attempt(() => app.client.files.forgetAnswers({ folder: remembered.folder }));
+    app.questions.revision += 1;
+  }
+</script>
+
+<p class="hint">
+  {t('newJob.yourAnswers')}
+  {sentences(remembered)}
+  <button type="button" class="link" onclick={() => void forget()}>{t('newJob.askAgain')}</button>
+</p>

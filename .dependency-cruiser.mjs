@@ -68,7 +68,7 @@ const modules = {
   ],
   'adapters-libp2p': [
     '^src-main/adapters/libp2p/',
-    [...domain, ...framing, '^src-main/(ports|core/machine|store|formats|swarm)/', libp2pFamily],
+    [...domain, ...framing, '^src-main/(ports|core/machine|store|formats|swarm)/', libp2pFamily, npm('@noble/curves')],
   ],
   'adapters-disk': [
     '^src-main/adapters/disk/',
@@ -238,7 +238,7 @@ const subfolderOrders = {
     'results',
     'copies',
   ],
-  jobs: ['log', 'assign', 'inputs', 'attach', 'output', 'run', 'views', 'hooks', 'submit'],
+  jobs: ['log', 'assign', 'inputs', 'variables', 'attach', 'output', 'run', 'views', 'hooks', 'submit'],
   'jobs/submit': ['parse', 'record', 'select', 'guess', 'plan', 'reuse', 'check', 'store', 'steps'],
   'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'execute', 'finish'],
 };

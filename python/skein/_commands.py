@@ -26,6 +26,7 @@ class Commands(Client):
         elif lines is not None:
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
+        more.setdefault("callerEnv", dict(os.environ))
         return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)["job"])
 
     def job(self, id: int) -> Job:

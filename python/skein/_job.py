@@ -13,12 +13,12 @@ from . import _worker
 
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
-    after allowDamaged answers apply argv assign atOnce awaitsWriters batch cores createdFiles cutFirst cwd download each eachResult
-    env exclude expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isPiece keepRunning list
+    after allowDamaged answers apply argv assign atOnce awaitsWriters batch callerEnv cores createdFiles cutFirst cwd download each eachResult
+    env exclude expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isOnTerminal isPiece keepRunning list
     listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once
     onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable
     replicas resultsTo retries setup setupFiles skipOwnResults skipResults slots solveAgain split state stdin stdoutTo
-    stopAfter ticket timeoutMs timeoutUsual umask unasked uses verify webhook with workflow
+    stopAfter surroundings ticket timeoutMs timeoutUsual umask unasked uses verify webhook with workflow
 """.split()
 
 
@@ -53,6 +53,8 @@ def worker_job(python: str | None, options: dict[str, Any]) -> dict[str, Any]:
     return {
         "name": f"Python: {os.path.basename(sys.argv[0])}"[:120],
         "policy": "spread",
+        # Without PATH, an activated environment is no obstacle: the worker looks for a matching Python itself.
+        "callerEnv": {name: value for name, value in os.environ.items() if name != "PATH"},
         **options,
         "argv": usual if python is None else [python, sent],
         "cwd": str(cwd),

@@ -173,6 +173,8 @@ export const jobDetailSchema = z.object({
   notices: z.optional(z.array(textSchema)),
   argv: z.array(z.string()),
   env: z.record(z.string(), z.string()),
+  /** The names of further variables, whose values only the submitter shows. */
+  hiddenVariables: z.optional(z.array(z.string())),
   outputs: z.array(z.string()),
   createdFiles: z.optional(z.boolean()),
   retries: z.number(),

@@ -26,11 +26,32 @@ const projectSchema = z.object({
 });
 export type Project = z.infer<typeof projectSchema>;
 
+/** What a job keeps of the environment in which it was submitted. */
+const surroundingsSchema = z.object({
+  timeZone: text(200),
+  /** The variables that were set for the command. Their values hold no placeholders, and the job's own `env` wins. */
+  env: z.record(z.string(), z.string()),
+  /** Variables that may be the session's and not the command's. A machine whose owner allows no variables leaves them out. */
+  optionalEnv: z.record(z.string(), z.string()),
+  /** The command's program comes from the activated Python environment in this folder. */
+  activated: z.optional(z.object({ program: z.string(), folder: z.string() })),
+});
+export type Surroundings = z.infer<typeof surroundingsSchema>;
+
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
   name: z.optional(text(120)),
   argv: z.array(text(32_768)).check(z.minLength(1), z.maxLength(argvLengthMax)),
   env: z._default(z.record(z.string(), z.string()), {}),
+  /**
+   * The caller's whole environment, which the command line and the libraries send. The job gets its time zone, and the variables
+   * that differ from the user's login environment, unless they describe this machine or look like secrets.
+   */
+  callerEnv: z.optional(z.record(z.string(), z.string())),
+  /** The caller shows the output on a terminal, so Python prints each line at once. */
+  isOnTerminal: z.optional(z.boolean()),
+  /** Filled in by the node, from `callerEnv`. */
+  surroundings: z.optional(surroundingsSchema),
   /** The folder that relative paths and globs are resolved against. */
   cwd: text(4_096),
   /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */

@@ -2,6 +2,7 @@ import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, Ses
 import type { EnvironmentDetails, JobEnvironment } from './environment.ts';
 import { jobFields, type SpecFields } from './job-fields.ts';
 import type { interactiveModes } from './attach.ts';
+import type { EncryptedVariables } from './job-variables.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
@@ -91,6 +92,7 @@ export interface JobSpec extends Readonly<SpecFields> {
    * interpreted by a shell.
    */
   readonly argv: readonly string[];
+  /** In the log, the values are hidden: see `job-variables.ts`. */
   readonly env: Readonly<Record<string, string>>;
   /** Globs of the result files to return, relative to the attempt's folder. */
   readonly outputs: readonly string[];
@@ -279,6 +281,9 @@ export interface JobManifest {
   readonly partialFolders?: readonly string[] | undefined;
   /** The folder is in a git repository that is not sent, and the user has not answered for it. A task that asks git for it fails. */
   readonly lacksGit?: boolean | undefined;
+  /** The submitter's time zone, as a name or a POSIX rule. */
+  readonly timeZone?: string | undefined;
+  readonly variables?: EncryptedVariables | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
   /** The submitter has no copy of the inputs, and reads them when a task needs them. */

@@ -54,6 +54,7 @@ import type { MachineContext } from './machine.ts';
 import { ProjectIndexes } from '../services/files/projects/project-indexes.ts';
 import { RememberedAnswers } from '../services/files/projects/remembered-answers.ts';
 import { FollowedFiles } from '../services/files/projects/followed-files.ts';
+import { JobVariables } from '../services/jobs/variables/job-variables.ts';
 
 /** With the components that only other areas use. */
 export interface AllFileParts extends FileParts, EnvironmentParts {
@@ -206,6 +207,7 @@ export async function openFileParts(
     store,
     disk,
     taskFiles: new TaskFiles({ ...copying, replicator }),
+    jobVariables: new JobVariables({ ...common, identity, membership, connected }),
     ...environmentParts,
     pieces,
     resultForwarder,

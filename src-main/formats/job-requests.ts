@@ -22,6 +22,7 @@ import {
 } from './fields.ts';
 import { outputListBytesMax, serializeEntries, parseResultEntries } from './staged-entries.ts';
 import { tailSchema, tailMessageBytesMax } from './tails.ts';
+import { variableValuesSchema } from './job-variables.ts';
 
 /** The most raw bytes of a task's input or output that follow one response. */
 export const rangeBytesMax = MiB;
@@ -61,6 +62,16 @@ export const jobRequests = {
     ),
     keepsAlive: true,
     // Covers a short loss of contact, and a source whose copy of the log is slightly behind.
+    retry: { firstMs: 100, longestMs: 2_000, triesMax: 6 },
+  }),
+  /** For a worker that cannot decrypt a job's variables, because it has joined since. Null unless it has an attempt of the job. */
+  jobVariables: defineRequest({
+    service: 'job-variables',
+    who: anyMember,
+    request: message(256, z.object({ job: jobIdField })),
+    response: message(4 * MiB, z.object({ values: z.nullable(variableValuesSchema) })),
+    timeoutMs: 5_000,
+    // The other machine's copy of the log may be slightly behind.
     retry: { firstMs: 100, longestMs: 2_000, triesMax: 6 },
   }),
 

@@ -3,6 +3,7 @@ import { tasksPerLongJobMax, tasksPerJobMax } from '../core/machine/limits.ts';
 import { environmentDetailsField } from './environments.ts';
 import { count, ifValid, orElse, hashField, flag, byName } from './fields.ts';
 import { entriesField } from './staged-entries.ts';
+import { encryptedVariablesField } from './job-variables.ts';
 
 const elementCount = count.check(z.gte(1), z.lte(tasksPerLongJobMax));
 const fullList = z.union([
@@ -63,6 +64,8 @@ export const manifestSchema = z.object({
     }),
   ),
   environment: z.optional(environmentDetailsField),
+  timeZone: z.optional(z.string()),
+  variables: z.optional(encryptedVariablesField),
   inPlace: ifValid(z.boolean()),
   splits: z.optional(z.unknown()),
   items: z

@@ -68,6 +68,7 @@ import type { Topics } from './topics/topics.ts';
 import type { ProjectIndexes } from './files/projects/project-indexes.ts';
 import type { RememberedAnswers } from './files/projects/remembered-answers.ts';
 import type { FollowedFiles } from './files/projects/followed-files.ts';
+import type { JobVariables } from './jobs/variables/job-variables.ts';
 
 /** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
 export interface RunningPeer
@@ -132,6 +133,7 @@ export interface FileParts {
   readonly linkRates: LinkRates;
   readonly transferProgress: TransferProgressTracker;
   readonly manifests: ManifestStore;
+  readonly jobVariables: JobVariables;
   readonly pieces: Pieces;
   readonly inputReader: InputReader;
   readonly absentInputs: AbsentInputs;

@@ -47,6 +47,8 @@ import { createManagementService } from './swarm/management-service.ts';
 import { createStartOver } from './swarm/start-over.ts';
 import { createSummaryWatch } from './swarm/summary-view.ts';
 import { createBarriers } from './kv/barriers.ts';
+import { withCallerSurroundings } from './jobs/caller-surroundings.ts';
+import type { LoginEnvironment } from '../ports/login-environment.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
@@ -60,6 +62,7 @@ export interface ServicesOptions {
   readonly host: Omit<SkeinServices['host'], 'watch'>;
   readonly managed: ManagedMachine;
   readonly logger: Logger;
+  readonly loginEnvironment: LoginEnvironment;
   readonly policy: PolicyFile;
   readonly sharing: SharingMonitor;
   readonly clock: Clock;
@@ -81,8 +84,11 @@ export function createServices(options: ServicesOptions): SkeinServices {
   const { holder, changes } = options;
   const kv = createKvService(holder);
   const jobFiles = createJobFilesService(holder, kv, options.facts().home);
-  const tasks = createTasksService(holder, changes, options.recentFolders, options.clock);
-  const plans = createPlansService(holder, changes, { clock: options.clock, preview: tasks.preview });
+  const jobs = createTasksService(holder, changes, options.recentFolders, options.clock);
+  const { tasks, plans } = withCallerSurroundings(
+    { tasks: jobs, plans: createPlansService(holder, changes, { clock: options.clock, preview: jobs.preview }) },
+    { login: options.loginEnvironment, hidesValues: () => holder.current?.jobVariables.hidesValues !== false },
+  );
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {
     swarm: { ...createSwarmService(options), startOver: createStartOver(options, { kv, plans, jobFiles }) },

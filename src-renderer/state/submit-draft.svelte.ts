@@ -124,7 +124,7 @@ export class SubmitDraft {
     this.chosenShell = isSuggested ? null : shell;
     // A name that only repeats the command would be wrong once that is edited.
     this.name = name === nameOfLine(this.command) ? '' : name;
-    this.env = envText(env);
+    this.env = envText({ ...submission.surroundings?.env, ...env });
     this.cwd = cwd;
     this.inputs = (submission.inputs ?? []).join('\n');
     this.exclude = (submission.exclude ?? []).join('\n');

@@ -246,6 +246,7 @@ export const newJob = {
   'newJob.copyNeedsFiles': 'The original job’s files are on {name}. Drop or choose the files for this one.',
   'newJob.copyNeedsInputs': 'The original job used {names} from {name}. Choose a folder on this machine that has them.',
   'newJob.copyNeedsList': 'The original job’s list is on {name}. Enter the list for this one below.',
+  'newJob.copyNeedsVariables': 'Only {name} can see the values of these variables. Enter them again: {names}.',
   'newJob.copyIsPartial': 'Not all settings could be read from {name}. Check the files, numbers and packages.',
   'newJob.stepsScheduled': 'Runs {when}.',
   'newJob.keepOriginals': 'Keep my files as they are',

@@ -255,6 +255,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.copyNeedsInputs':
     'Der ursprüngliche Auftrag nutzte {names} von {name}. Wähle auf diesem Rechner einen Ordner, der sie enthält.',
   'newJob.copyNeedsList': 'Die Liste des ursprünglichen Auftrags liegt auf {name}. Gib die Liste für diesen unten ein.',
+  'newJob.copyNeedsVariables': 'Nur {name} sieht die Werte dieser Variablen. Gib sie neu ein: {names}.',
   'newJob.copyIsPartial': 'Nicht alle Einstellungen ließen sich von {name} lesen. Prüfe Dateien, Zahlen und Pakete.',
   'newJob.stepsScheduled': 'Läuft {when}.',
   'newJob.keepOriginals': 'Meine Dateien unverändert lassen',

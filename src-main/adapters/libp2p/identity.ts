@@ -2,16 +2,19 @@ import { createPrivateKey, sign } from 'node:crypto';
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
+import { ed25519, x25519 } from '@noble/curves/ed25519.js';
+import { assert } from '../../../shared/assert.ts';
 import { fail, ok, toResult, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
-import { nodeId } from '../../../shared/domain/ids.ts';
+import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { records } from '../../formats/records.ts';
 import { StoredRecord } from '../../store/record.ts';
-import type { Signer } from '../../swarm/signature.ts';
+import { publicKeyOf, type Signer } from '../../swarm/signature.ts';
+import type { KeyAgreement } from '../../ports/key-agreement.ts';
 
 /** This machine's private key and the node id derived from it. */
-export interface Identity extends Signer {
+export interface Identity extends Signer, KeyAgreement {
   readonly privateKey: Ed25519PrivateKey;
 }
 
@@ -52,5 +55,19 @@ function identityOf(privateKey: Ed25519PrivateKey): Identity {
     id: nodeId(peerIdFromPrivateKey(privateKey).toString()),
     privateKey,
     sign: (bytes) => new Uint8Array(sign(null, bytes, key)),
+    sharedSecretWith: keyAgreementOf(seed),
+  };
+}
+
+/** X25519 on the machines' Ed25519 keys, converted as in libsodium. Each secret takes milliseconds, and members are few. */
+function keyAgreementOf(seed: Uint8Array): KeyAgreement['sharedSecretWith'] {
+  const { toMontgomery, toMontgomerySecret } = ed25519.utils;
+  const secrets = new Map<NodeId, Uint8Array>();
+  return (node) => {
+    const publicKey = publicKeyOf(node);
+    assert(publicKey !== null, 'a member’s id is an Ed25519 key');
+    const secret = secrets.get(node) ?? x25519.getSharedSecret(toMontgomerySecret(seed), toMontgomery(publicKey));
+    secrets.set(node, secret);
+    return secret;
   };
 }

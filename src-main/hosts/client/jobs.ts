@@ -12,6 +12,7 @@ import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
 import { failureOfError, framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein, SubmittedJob, TaskResult } from './skein.ts';
+import { definedVariables } from '../../../shared/domain/job-variables.ts';
 
 /** The number of tasks watched in one subscription. */
 const tasksPerPage = 100;
@@ -35,6 +36,7 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
         watchSubmission: (input, own) => api.tasks.watchSubmission(input, { signal: anySignal(own.signal, signal) }),
       },
       {
+        callerEnv: definedVariables(process.env),
         ...more,
         ...each,
         ...(outputFolder === undefined ? {} : { outputFolder: resolve(outputFolder) }),

@@ -7,6 +7,7 @@ import { nodeRef } from '../common/name-resolution.ts';
 import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts';
 import { checkpointNotices, describeUnseen, memoryNotices, unreturnedNotices } from './views/job-notices.ts';
 import { jobDetail, type TaskPage } from './views/jobs-view.ts';
+import { visibleVariables } from '../../../shared/domain/job-variables.ts';
 
 export interface ShowInput {
   readonly brief?: boolean | undefined;
@@ -31,7 +32,10 @@ export async function showJob(
   const { offset, limit, state = null, failedFirst = false, activeNext = false } = input;
   const isBrief = input.brief === true && job.endedAt === null;
   const page: TaskPage = { offset, limit, state, failedFirst, activeNext, index, isBrief };
-  const detail = jobDetail(peer, job, page, await peer.manifests.read(job.manifest));
+  const manifest = await peer.manifests.read(job.manifest);
+  const ownValues = job.submitter === peer.self && manifest ? peer.jobVariables.read(peer.self, manifest) : null;
+  const variables = visibleVariables({ ...job.spec.env, ...ownValues?.env });
+  const detail = { ...jobDetail(peer, job, page, manifest), hiddenVariables: undefined, ...variables };
 
   const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
   const record = peer.replica.state().tasks.record(job.id);

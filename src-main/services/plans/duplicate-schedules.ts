@@ -35,7 +35,7 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     name: workflow?.name,
     steps: (workflow?.steps ?? [{ submission }]).map((step) => ({
       ...step,
-      submission: identify(compared(step.submission)),
+      submission: identify(withSetVariables(compared(step.submission))),
     })),
   });
   return (
@@ -54,6 +54,12 @@ const withoutFileRules = (submission: CheckedSubmission): CheckedSubmission => (
   onlyNamed: undefined,
   answers: undefined,
   unasked: undefined,
+});
+
+/** Of the surroundings, only the variables that were set for the command make it another job. */
+const withSetVariables = ({ surroundings, ...submission }: CheckedSubmission): CheckedSubmission => ({
+  ...submission,
+  env: { ...surroundings?.env, ...submission.env },
 });
 
 /** A list that has grown is still the same list. */

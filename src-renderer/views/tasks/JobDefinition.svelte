@@ -11,7 +11,7 @@
 
   const { detail, namesPriority }: { detail: JobDetail; namesPriority: boolean } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
-  const env = $derived(Object.entries(detail.env));
+  const env = $derived([...Object.entries(detail.env), ...(detail.hiddenVariables ?? []).map((name) => [name, '…'])]);
 </script>
 
 <section class="card card-body grid gap-4" aria-label={t('jobs.definition')}>

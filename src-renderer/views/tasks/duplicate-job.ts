@@ -42,6 +42,7 @@ function fillFromDetail({ draft }: App, detail: JobDetail, template: JobTemplate
     each.type === 'files' && t('newJob.copyNeedsFiles', { name }),
     draft.problems.some(({ field }) => field === 'lines' || field === 'rows') && t('newJob.copyNeedsList', { name }),
     inputs.length > 0 && t('newJob.copyNeedsInputs', { name, names: formatNameSummary(inputs) }),
+    detail.hiddenVariables && t('newJob.copyNeedsVariables', { name, names: detail.hiddenVariables.join(', ') }),
     template === undefined && t('newJob.copyIsPartial', { name }),
   ]
     .filter(Boolean)

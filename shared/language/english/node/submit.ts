@@ -59,8 +59,14 @@ export const submit = {
   'submit.resultGone': '{path} of job {id} is gone.',
   'submit.runAgain': 'Run it again: skein again {id}',
   'submit.excludedFiles': 'Left out by --exclude or an ignore file: {names}.',
+  'submit.secretVariablesStay':
+    'These variables look like secrets, so the job does not get them: {names}. To send one to its workers: --env NAME',
+  'submit.activatedEnvironment':
+    '{program} uses the activated Python environment {folder}, which the other machines do not have.',
+  'submit.namePackages':
+    'Name its packages with --with (such as --with requirements.txt), or install them with --setup. To use what each machine has, deactivate the environment.',
   'submit.secretVariables':
-    'Every member can read a job’s variables, and these look like secrets: {names}. Put secrets into an input file of a private job.',
+    'Until all machines are updated, every member can read a job’s variables, and these look like secrets: {names}.',
   'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}. To send them: {flags}',
   'submit.sendingSecrets': 'Sending files that look like secrets: {secrets}. To leave them out: {remedy}',
   'submit.sendingIgnoredFolders': 'Sending folders that are usually ignored: {folders}. To leave them out: {remedy}',

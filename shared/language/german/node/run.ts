@@ -59,6 +59,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.cmdLineBreak': 'cmd.exe und Batchdateien nehmen kein Argument mit Zeilenumbruch an',
   'run.cmdRunsOneLine':
     'cmd /c würde nur die erste Zeile ausführen; verbinde die Zeilen mit &&, oder schreibe sie in eine Batchdatei',
+  'run.variablesUnavailable': 'die Umgebungsvariablen des Auftrags ließen sich nicht holen',
   'run.cmdExpandsVariables': 'cmd.exe würde in „{text}“ Variablen ersetzen; übergib den Wert stattdessen mit --env',
   'run.notExecutableOnWindows':
     'Windows führt nur .exe-, .cmd-, .bat- und .ps1-Dateien sowie Skripte aus, die ihren Interpreter nennen',

@@ -69,8 +69,14 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.resultGone': '{path} aus Auftrag {id} ist weg.',
   'submit.runAgain': 'Führe Auftrag {id} noch einmal aus.',
   'submit.excludedFiles': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {names}.',
+  'submit.secretVariablesStay':
+    'Diese Variablen sehen geheim aus, daher bekommt der Auftrag sie nicht: {names}. So geht eine an die ausführenden Rechner: --env NAME',
+  'submit.activatedEnvironment':
+    '{program} nutzt die aktivierte Python-Umgebung {folder}, die den anderen Rechnern fehlt.',
+  'submit.namePackages':
+    'Nenne ihre Pakete mit --with (etwa --with requirements.txt), oder installiere sie mit --setup. Soll gelten, was jeder Rechner hat, deaktiviere die Umgebung.',
   'submit.secretVariables':
-    'Jedes Mitglied kann die Variablen eines Auftrags lesen, und diese sehen geheim aus: {names}. Geheimes gehört in eine Eingabedatei eines privaten Auftrags.',
+    'Bis alle Rechner aktualisiert sind, kann jedes Mitglied die Variablen eines Auftrags lesen, und diese sehen geheim aus: {names}.',
   'submit.linkTargetsNotSent': 'Diese Verknüpfungen zeigen auf Dateien, die nicht mitgeschickt werden: {names}',
   'submit.sendingSecrets':
     'Es gehen Dateien mit, die wie Geheimnisse aussehen: {secrets}. Zum Weglassen trag sie unter --exclude ein.',

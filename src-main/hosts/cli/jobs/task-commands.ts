@@ -234,7 +234,9 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
     return exitCodes.done;
   }
   if (flags.asFile === true) {
-    const { text } = await client.jobFiles.write({ submission: await originalSubmission(context, selector) });
+    const { surroundings, ...submission } = await originalSubmission(context, selector);
+    const env = { ...surroundings?.env, ...submission.env };
+    const { text } = await client.jobFiles.write({ submission: { ...submission, env } });
     if (!context.outJson('JobFile', { text })) context.outRaw(text.trimEnd());
     return exitCodes.done;
   }

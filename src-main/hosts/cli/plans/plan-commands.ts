@@ -15,9 +15,9 @@ import { followJob, type WaitFlags } from '../submit/report-submission.ts';
 import type { RequestedJobs } from '../submit/requested-jobs.ts';
 import { withInputFile } from '../task-streams/standard-input.ts';
 import { passesInput, type SubmissionFlags } from '../submit/submission-flags.ts';
-import { warnOnce } from '../submit/submit-job.ts';
 import { printSteps, waitForSteps } from '../submit/submit-workflow.ts';
 import type { Paint } from '../terminal/terminal-colours.ts';
+import { stepsToSend, warnOnce, withCallerEnv } from '../submit/submit-job.ts';
 
 export function addPlanFlags(command: Command): Command {
   for (const { flag, help } of Object.values(planFlags)) command.option(flag, help);
@@ -75,10 +75,10 @@ export async function scheduleJob(
   if (failure !== null) throw new FailureError(failure);
   const timeZone = localTimeZone(context.world.env);
   const { client } = await context.node();
-  const { submission } = first;
+  const submission = withCallerEnv(context, first.submission);
   const named = namingPlan(name || submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
   const times = { when: { ...when, timeZone }, missed, overlap };
-  const steps = [first, ...others].map((step) => ({ ...step, after: [...step.after] }));
+  const steps = stepsToSend(context, [first, ...others]);
   const adding =
     first.name === ''
       ? client.plans.add({ submission, ...times })

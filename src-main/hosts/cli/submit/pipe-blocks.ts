@@ -23,6 +23,7 @@ import { waitForJob } from '../jobs/wait-for-job.ts';
 import { cutRecords } from '../../../os/cut-records.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
+import { withCallerEnv } from './submit-job.ts';
 
 export const defaultBlockSize = '32M';
 /** Blocks in progress per slot: one runs while the next travels. */
@@ -172,7 +173,7 @@ class Pipe {
       outputFolder: dirname(path),
     } as const;
     const block = {
-      ...this.#submission,
+      ...withCallerEnv(this.#context, this.#submission),
       ...files,
       ...(this.#leftOut.size > 0 && { notOn: [notOn, ...this.#leftOut].flat() }),
       isPiece: true,

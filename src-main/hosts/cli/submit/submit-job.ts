@@ -8,6 +8,8 @@ import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
 import { WaitNotice, warnIfNoMajority } from '../terminal/wait-notice.ts';
+import { definedVariables } from '../../../../shared/domain/job-variables.ts';
+import type { RequestedStep } from './requested-jobs.ts';
 
 /** How often to poll the node's progress in reading the input files. */
 const progressPollMs = 500;
@@ -28,8 +30,23 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
   printedWarnings.set(context, [...printed, ...warnings]);
 }
 
-/** A program that plans its own jobs may need some of the user's variables, which the node cannot see. */
-export async function withCallerVariables(context: CliContext, submission: Submission): Promise<Submission> {
+/** Adds this command's environment, from which the node chooses the variables that travel. */
+export const withCallerEnv = ({ world }: CliContext, submission: Submission): Submission => ({
+  ...submission,
+  callerEnv: definedVariables(world.env),
+  isOnTerminal: submission.isFollowed === true && world.stdout.isTTY === true,
+});
+
+export const stepsToSend = (context: CliContext, steps: readonly RequestedStep[]) =>
+  steps.map(({ name, submission, after }) => ({
+    name,
+    submission: withCallerEnv(context, submission),
+    after: [...after],
+  }));
+
+/** Like `withCallerEnv`. A program that plans its own jobs may also need variables of the login environment. */
+export async function withCallerVariables(context: CliContext, asked: Submission): Promise<Submission> {
+  const submission = withCallerEnv(context, asked);
   const program = projectProgramOf(submission);
   if (program === undefined) return submission;
   const known = await (await context.node()).client.peers.knownPrograms();

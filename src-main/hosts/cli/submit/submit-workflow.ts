@@ -10,6 +10,7 @@ import type { RequestedJobs } from './requested-jobs.ts';
 import { withInputFile } from '../task-streams/standard-input.ts';
 import { passesInput, type SubmissionFlags } from './submission-flags.ts';
 import { followPlans, nameOf } from '../plans/wait-for-plans.ts';
+import { stepsToSend } from './submit-job.ts';
 
 /** Asks the node to submit a workflow's steps in dependency order, and prints their plan ids. */
 export async function submitWorkflow(
@@ -26,7 +27,7 @@ export async function submitWorkflow(
         );
     });
   const { client } = await context.node();
-  const steps = [first, ...others].map(({ after, ...step }) => ({ ...step, after: [...after] }));
+  const steps = stepsToSend(context, [first, ...others]);
   const named = namingPlan(name || first.name || first.submission.argv.join(' '), (error) => context.failureOf(error));
   const { plans, warnings, going } = await client.plans
     .follow({ name, steps, overlap: flags.overlap === true })

@@ -16,6 +16,7 @@ import { expandPlaceholders, type PlaceholderValues } from '../../common/placeho
 import { inputPathsOf, taskItemAt, sharedByPath } from '../manifests/long-list.ts';
 import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
 import { realFolder } from '../paths/real-path.ts';
+import { commandHashIn } from '../../../../shared/domain/job-variables.ts';
 
 /** A file that a task returned. The entry's path is within the run's folder. */
 export interface TaskResult {
@@ -75,7 +76,7 @@ export function identityOf(spec: JobSpec): JobIdentity {
   const identity = identities.get(spec) ?? {
     name,
     outputs,
-    command: shortHash(toCanonicalJson([argv, env, outputs, packages ?? null, setup ?? null])),
+    command: commandHashIn(env) ?? shortHash(toCanonicalJson([argv, env, outputs, packages ?? null, setup ?? null])),
   };
   identities.set(spec, identity);
   return identity;

@@ -52,10 +52,12 @@ import { runAttempt, type PhaseContexts } from './run-attempt.ts';
 import { AttemptSupervisor, type SupervisedAttempt } from './supervise/attempt-supervisor.ts';
 import type { LocalFaultBreaker } from './supervise/fault-breaker.ts';
 import { UnstartedTasks } from './supervise/unstarted-tasks.ts';
+import type { JobVariables } from '../variables/job-variables.ts';
 
 export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptions {
   readonly attemptsHome: string;
   readonly stores: JobStores;
+  readonly jobVariables: Pick<JobVariables, 'forAttempt'>;
   readonly view: SchedulingView;
   readonly faultBreaker: LocalFaultBreaker;
   readonly lockDelayReleaser: LockDelayReleaser;
@@ -302,6 +304,8 @@ export class TaskExecutor {
       environments,
       programs,
       fetcher: new InputFetcher(this.#options, attempt, () => this.#unstarted.isAwaited(attempt)),
+      variablesOf: async (manifest, signal) =>
+        this.#admission.allowedVariables(work, await this.#options.jobVariables.forAttempt(work, manifest, signal)),
       folders: this.#folders,
       diskSpace: this.#diskSpace,
       isFromWindows: runsWindows(replica.state(), work.submitter),

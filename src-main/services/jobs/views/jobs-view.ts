@@ -60,6 +60,7 @@ import { readJobStatus, readTaskStatus, type StatusSources } from './status-fact
 import { findUnmetRequirements } from './unmet-requirements.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
 import { boundTo, type UnschedulableReason } from './unschedulable-reason.ts';
+import { visibleVariables } from '../../../../shared/domain/job-variables.ts';
 
 export interface TaskPage {
   readonly offset: number;
@@ -177,7 +178,7 @@ export function jobDetail(
     job: view,
     ...(page.isBrief !== true && { ...bottleneckOf(peer, job, view.reason), ...solvedPackages(manifest) }),
     argv: [...job.spec.argv],
-    env: { ...job.spec.env },
+    ...visibleVariables(job.spec.env),
     outputs: [...job.spec.outputs],
     createdFiles: job.spec.createdFiles,
     retries: job.spec.retries,

@@ -31,6 +31,7 @@ import { broken } from '../attempt/attempt-outcomes.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
 import type { SandboxPolicy } from './sandbox-policy.ts';
+import type { VariableValues } from '../../../../formats/job-variables.ts';
 
 export interface AdmissionOptions {
   readonly self: NodeId;
@@ -107,6 +108,12 @@ export class Admission {
   async versionFor({ submitter }: AttemptWork, program: string): Promise<string | null> {
     const { self, policy, versionOf } = this.#options;
     return submitter === self || mayProbeVersion(policy().limits, submitter, program) ? versionOf(program) : null;
+  }
+
+  /** An owner who restricts commands has agreed at most to the variables that the log names. */
+  allowedVariables({ submitter }: AttemptWork, values: VariableValues): VariableValues {
+    const { self, policy } = this.#options;
+    return submitter !== self && restrictsCommands(policy().limits) ? { ...values, optionalEnv: {} } : values;
   }
 
   /** The runner for other members' processes, with the owner's limits and the sandbox applied. */

@@ -4,6 +4,7 @@ import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
+import type { VariableValues } from '../../../../formats/job-variables.ts';
 
 const windowsVariables = [
   ...['ProgramData', 'ALLUSERSPROFILE', 'PUBLIC', 'DriverData', 'PSModulePath'],
@@ -60,13 +61,24 @@ const existingSpelling = (env: object, name: string): string =>
     ? (Object.keys(env).find((other) => other.toUpperCase() === name.toUpperCase()) ?? name)
     : name;
 
+/** What a job adds to the environment of one of its tasks. */
+export function jobEnvironment(
+  { env, inherited, optionalEnv }: VariableValues,
+  item: TaskItem,
+): Readonly<Record<string, string>> {
+  const expanded = Object.entries(env).map(
+    ([name, value]) => [name, inherited.includes(name) ? value : expandPlaceholders(value, item)] as const,
+  );
+  return { ...optionalEnv, ...Object.fromEntries(expanded) };
+}
+
 /**
  * The whole environment of an attempt: the variables inherited from the machine, the job's own, and the `SKEIN_*`
  * variables.
  */
 export function taskEnvironment(
   work: AttemptWork,
-  item: TaskItem,
+  { item, jobEnv }: { readonly item: TaskItem; readonly jobEnv: Readonly<Record<string, string>> },
   self: NodeId,
   token: FencingToken,
   folder: Pick<AttemptFolder, 'progress'>,
@@ -76,8 +88,7 @@ export function taskEnvironment(
   if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
   const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);
-  for (const [name, value] of Object.entries(work.spec.env))
-    env[existingSpelling(env, name)] = expandPlaceholders(value, item);
+  for (const [name, value] of Object.entries(jobEnv)) env[existingSpelling(env, name)] = value;
   return Object.assign(env, {
     SKEIN_TASK_ID: `${work.key.job}.${work.key.index}`,
     SKEIN_INDEX: String(item.index),

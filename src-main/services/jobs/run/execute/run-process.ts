@@ -91,7 +91,7 @@ export async function runProcess(
   const baseRequest: ProcessRequest = {
     argv,
     cwd: context.folder.work,
-    env: { ...taskEnvironment(work, item, context.self, fencingToken, context.folder), ...variables },
+    env: { ...taskEnvironment(work, task, context.self, fencingToken, context.folder), ...variables },
     stdoutPath: context.folder.stdout,
     stderrPath: context.folder.stderr,
     outputBytesMax: spec.stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,

@@ -1,5 +1,5 @@
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
-import type { JobSpec, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import type { JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { executableNameOf } from '../../../../core/tasks/job.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -10,18 +10,20 @@ import { taskEnvironment } from '../attempt/task-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { findMissingExecutable } from './required-executables.ts';
 
+type Task = Parameters<typeof taskEnvironment>[1];
+
 /** How the attempt ends if an executable is missing; otherwise null. */
 export async function checkExecutables(
   work: AttemptWork,
-  item: TaskItem,
+  task: Task,
   sent: readonly StagedEntry[],
   context: PrepareContext,
 ): Promise<AttemptEnd | null> {
   const missing = await findMissingExecutable(work.spec, context.launcher);
   if (missing !== null) return missingRequirement(missing);
   const mustBeInstalled = sent.length > 0 && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
-  return mustBeInstalled && (await isExecutableMissing(work, item, context))
-    ? notStarted(executableNotFound(work), work, item)
+  return mustBeInstalled && (await isExecutableMissing(work, task, context))
+    ? notStarted(executableNotFound(work), work, task.item)
     : null;
 }
 
@@ -32,11 +34,11 @@ function inputsIncludeExecutable(spec: JobSpec, inputs: readonly StagedEntry[]):
 }
 
 /** Checked before the inputs are fetched, which may take long. */
-async function isExecutableMissing(work: AttemptWork, item: TaskItem, context: PrepareContext): Promise<boolean> {
+async function isExecutableMissing(work: AttemptWork, task: Task, context: PrepareContext): Promise<boolean> {
   const { argv } = work.spec;
   const found = context.jobsWithProgram;
-  if (found.has(work.spec) || !namesInstalledExecutable(argv, item)) return false;
-  const { PATH } = taskEnvironment(work, item, context.self, work.key.token, context.folder);
+  if (found.has(work.spec) || !namesInstalledExecutable(argv, task.item)) return false;
+  const { PATH } = taskEnvironment(work, task, context.self, work.key.token, context.folder);
   if (await context.launcher.hasProgram(argv[0] ?? '', PATH)) found.add(work.spec);
   return !found.has(work.spec);
 }

@@ -1,4 +1,4 @@
-import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
 import type { EnvironmentRequest, Environments } from '../../../environments/environments.ts';
 import type { WorkFolders } from '../../../files/task-folders/work-folders.ts';
 import type { Workspaces } from '../../../files/workspaces/workspaces.ts';
@@ -6,10 +6,13 @@ import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttemptContext, Launcher } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 import type { InputFetcher } from './input-fetcher.ts';
+import type { VariableValues } from '../../../../formats/job-variables.ts';
 
 /** The dependencies of an attempt's prepare phase, which gets the task's files and packages ready. */
 export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
+  /** The job's variables, as far as this machine's owner allows them. Throws a FailureError. */
+  readonly variablesOf: (manifest: JobManifest, signal: AbortSignal) => Promise<VariableValues>;
   readonly folders: Pick<WorkFolders, 'prepare'>;
   readonly diskSpace: TaskDiskSpace;
   readonly workspaces: Pick<Workspaces, 'leaseWhenFree'>;

@@ -11,7 +11,7 @@ import { asLocalDiskFailure } from '../../../common/file-failure.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import { isWorthReusing, type TaskInputs } from '../../../files/task-folders/work-folders.ts';
-import type { AttemptEnd, Launcher } from '../attempt/attempt-context.ts';
+import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
 import { NoDiskSpaceError } from '../resources/task-disk-space.ts';
 import { adaptInputsToPlatform } from './adapt-inputs.ts';
@@ -20,11 +20,15 @@ import { checkExecutables } from './check-executables.ts';
 import { fetchInputs } from './fetch-inputs.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { TaskWorkspace } from './task-workspace.ts';
+import { jobEnvironment } from '../attempt/task-environment.ts';
+import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
 
 /** A task that has everything it can get before it has a slot. */
 export interface PreparedTask {
   readonly manifest: JobManifest;
   readonly item: TaskItem;
+  /** The job's variables and time zone. */
+  readonly jobEnv: Variables;
   readonly files: TaskInputs;
   /** Set if the job runs in a project or has a set-up. The caller must release it. */
   readonly workspace: TaskWorkspace | undefined;
@@ -60,8 +64,13 @@ export async function prepareTask(
   const invalidReason = findUnsupportedPath(allInputs);
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
 
+  const jobEnv = {
+    ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
+    ...jobEnvironment(await context.variablesOf(manifest, signal), item),
+  };
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const missingOnMachine = environment === null ? await checkExecutables(work, item, allInputs, context) : null;
+  const missingOnMachine =
+    environment === null ? await checkExecutables(work, { item, jobEnv }, allInputs, context) : null;
   if (missingOnMachine !== null) return missingOnMachine;
 
   const workspace = manifest.workspace === undefined ? undefined : new TaskWorkspace(work, manifest.workspace, context);
@@ -86,13 +95,13 @@ export async function prepareTask(
         : await workspace?.enterEnvironment(environment, files, signal);
     const { launcher } = entered ?? context;
     if (entered !== undefined) {
-      const missingInEnvironment = await checkExecutables(work, item, allInputs, { ...context, launcher });
+      const missingInEnvironment = await checkExecutables(work, { item, jobEnv }, allInputs, { ...context, launcher });
       if (missingInEnvironment !== null) return missingInEnvironment;
     }
     if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context).catch(rethrowOrBlameSource);
     return await run(launcher);
   };
-  return { manifest, item, files, workspace, complete };
+  return { manifest, item, jobEnv, files, workspace, complete };
 }
 
 /** Creates the work folder and stages the inputs in it. */

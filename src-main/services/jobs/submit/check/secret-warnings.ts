@@ -2,26 +2,22 @@ import { readFile } from 'node:fs/promises';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { holdsSecret, isSecretVariable } from '../../../common/secret-text.ts';
+import { holdsSecret } from '../../../common/secret-text.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 const jobFilesMax = 50;
 const jobFileBytesMax = 65_536;
 
-/** Warns of secrets that other members can read: in the command, in variables, or in a job file among the inputs. */
+/** Warns of secrets that other members can read: in the command, or in a job file among the inputs. */
 export async function withSecretWarnings(
   plan: SubmissionPlan,
   { argv, setup = '', webhook }: CheckedSubmission,
 ): Promise<SubmissionPlan> {
-  const variables = Object.entries(plan.spec.env).flatMap(([name, value]) =>
-    isSecretVariable(name, value) ? name : [],
-  );
   const files = webhook === undefined ? [] : await jobFilesContaining(webhook, plan);
   return {
     ...plan,
     remarks: [
       ...(holdsSecret([...argv, setup].join(' ')) ? [msg('jobFile.secretShared')] : []),
-      ...(variables.length > 0 ? [msg('submit.secretVariables', { names: formatNameList(variables) })] : []),
       ...(files.length > 0
         ? [msg('submit.sendingSecrets', { secrets: formatNameList(files), remedy: '.skeinignore' })]
         : []),

@@ -65,6 +65,7 @@ import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 import type { FollowedProject } from '../../../files/projects/followed-files.ts';
 import { fileRulesOf } from '../resolve/file-rules.ts';
+import { checkActivatedEnvironment } from '../../variables/activated-environment.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
 export interface SubmissionPlan extends TaskPlan {
@@ -421,10 +422,11 @@ function specOf(
   resolveMember: (text: string) => Result<NodeId>,
   claimedMessages: ClaimedMessages | null,
 ): JobSpec {
+  checkActivatedEnvironment(submission);
   const spec: JobSpec = {
     name: submission.name ?? defaultJobName(submission.argv),
     argv,
-    env: submission.env,
+    env: { ...submission.surroundings?.env, ...submission.env },
     outputs,
     lock: submission.lock === undefined ? null : parseLockName(submission.lock),
     retries: submission.retries,

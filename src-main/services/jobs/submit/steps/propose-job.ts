@@ -29,7 +29,7 @@ export async function proposeJob(
   const outlook = await stored.outlook;
   const lacking = machinesToSkip(peer, outlook);
   const spec = {
-    ...plan.spec,
+    ...peer.jobVariables.forLog(plan.spec),
     ...workspacePreference(peer, outlook, plan.taskCount),
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
   };

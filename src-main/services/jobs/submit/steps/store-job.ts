@@ -49,6 +49,7 @@ export async function storeJob(
     ...reading,
     hold,
     storage,
+    surroundings: peer.jobVariables.forManifest(plan.spec, reusable.surroundings),
     patterns: reusable.each.type === 'files' ? reusable.each.globs.map((glob) => resolve(reusable.cwd, glob)) : [],
     destination,
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isCut }),

@@ -21,6 +21,7 @@ import type { SubmissionPlanDependencies } from './plan-job.ts';
 import type { ClaimedMessagesDependencies } from '../select/claimed-messages.ts';
 import type { InputReadProgress } from '../store/input-read-progress.ts';
 import type { InputReader } from '../store/input-reader.ts';
+import type { JobVariables } from '../../variables/job-variables.ts';
 
 /** Options for cancelling a submission and following its progress. */
 export interface SubmitOptions extends ProposeOptions {
@@ -43,6 +44,7 @@ export interface SubmitOptions extends ProposeOptions {
 export interface SubmitDependencies
   extends SubmissionPlanDependencies, ClaimedMessagesDependencies, EnvironmentParts, LastErrorsDependencies {
   readonly signer: Signer;
+  readonly jobVariables: JobVariables;
   readonly pieces: Pieces;
   readonly inputReader: InputReader;
   readonly hooks: JobHooks;

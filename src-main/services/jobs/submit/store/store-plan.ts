@@ -37,6 +37,7 @@ import { composed } from '../../../../os/composed-names.ts';
 interface StorePlanOptions extends StagingOptions {
   readonly submitter: NodeId;
   readonly storage?: InputStorage;
+  readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone'>;
   /** The absolute patterns that selected the tasks' own files. */
   readonly patterns?: readonly string[];
   /** Called with the files that are not in the store, if there are any. */
@@ -54,7 +55,7 @@ export async function storePlan(
     manifests,
     clock,
   }: { readonly store: ContentStore; readonly manifests: ManifestStore; readonly clock: Clock },
-  { submitter, storage = copyFirst, patterns = [], onUncopied, ...options }: StorePlanOptions,
+  { submitter, storage = copyFirst, patterns = [], surroundings, onUncopied, ...options }: StorePlanOptions,
 ): Promise<ContentHash> {
   const unstableFiles = new Set<string>();
   const onUnstableFile = (path: string): void => {
@@ -131,6 +132,7 @@ export async function storePlan(
   const manifest: JobManifest = {
     version: 1,
     submission: randomUUID(),
+    ...surroundings,
     ...(plan.workspace === undefined
       ? { shared }
       : { shared: withVersions(shared, plan.shared, clock.wall()), workspace: plan.workspace }),

@@ -1,0 +1,41 @@
+import { loginShellVariables } from '../../os/login-shell.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { LoginEnvironment } from '../../ports/login-environment.ts';
+import { readRegistry } from '../../windows/registry.ts';
+
+/** A start-up file that hangs must not hold up a job for long. */
+const shellTimeoutMs = 5_000;
+/** After this time, a use also reads the start-up files again, for later uses. */
+const refreshAfterMs = 60_000;
+
+/** Windows builds the environment of a session from two keys of the registry. */
+const storedVariable = (name: string): string | undefined =>
+  readRegistry('user', 'Environment', name) ??
+  readRegistry('machine', 'SYSTEM\\CurrentControlSet\\Control\\Session Manager\\Environment', name) ??
+  undefined;
+
+/** The shell gets only what login(1) would set, because the node may have been started with the very variables that a job needs. */
+function freshShellVariables(): Promise<Record<string, string>> {
+  const { HOME, USER, LOGNAME, SHELL } = process.env;
+  const PATH = '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
+  return loginShellVariables({ HOME, USER, LOGNAME, SHELL, PATH }, shellTimeoutMs);
+}
+
+/** A login shell may take a second to start, so only the first use waits for one. */
+export function systemLoginEnvironment(clock: Clock): LoginEnvironment {
+  if (process.platform === 'win32') return { read: async () => storedVariable };
+  let known: Promise<Record<string, string>> | undefined;
+  let readAt = -Infinity;
+  return {
+    async read() {
+      if (known === undefined || clock.now() - readAt > refreshAfterMs) {
+        readAt = clock.now();
+        const reading = freshShellVariables();
+        known ??= reading;
+        void reading.then(() => (known = reading));
+      }
+      const variables = await known;
+      return (name) => variables[name];
+    },
+  };
+}

@@ -239,7 +239,7 @@ const subfolderOrders = {
     'copies',
   ],
   jobs: ['log', 'assign', 'inputs', 'variables', 'attach', 'output', 'run', 'views', 'hooks', 'submit'],
-  'jobs/submit': ['parse', 'record', 'select', 'guess', 'plan', 'reuse', 'check', 'store', 'steps'],
+  'jobs/submit': ['parse', 'record', 'select', 'guess', 'questions', 'plan', 'reuse', 'check', 'store', 'steps'],
   'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'execute', 'finish'],
 };
 

@@ -49,8 +49,6 @@ const submittedSchema = z.object({
   warnings: warningsSchema,
   /** For a project: the topmost paths that were not sent. */
   unsent: z.optional(z.array(z.string())),
-  /** Says that the folder has files which the tasks do not get. */
-  unseen: z.optional(textSchema),
   /** The tasks search pieces of one input, and succeed if theirs has no match. */
   isSearch: z.optional(z.boolean()),
   /** Whether `stdin` is forwarded. */
@@ -128,7 +126,6 @@ export const tasks = {
       taskCount: z.number(),
       inputBytes: z.number(),
       warnings: warningsSchema,
-      unseen: submittedSchema.shape.unseen,
       /** The files that would be sent, and for a project the topmost paths that would not. */
       sent: z.optional(firstPathsSchema),
       unsent: z.optional(firstPathsSchema),

@@ -53,7 +53,7 @@ import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { ProjectIndexes } from '../services/files/projects/project-indexes.ts';
 import { RememberedAnswers } from '../services/files/projects/remembered-answers.ts';
-import { FollowedFiles } from '../services/files/projects/followed-files.ts';
+import { ProjectLogs } from '../services/files/projects/project-logs.ts';
 import { JobVariables } from '../services/jobs/variables/job-variables.ts';
 
 /** With the components that only other areas use. */
@@ -122,7 +122,7 @@ export async function openFileParts(
     read: (job, task) => inputReader.read(job, task),
   });
   const ledger = openLedger({ ...common, home: home.root });
-  const followedFiles = new FollowedFiles({ ...common, home: home.root }, ledger.files);
+  const projectLogs = new ProjectLogs({ ...common, home: home.root });
   const taskActivities: TaskActivities = new TaskActivities({
     ...reporting,
     self,
@@ -134,7 +134,7 @@ export async function openFileParts(
   const delivery = new ResultDelivery({
     undo: machine.undo,
     ledger,
-    followedFiles,
+    projectLogs,
     pieces,
     ...common,
     isRemoved,
@@ -251,7 +251,7 @@ export async function openFileParts(
     absentInputs,
     delivery,
     ledger,
-    followedFiles,
+    projectLogs,
     projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
     answers: new RememberedAnswers(home.root, logger),
     traffic,

@@ -1,4 +1,4 @@
-/** The ignored files that have come back into a project, and whose versions in workspaces follow the user's. */
+/** What a submitter records about a project, and the drops that submitters of release 0.8 send to its workspaces. */
 import * as z from 'zod/mini';
 import { versionSchema } from './change-log.ts';
 import { count } from './fields.ts';
@@ -16,22 +16,12 @@ const dropSchema = z.object({
 export const dropsSchema = z.array(dropSchema);
 export type Drop = z.infer<typeof dropSchema>;
 
-const followedFileSchema = z.object({
-  path: z.string(),
-  /** What came back. It is absent once the path is deleted, or is sent with the project. */
-  version: z.optional(versionSchema),
-  /** How the user's file looked when it was last compared with that. */
-  stamp: z.optional(z.string()),
-  isChanged: z.optional(z.boolean()),
-  /** `--output` has named it, so it may have been ignored then, whatever the rules say now. */
-  isOutput: z.optional(z.boolean()),
-  /** That of its latest drop. */
-  serial: z.optional(count),
-  /** It has come back since the last job was submitted, and still needs a drop. */
-  isNew: z.optional(z.boolean()),
-});
-export type FollowedFile = z.infer<typeof followedFileSchema>;
-
-/** A later line replaces an earlier one for the same path. A workspace that has seen no serial from `emptiedAt` on is emptied. */
-export const followedLineSchema = z.union([followedFileSchema, z.object({ emptiedAt: count })]);
-export type FollowedLine = z.infer<typeof followedLineSchema>;
+export const projectLineSchema = z.union([
+  /** A folder or link that Skein has created. */
+  z.object({ delivered: z.string() }),
+  /** A workspace that has seen no serial from this one on is emptied. */
+  z.object({ emptiedAt: count }),
+  /** Written by release 0.8: what came back to a path, and the serial of its latest drop. */
+  z.object({ path: z.string(), version: z.optional(z.object({ type: z.string() })), serial: z.optional(count) }),
+]);
+export type ProjectLine = z.infer<typeof projectLineSchema>;

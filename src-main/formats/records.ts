@@ -438,9 +438,9 @@ export const lineLogs = {
     file: '.skein-undo/*',
     about: 'what each job changed in your folders, and copies of the files that it replaced or removed, for seven days',
   },
-  followedFiles: {
+  projects: {
     file: '.skein-followed/*',
-    about: 'the ignored files that have come back into each project, so that its workspaces can follow your changes',
+    about: 'for each project, the folders that jobs have created in it, and when `--fresh` was last used',
   },
   fileHashes: { file: '.skein-hashes', about: 'the blobs of the inputs that were last read, by their sizes and times' },
   ownPosts: { file: '.skein-posts', about: 'the recent posts that this machine has published on topics' },
@@ -456,7 +456,7 @@ export const heldDhtRecordLine = z.tuple([timeField, z.string()], z.unknown());
 export const machineEntries: readonly HomeEntry[] = [
   ...Object.values(machineRecords),
   lineLogs.ledger,
-  lineLogs.followedFiles,
+  lineLogs.projects,
   lineLogs.fileHashes,
   lineLogs.changes,
   {

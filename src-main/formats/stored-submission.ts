@@ -13,14 +13,14 @@ type Defaulted = Pick<Submission, 'apply' | 'namedFiles' | 'createdFiles' | 'pro
 /** Spells out what an unmarked submission meant. */
 function upgrade<Stored extends Defaulted>(submission: Stored): Stored {
   const { apply = false, namedFiles = false, createdFiles = false, project } = submission;
-  const isSingleHere = typeof project === 'object' && project.isFiltered !== true;
+  const leftOutSecrets = typeof project === 'object' ? project.isFiltered === true : project === true;
   return {
     ...submission,
     apply,
     namedFiles,
     awaitsWriters: namedFiles,
     createdFiles: createdFiles || apply || Boolean(project),
-    unasked: { sendsSecrets: isSingleHere },
+    unasked: { sendsSecrets: !leftOutSecrets },
   };
 }
 

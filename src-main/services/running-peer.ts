@@ -67,7 +67,7 @@ import type { Waker } from './swarm/waker.ts';
 import type { Topics } from './topics/topics.ts';
 import type { ProjectIndexes } from './files/projects/project-indexes.ts';
 import type { RememberedAnswers } from './files/projects/remembered-answers.ts';
-import type { FollowedFiles } from './files/projects/followed-files.ts';
+import type { ProjectLogs } from './files/projects/project-logs.ts';
 import type { JobVariables } from './jobs/variables/job-variables.ts';
 
 /** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
@@ -150,7 +150,7 @@ export interface FileParts {
   readonly resultForwarder: ResultForwarder;
   readonly remoteResults: RemoteResults;
   readonly ledger: Ledger;
-  readonly followedFiles: FollowedFiles;
+  readonly projectLogs: ProjectLogs;
   readonly projectIndexes: ProjectIndexes;
   readonly answers: RememberedAnswers;
   readonly recorder: JobRecorder;

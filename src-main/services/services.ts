@@ -25,7 +25,7 @@ import { createPeersService, createPolicyService } from './swarm/peers-service.t
 import type { SharingMonitor } from './swarm/sharing-monitor.ts';
 import type { PolicyFile } from './swarm/owner-policy.ts';
 import type { RecentFolders } from './files/inputs/recent-folders.ts';
-import type { PeerHolder } from './common/peer-holder.ts';
+import { requirePeer, type PeerHolder } from './common/peer-holder.ts';
 import type { RunningPeer } from './running-peer.ts';
 import {
   createSwarmService,
@@ -39,6 +39,7 @@ import { createDhtService } from './dht/dht-service.ts';
 import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
 import { createSandboxService, type SandboxPolicy } from './jobs/run/admit/sandbox-policy.ts';
+import { withAnswers } from './jobs/open-questions.ts';
 import { createTasksService } from './jobs/tasks-service.ts';
 import type { FileManager } from '../ports/file-manager.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -86,7 +87,14 @@ export function createServices(options: ServicesOptions): SkeinServices {
   const jobFiles = createJobFilesService(holder, kv, options.facts().home);
   const jobs = createTasksService(holder, changes, options.recentFolders, options.clock);
   const { tasks, plans } = withCallerSurroundings(
-    { tasks: jobs, plans: createPlansService(holder, changes, { clock: options.clock, preview: jobs.preview }) },
+    {
+      tasks: jobs,
+      plans: createPlansService(holder, changes, {
+        clock: options.clock,
+        preview: jobs.preview,
+        withAnswers: (submission) => withAnswers(requirePeer(holder), submission),
+      }),
+    },
     { login: options.loginEnvironment, hidesValues: () => holder.current?.jobVariables.hidesValues !== false },
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });

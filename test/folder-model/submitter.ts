@@ -86,7 +86,7 @@ export class Submitter {
       read: async (wanted: string) => this.#all().find(({ manifest }) => manifest === wanted)?.files,
     };
     const placer = new ResultPlacer({
-      followedFiles: { recordReturned: async () => undefined },
+      projectLogs: { recordArriving: async () => undefined },
       store,
       records,
       ledger,

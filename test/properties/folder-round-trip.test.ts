@@ -84,7 +84,7 @@ beforeAll(async () => {
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({
-    followedFiles: { recordReturned: async () => undefined },
+    projectLogs: { recordArriving: async () => undefined },
     undo: undoStoreIn(root, here.store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

@@ -19,6 +19,9 @@ export const supportedLevel = 40;
 /** Workers take the values of a job's variables from its manifest, so the log needs only their names. */
 export const hiddenVariablesLevel = 40;
 
+/** From this level on, every worker removes the ignored files that travel and that the submitter no longer has. */
+export const exactMirrorsLevel = 40;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

@@ -18,6 +18,7 @@ const groups: readonly CommandGroup[] = [
     load: async () => (await import('./jobs/task-commands.ts')).addTaskCommands,
   },
   { names: ['here'], load: async () => (await import('./submit/here-command.ts')).addHereCommand },
+  { names: ['answers'], load: async () => (await import('./submit/answers-command.ts')).addAnswersCommand },
   { names: ['split'], load: async () => (await import('./submit/split-command.ts')).addSplitCommand },
   { names: ['remove'], load: async () => (await import('./jobs/remove-command.ts')).addRemoveCommand },
   { names: ['uninstall'], load: async () => (await import('./daemon/uninstall-command.ts')).addUninstallCommand },

@@ -23,7 +23,6 @@ import { withSampleFile } from './submit/select/handed-files.ts';
 import { planJob } from './submit/steps/plan-job.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
 import { missingExecutables, outlookWarnings, probePlacementOutlook } from './views/executable-probe.ts';
-import { describeUnseen } from './views/job-notices.ts';
 import { jobObstacle, whyNotOn } from './views/job-obstacle.ts';
 import { workersOf } from './views/jobs-view.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
@@ -67,7 +66,6 @@ export async function preview(
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     warnings: [...planWarnings(plan), ...(unschedulable === null ? outlookWarnings(peer, job) : [])],
-    ...(plan.unseen && { unseen: describeUnseen(plan.unseen) }),
     sent: firstPaths([...new Set(filesOfPlan(plan).map(({ path }) => path))]),
     unsent: plan.unsent && firstPaths(plan.unsent),
     first: taskPlaceholderValues(plan)

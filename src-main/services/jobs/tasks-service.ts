@@ -24,6 +24,7 @@ import { findAttempt } from './output/bulk-output.ts';
 import { readInterleavedOutput } from './output/interleaved-output.ts';
 import { lastErrors } from './output/last-errors.ts';
 import { findUncollectedFiles } from './output/uncollected-files.ts';
+import { openQuestions } from './open-questions.ts';
 import { planOnly, preview } from './preview-submission.ts';
 import { showJob, type ShowInput } from './show-job.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
@@ -117,7 +118,7 @@ export function createTasksService(
     },
     reading: async ({ ticket }) => ({ transfer: readProgress.of(ticket) }),
     preview: async (input) => preview(requirePeer(holder), input),
-    questions: async () => ({ questions: [] }),
+    questions: async (input) => ({ questions: await openQuestions(requirePeer(holder), input) }),
     dryRun: async (input) => dryRunOf(await planOnly(requirePeer(holder), input)),
     list: async () => listFrame(),
     // If the machine joins or leaves a swarm, subscribers just see the list fill or empty.

@@ -27,7 +27,7 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     when.type === 'at'
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
-  const compared = (submission: CheckedSubmission): CheckedSubmission =>
+  const compared = ({ answers: _answers, ...submission }: CheckedSubmission): CheckedSubmission =>
     known.submission.unasked === undefined ? submission : withoutFileRules(submission);
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
     missed,
@@ -52,7 +52,6 @@ const withoutFileRules = (submission: CheckedSubmission): CheckedSubmission => (
   createdFiles: undefined,
   awaitsWriters: undefined,
   onlyNamed: undefined,
-  answers: undefined,
   unasked: undefined,
 });
 

@@ -30,6 +30,8 @@ const timesShown = 3;
 export interface PlansServiceOptions {
   readonly clock: Clock;
   readonly preview: SkeinServices['tasks']['preview'];
+  /** Adds the answers about which files travel. Throws `needs-answer` if one is missing. */
+  readonly withAnswers: (submission: CheckedSubmission) => Promise<CheckedSubmission>;
 }
 
 export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 'runTool'> {
@@ -42,7 +44,7 @@ export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 
 export function createPlansService(
   holder: PeerHolder<PlansDependencies>,
   changes: ChangeNotifier,
-  { clock, preview }: PlansServiceOptions,
+  { clock, preview, withAnswers }: PlansServiceOptions,
 ): SkeinServices['plans'] {
   const view = () =>
     changes.frame<Unrendered<PlansView>>(localProvenance, { plans: [...(holder.current?.plans.list() ?? [])] });
@@ -53,13 +55,18 @@ export function createPlansService(
     if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
     return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
   };
+  const answered = async <Step extends { readonly submission: CheckedSubmission }>(steps: readonly Step[]) => {
+    const found: Step[] = [];
+    for (const step of steps) found.push({ ...step, submission: await withAnswers(step.submission) });
+    return found;
+  };
   return {
     add: async ({ missed, overlap, ...asked }, call) => {
       requireSubmitter(requirePeer(holder));
       const isWatch = asked.when.type === 'watch';
       const { submission, when } = isWatch ? await asWatch(asked) : asked;
       if (!isWatch) unwrapResult(parseFutureSchedule(when, clock.wall()));
-      const { ticket: _ticket, isFollowed: _isFollowed, ...request } = submission;
+      const { ticket: _ticket, isFollowed: _isFollowed, ...request } = await withAnswers(submission);
       const warnings = await previewWarnings(
         preview,
         isWatch ? withSampleFile(request) : { ...request, skipOwnResults: true },
@@ -67,8 +74,9 @@ export function createPlansService(
       );
       return schedule({ submission: request, when, missed, overlap }, warnings);
     },
-    addWorkflow: async ({ name, steps, ...times }, call) => {
+    addWorkflow: async ({ name, steps: given, ...times }, call) => {
       requireSubmitter(requirePeer(holder));
+      const steps = await answered(given);
       const [first] = steps;
       if (times.when.type === 'watch' || first === undefined)
         throw usageError(msg('schedule.workflowCannotWatch'), msg('schedule.repeatWorkflow'));
@@ -82,8 +90,9 @@ export function createPlansService(
         await previewSteps(preview, workflow, call, false),
       );
     },
-    follow: async (request, call) => {
+    follow: async (given, call) => {
       requireSubmitter(requirePeer(holder));
+      const request = { ...given, steps: await answered(given.steps) };
       const warnings = await previewSteps(preview, request, call, true);
       const { plans: added, going } = await plans().addWorkflow(request);
       return { plans: [...added], going, warnings };
@@ -125,12 +134,8 @@ async function previewWarnings(
 ): Promise<Text[]> {
   if (submission.stdin?.type === 'fed') throw usageError(msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile'));
   try {
-    const { obstacle, warnings = [], unseen } = await preview(submission, call);
-    return [
-      ...(obstacle === undefined ? [] : [msg('schedule.wouldWait', { reason: obstacle })]),
-      ...warnings,
-      ...(unseen === undefined ? [] : [unseen]),
-    ];
+    const { obstacle, warnings = [] } = await preview(submission, call);
+    return [...(obstacle === undefined ? [] : [msg('schedule.wouldWait', { reason: obstacle })]), ...warnings];
   } catch (error) {
     const failure = toFailure(error);
     if (isNow && failure.code === 'already-exists') return [];

@@ -110,7 +110,6 @@
       {/each}
     </ul>
     {#each shown.preview.warnings as warning (warning)}<p class="hint">{warning}</p>{/each}
-    {#if shown.preview.unseen !== undefined}<p class="hint">{shown.preview.unseen}</p>{/if}
     {@render paths(t('newJob.filesSent'), shown.preview.sent)}
     {@render paths(t('newJob.filesLeftOut'), shown.preview.unsent)}
     {#if !isBrief && shown.preview.first.length > 0}

@@ -10,7 +10,6 @@ import { FileHashCache } from '../../../src-main/adapters/disk/blobs/file-hash-c
 import { DhtRecordFile } from '../../../src-main/adapters/libp2p/dht-record-file.ts';
 import { DhtRecordStore } from '../../../src-main/adapters/libp2p/dht-record-store.ts';
 import { lineLogs } from '../../../src-main/formats/records.ts';
-import { FollowedLog } from '../../../src-main/services/files/projects/followed-log.ts';
 import { OwnPosts } from '../../../src-main/services/topics/own-posts.ts';
 import { encodePost } from '../../../src-main/services/topics/post-codec.ts';
 import { KeyedLog } from '../../../src-main/store/keyed-log.ts';
@@ -40,18 +39,6 @@ async function history(steps: number, step: (at: number) => Promise<string>) {
   }
   return `${compactedAt.join()} ${digest.digest('hex').slice(0, 16)}`;
 }
-
-it('the followed files of a project', async () => {
-  const { log, content } = await temporaryLog();
-  let followed = await FollowedLog.open(log);
-  await followed.add([{ emptiedAt: 1 }]);
-  const written = await history(30, async (serial) => {
-    if (serial === 7) followed = await FollowedLog.open(log);
-    await followed.add(range(100).map((at) => ({ path: `build/${at}`, serial })));
-    return content();
-  });
-  expect(written).toBe('11,23 6ac66470a35c115d');
-});
 
 it('the ledger', async () => {
   const { log, content } = await temporaryLog();

@@ -227,8 +227,11 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'results.ignoredDeleted': 'The command deleted ignored files on the other machine, and yours stay: {names}.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
-  'submit.changedNotSent': 'Different here from what came back, but ignored and so not sent: {names}.',
-  'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}.',
+  'question.folderFlags': 'Choose whether to send the whole folder, or only the files that the command names.',
+  'question.homeFlags': 'Add the files that the command needs to --input.',
+  'question.patternFlags': 'Choose which of them to send.',
+  'question.patternAndGitFlags': 'Choose which of them to send.',
+  'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',

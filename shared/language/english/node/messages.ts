@@ -15,6 +15,7 @@ import { network } from './network.ts';
 import { node } from './node.ts';
 import { packages } from './packages.ts';
 import { placement } from './placement.ts';
+import { question } from './question.ts';
 import { recovery } from './recovery.ts';
 import { restart } from './restart.ts';
 import { results } from './results.ts';
@@ -49,6 +50,7 @@ export const nodeMessages = {
   ...node,
   ...packages,
   ...placement,
+  ...question,
   ...recovery,
   ...restart,
   ...results,

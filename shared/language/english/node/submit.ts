@@ -200,10 +200,6 @@ export const submit = {
     'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. To send the whole folder, use skein here or submit --project.',
-  'submit.ignoredNotSent': 'Not sent, because it is ignored: {names}.',
-  'submit.changedNotSent':
-    'Different here from what came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
-  'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}. If the command needs them, add {flags}',
   'submit.databaseOpen':
     'This database is open in another program, or that has crashed, so the tasks may not see its latest changes: {names}. Open and close it first.',
 } as const;

@@ -16,6 +16,7 @@ import { network } from './network.ts';
 import { node } from './node.ts';
 import { packages } from './packages.ts';
 import { placement } from './placement.ts';
+import { question } from './question.ts';
 import { recovery } from './recovery.ts';
 import { restart } from './restart.ts';
 import { results } from './results.ts';
@@ -50,6 +51,7 @@ export const nodeMessages: NodeMessages = {
   ...node,
   ...packages,
   ...placement,
+  ...question,
   ...recovery,
   ...restart,
   ...results,

@@ -219,9 +219,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Frühere Ergebnisse sind groß oder zahlreich und werden nicht gesendet: {names}. Was die Aufgaben davon brauchen, gehört unter --input.',
   'submit.unseenFiles':
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
-  'submit.ignoredNotSent': 'Nicht gesendet, weil ignoriert: {names}.',
-  'submit.changedNotSent': 'Hier anders als zurückgekommen, aber ignoriert und daher nicht gesendet: {names}.',
-  'submit.systemFilesNotSent': 'Die Dateien des Systems werden nicht gesendet: {names}.',
   'submit.databaseOpen':
     'Diese Datenbank ist in einem anderen Programm geöffnet, oder es ist abgestürzt; die Aufgaben sehen daher vielleicht nicht ihren letzten Stand: {names}. Öffne und schließe sie zuerst.',
 };

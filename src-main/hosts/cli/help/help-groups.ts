@@ -6,7 +6,7 @@ type HelpGroups = Readonly<Record<string, string>>;
 const commandGroups: HelpGroups = {
   'Get started:': 'init invite join status open',
   'Run jobs:': 'run here submit split ps show logs wait cancel retry again explain fetch apply undo',
-  'Manage jobs:': 'hold release priority remove handover plans plan save saved unsave progress',
+  'Manage jobs:': 'answers hold release priority remove handover plans plan save saved unsave progress',
   'Send files:': 'send inbox',
   'Manage the swarm:': 'peer nearby requests approve deny invitations uninvite wake leave',
   'Configure this machine:': 'accept refuse pause resume tag sandbox keep stay-awake daemon service uninstall',

@@ -7,6 +7,7 @@ import { describePlanTrigger, planFlags, planRunLabels, type JobSchedule } from 
 import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone, timeZoneFailure } from '../../../os/local-time-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
+import { withAnswers } from '../submit/ask-questions.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatFields } from '../terminal/format-table.ts';
@@ -79,11 +80,15 @@ export async function scheduleJob(
   const named = namingPlan(name || submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
   const times = { when: { ...when, timeZone }, missed, overlap };
   const steps = stepsToSend(context, [first, ...others]);
-  const adding =
+  const add = () =>
     first.name === ''
       ? client.plans.add({ submission, ...times })
       : client.plans.addWorkflow({ name, steps, ...times });
-  const { plan, warnings, existing } = await adding.catch(named);
+  const { plan, warnings, existing } = await withAnswers(
+    context,
+    steps.map((step) => step.submission),
+    add,
+  ).catch(named);
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (hasInlineList(submission)) context.note('The list is saved as it is now; files are read again for each run.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;

@@ -6,6 +6,7 @@ import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatArgv, formatCountOf } from '../terminal/format.ts';
+import { withAnswers } from './ask-questions.ts';
 import type { RequestedStep } from './requested-jobs.ts';
 import { withCallerVariables } from './submit-job.ts';
 
@@ -14,7 +15,8 @@ type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 /** Lists the tasks, commands and files of a job or workflow without submitting anything. */
 export async function dryRun(context: CliContext, steps: readonly RequestedStep[]): Promise<number> {
   const listed = [];
-  for (const step of steps) listed.push({ step, job: await previewStep(context, step) });
+  for (const step of steps)
+    listed.push({ step, job: await withAnswers(context, [step.submission], () => previewStep(context, step)) });
   const jobs = listed.map(({ step, job }) => ({ name: step.name, argv: step.submission.argv, ...job }));
   if (context.outJson('DryRun', { jobs })) return exitCodes.done;
   for (const { step, job } of listed) {

@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { asList } from '../../../../shared/domain/as-list.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -33,16 +32,15 @@ export async function reportSubmission(
     context.outJson('Submission', { id: null, taskCount: 0, inputBytes: 0, warnings: [] });
     return exitCodes.done;
   }
-  const { job, taskCount, inputBytes, warnings, unseen } = submitted;
+  const { job, taskCount, inputBytes, warnings } = submitted;
   const size = `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`;
   warnOnce(context, warnings);
   if (waitsForJob(flags)) {
     context.note(`Job ${job}: ${size}`);
-    return followJob(context, String(job), flags, unseen).catch((error: unknown) => {
+    return followJob(context, String(job), flags).catch((error: unknown) => {
       throw errorWhileFollowing(context, job, error);
     });
   }
-  if (unseen !== undefined) context.note(unseen);
   if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
   context.out(String(job));
   context.note(`${size} Next: skein wait ${job}, skein show ${job}`);
@@ -55,14 +53,10 @@ export async function followJob(
   context: CliContext,
   job: string,
   { keepOrder = false, joblog }: WaitFlags,
-  unseen?: string,
 ): Promise<number> {
   const isWhole = !keepOrder || (await printInOrder(context, job));
   const detail = await waitForJob(context, job, null);
-  await reportJobOutcome(context, {
-    ...detail,
-    notices: [...new Set([...asList(detail.notices), ...asList(unseen)])],
-  });
+  await reportJobOutcome(context, detail);
   if (joblog !== undefined)
     await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {
       throw usage(

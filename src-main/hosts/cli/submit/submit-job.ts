@@ -7,6 +7,7 @@ import { projectProgramOf } from '../../../../shared/domain/program-use.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
+import { withAnswers } from './ask-questions.ts';
 import { WaitNotice, warnIfNoMajority } from '../terminal/wait-notice.ts';
 import { definedVariables } from '../../../../shared/domain/job-variables.ts';
 import type { RequestedStep } from './requested-jobs.ts';
@@ -57,8 +58,12 @@ export async function withCallerVariables(context: CliContext, asked: Submission
   return { ...submission, env: { ...Object.fromEntries(variables), ...submission.env } };
 }
 
-/** Submits a job and meanwhile shows how much of its programs has been downloaded, and of its input read. */
-export async function submitWithProgress(context: CliContext, asked: Submission): Promise<Submitted> {
+/** Submits a job, asking its questions if there is a terminal. */
+export const submitWithProgress = (context: CliContext, submission: Submission): Promise<Submitted> =>
+  withAnswers(context, [submission], () => submitOnce(context, submission));
+
+/** Meanwhile shows how much of the job's programs has been downloaded, and of its input read. */
+async function submitOnce(context: CliContext, asked: Submission): Promise<Submitted> {
   const submission = await withCallerVariables(context, asked);
   const { client } = await context.node();
   // The files that a project pulls in are listed before they are sent.

@@ -6,6 +6,7 @@ import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { withAnswers } from './ask-questions.ts';
 import type { RequestedJobs } from './requested-jobs.ts';
 import { withInputFile } from '../task-streams/standard-input.ts';
 import { passesInput, type SubmissionFlags } from './submission-flags.ts';
@@ -29,9 +30,12 @@ export async function submitWorkflow(
   const { client } = await context.node();
   const steps = stepsToSend(context, [first, ...others]);
   const named = namingPlan(name || first.name || first.submission.argv.join(' '), (error) => context.failureOf(error));
-  const { plans, warnings, going } = await client.plans
-    .follow({ name, steps, overlap: flags.overlap === true })
-    .catch(named);
+  const follow = () => client.plans.follow({ name, steps, overlap: flags.overlap === true }).catch(named);
+  const { plans, warnings, going } = await withAnswers(
+    context,
+    steps.map(({ submission }) => submission),
+    follow,
+  );
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (going)
     context.note('These steps are already in progress and were not started again. To start them anyway: --overlap');

@@ -2,10 +2,8 @@ import { constants } from 'node:os';
 import { asList } from '../../../../shared/domain/as-list.ts';
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
-import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -30,9 +28,6 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const submitted = await submitWithProgress(context, submission);
   const { job, stdin, warnings } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
-  const ignored = submitted.unsent?.filter((path) => !/(^|\/)\.git$/.test(path)) ?? [];
-  if (ignored.length > 0 && context.world.stderr.isTTY === true)
-    context.note(context.paint('quiet', english(msg('submit.ignoredNotSent', { names: formatNameList(ignored) }))));
   const id = String(job);
   const detach = new AbortController();
   const { project, port, interactive } = submission;
@@ -118,8 +113,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       detach.signal.throwIfAborted();
       const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
-      const unseen = code !== exitCodes.done || context.world.stderr.isTTY === true ? submitted.unseen : undefined;
-      for (const notice of new Set([...asList(detail.notices), ...asList(unseen)])) context.note(notice);
+      for (const notice of asList(detail.notices)) context.note(notice);
       return whole || code !== exitCodes.done
         ? code
         : reportFailure(context, job, 'has output that is missing here', exitCodes.runBroken);

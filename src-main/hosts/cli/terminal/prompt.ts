@@ -1,4 +1,7 @@
+import { openSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
+import { ReadStream } from 'node:tty';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { sanitizeForTerminal } from './sanitize-output.ts';
 
@@ -12,6 +15,47 @@ export async function promptUser({ world }: CliContext, question: string): Promi
     return (await terminal.question(sanitizeForTerminal(question))).trim();
   } finally {
     terminal.close();
+  }
+}
+
+export interface Terminal {
+  /** Throws `cancelled` on Ctrl+C or Ctrl+D. */
+  ask(question: string): Promise<string>;
+  close(): void;
+}
+
+/** For several questions in a row, even if standard input is piped: that belongs to the job. Null if there is no terminal. */
+export function openTerminal({ world }: CliContext): Terminal | null {
+  if (world.stderr.isTTY !== true) return null;
+  const own = world.stdinKind === 'none' ? null : openControllingTerminal();
+  const input = world.stdin.isTTY === true ? world.stdin : own;
+  if (input === null) return null;
+  const terminal = createInterface({ input, output: process.stderr });
+  // Unlike `question`, this keeps the lines that are typed ahead.
+  const lines = terminal[Symbol.asyncIterator]();
+  let isClosed = false;
+  terminal.once('close', () => (isClosed = true));
+  return {
+    async ask(question) {
+      terminal.setPrompt(sanitizeForTerminal(question));
+      if (!isClosed) terminal.prompt();
+      const line = await lines.next();
+      if (line.done !== true) return line.value.trim();
+      world.stderr.write('\n');
+      throw failureError('cancelled', 'nothing was submitted');
+    },
+    close() {
+      terminal.close();
+      own?.destroy();
+    },
+  };
+}
+
+function openControllingTerminal(): ReadStream | null {
+  try {
+    return new ReadStream(openSync('/dev/tty', 'r'));
+  } catch {
+    return null;
   }
 }
 

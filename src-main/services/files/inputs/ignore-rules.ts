@@ -46,6 +46,9 @@ interface ProjectPlace {
   readonly staying: IgnorePatterns['staying'];
 }
 
+/** Among the patterns that stay, it stands for all. Only the submitter uses it, to find out which patterns have files. */
+export const everyPattern: IgnorePattern = { folder: '', line: '' };
+
 export const isSamePattern = (one: IgnorePattern, other: IgnorePattern): boolean =>
   one.folder === other.folder && one.line === other.line;
 
@@ -153,7 +156,12 @@ export class IgnoreRules {
     const kind = machineFileKindOf(join(project.root, project.path, name), isFolder);
     if (kind !== null) return { excludedBy: kind };
     if (pattern === undefined) return included;
-    return { excludedBy: project.staying.some((other) => isSamePattern(other, pattern)) ? source : null, pattern };
+    return {
+      excludedBy: project.staying.some((other) => other === everyPattern || isSamePattern(other, pattern))
+        ? source
+        : null,
+      pattern,
+    };
   }
 
   #isTracked(name: string): boolean {

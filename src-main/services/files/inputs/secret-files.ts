@@ -1,7 +1,10 @@
 /** Recognises input files that probably hold secrets, so that they are not sent to other machines unnoticed. */
 import { readFile } from 'node:fs/promises';
-import { sep } from 'node:path';
+import { extname, sep } from 'node:path';
+import { formatStamp } from '../../../../shared/domain/file-stamp.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { forEachConcurrently } from '../../common/concurrency.ts';
+import { isInGitFolder } from '../paths/relative-paths.ts';
 import type { SelectedFile } from './folder-walk.ts';
 
 /** The ends of paths that usually hold passwords, tokens or private keys. */
@@ -12,6 +15,10 @@ const secretPaths = [
   /\.(npmrc|netrc|pypirc|pgpass|my\.cnf|htpasswd|git-credentials|vault-token|s3cfg)|_netrc/,
   /\.?(credentials|secrets?)(\.(json|ya?ml|toml|ini|txt))?|(client_secret|service[-_]account)[^/]*\.json/,
   /\.(ssh|gnupg|password-store)\/.+|\.kube\/config|kubeconfig|\.docker\/config\.json|rclone\.conf/,
+  // What browsers and password managers store and export, and the lists that people keep by hand.
+  /[^/]*(passwords|passw(ö|o\u0308|oe)rter|kennw(ö|o\u0308|oe)rter)[^/]*\.(csv|tsv|txt|json|xml|xlsx?|ods|docx?|odt|pdf|md)/,
+  /(bitwarden|lastpass|1password|dashlane|keepass)[^/]*\.(csv|json|xml)|[^/]+\.(1pux|1pif)|logins\.(csv|json)|key[34]\.db|Login Data/,
+  /\.?(password|passwort|token|(api|access|secret)[-_]?(key|token)s?)(\.(txt|json|csv))?|[^/]*_accessKeys\.csv|wallet\.dat/,
 ];
 const secretPath = new RegExp(`(?:^|/)(?:${secretPaths.map(({ source }) => source).join('|')})$`, 'i');
 const harmlessPath =
@@ -36,7 +43,49 @@ export function looksSecret({ path, absolute, bytes }: SelectedFile): boolean {
   return !isPresentation && (isSecretName(path) || isSecretName(absolute));
 }
 
+/** Files of these kinds hold secrets often, but not always. Each has a test for contents that are certainly none. */
+const harmlessContents: readonly (readonly [RegExp, (text: string) => boolean])[] = [
+  [/\.pem$/i, (text) => /-----BEGIN (CERTIFICATE|PUBLIC KEY)/.test(text) && !text.includes('PRIVATE KEY')],
+  [/\.npmrc$/i, (text) => /^\s*[\w@:-]+\s*=/m.test(text) && !/auth|password|token|key|:\/\/[^\s/]*@/i.test(text)],
+];
+
+const readsAtOnce = 16;
+const checkedMax = 100_000;
+/** The stamps of files that have no private key, so that a project's unchanged files are not read for each job. */
+const checked = new Set<string>();
+
+/**
+ * Judges by names and contents. Keys often have no extension, and reading all files would take long, so only those files
+ * and the ones at `suspects` are searched for a private key.
+ */
+export async function findSecrets(
+  files: readonly SelectedFile[],
+  suspects: ReadonlySet<string>,
+): Promise<readonly SelectedFile[]> {
+  const mayHaveKey = ({ path }: SelectedFile): boolean =>
+    suspects.has(path) || (extname(path) === '' && !isInGitFolder(path));
+  const candidates = files.filter((file) => mayHaveKey(file) || looksSecret(file));
+  const secrets = new Set<SelectedFile>();
+  await forEachConcurrently(candidates, readsAtOnce, async (file) => {
+    if (await (looksSecret(file) ? mayHoldSecret(file) : containsPrivateKey(file))) secrets.add(file);
+  });
+  return candidates.filter((file) => secrets.has(file));
+}
+
+const readText = ({ absolute }: SelectedFile): Promise<string> =>
+  readFile(toFsPath(absolute), 'latin1').catch(() => '');
+
+async function mayHoldSecret(file: SelectedFile): Promise<boolean> {
+  const isHarmless = harmlessContents.find(([name]) => name.test(file.path))?.[1];
+  return isHarmless === undefined || file.bytes > 16 * keyBytesMax || !isHarmless(await readText(file));
+}
+
 /** Finds private keys under any name, such as `deploy`. */
-export async function containsPrivateKey({ absolute, bytes }: SelectedFile): Promise<boolean> {
-  return bytes <= keyBytesMax && privateKey.test(await readFile(toFsPath(absolute), 'latin1').catch(() => ''));
+export async function containsPrivateKey(file: SelectedFile): Promise<boolean> {
+  const stamp = `${file.absolute}\0${formatStamp(file, 'contents')}`;
+  if (file.bytes > keyBytesMax || checked.has(stamp)) return false;
+  if (privateKey.test(await readText(file))) return true;
+  if (checked.size === checkedMax) checked.clear();
+  checked.add(stamp);
+  return false;
 }

@@ -4,7 +4,7 @@ import { KeyedMutex } from '../../common/concurrency.ts';
 import { type ScanOptions, TreeIndex, type TreeScan } from '../workspaces/tree-index.ts';
 import type { Clock } from '../../../ports/clock.ts';
 
-const projectsMax = 4;
+const indexesMax = 8;
 /** The indexes are freed after this long without a scan, which covers the pauses of a user who edits and builds. */
 const idleMs = 15 * 60_000;
 
@@ -24,12 +24,13 @@ export class ProjectIndexes {
     this.#clock = clock;
   }
 
-  /** See `TreeIndex.scan`. */
-  scan(root: string, options: ScanOptions): Promise<TreeScan> {
+  /** See `TreeIndex.scan`. A project that is scanned with other rules too has a second index, as `variant`. */
+  scan(root: string, options: ScanOptions, variant = ''): Promise<TreeScan> {
+    const key = `${root}\0${variant}`;
     clearTimeout(this.#idleTimer);
     this.#idleTimer = setTimeout(() => this.#indexes.clear(), idleMs).unref();
-    const index = this.#indexes.get(root) ?? new TreeIndex(root, this.#statReader, this.#clock);
-    setNewest(this.#indexes, root, index, projectsMax);
-    return this.#mutex.run(root, () => index.scan(options));
+    const index = this.#indexes.get(key) ?? new TreeIndex(root, this.#statReader, this.#clock);
+    setNewest(this.#indexes, key, index, indexesMax);
+    return this.#mutex.run(key, () => index.scan(options));
   }
 }

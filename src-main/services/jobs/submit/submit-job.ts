@@ -10,7 +10,6 @@ import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { waitUntilJoined } from '../../replica/wait-until-joined.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
-import { describeUnseen } from '../views/job-notices.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
@@ -85,7 +84,6 @@ async function answerFor(
     inputBytes: plan.inputBytes,
     stdin: submission.stdin !== undefined,
     ...(plan.unsent && { unsent: plan.unsent }),
-    ...(plan.unseen && { unseen: describeUnseen(plan.unseen) }),
     ...(plan.spec.isSearch && { isSearch: true }),
     warnings: [
       ...warnings,

@@ -233,7 +233,7 @@ describe('files between submitter and worker', () => {
     await records.write(work.manifest, { folder, perTask: false });
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
-        followedFiles: { recordReturned: async () => undefined },
+        projectLogs: { recordArriving: async () => undefined },
         undo: undoStoreIn(root, own),
         pieces: {
           join: () => expect.unreachable('nothing is split'),

@@ -41,7 +41,7 @@ import { TaskChanges } from './task-changes.ts';
 import { TaskDifference } from './task-difference.ts';
 import { GivenFiles } from './given-files.ts';
 import { spellingOf } from './result-spelling.ts';
-import type { FollowedFiles } from '../../projects/followed-files.ts';
+import type { ProjectLogs } from '../../projects/project-logs.ts';
 
 const nodeUmask = process.umask();
 /** The wall clock may fall this far behind the monotonic one before it counts as set back. */
@@ -99,7 +99,7 @@ export interface ResultPlacerOptions {
   readonly records: SubmissionRecords;
   readonly manifests: ManifestStore;
   readonly ledger: Ledger;
-  readonly followedFiles: Pick<FollowedFiles, 'recordReturned'>;
+  readonly projectLogs: Pick<ProjectLogs, 'recordArriving'>;
   readonly undo: UndoStore;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -113,7 +113,7 @@ export interface ResultPlacerOptions {
 export class ResultPlacer {
   readonly #store: ContentStore;
   readonly #ledger: Ledger;
-  readonly #followedFiles: ResultPlacerOptions['followedFiles'];
+  readonly #projectLogs: ResultPlacerOptions['projectLogs'];
   readonly #clock: Clock;
   readonly #logger: Logger;
   /** Locks on the paths that are being changed, keyed by the lower-case real path. */
@@ -126,8 +126,8 @@ export class ResultPlacer {
   readonly #producers: Producers;
   readonly #taskFolderNames = new WeakMap<JobManifest, readonly string[]>();
 
-  constructor({ store, records, manifests, ledger, followedFiles, undo, clock, logger }: ResultPlacerOptions) {
-    this.#followedFiles = followedFiles;
+  constructor({ store, records, manifests, ledger, projectLogs, undo, clock, logger }: ResultPlacerOptions) {
+    this.#projectLogs = projectLogs;
     this.#undo = undo;
     this.#store = store;
     this.#manifests = manifests;
@@ -144,6 +144,7 @@ export class ResultPlacer {
     const { record, spec } = job;
     const delivery = await this.#prepare(job, task);
     const { entries, subfolder, difference, changes, source, results } = delivery;
+    await this.#recordProjectArrivals(job, delivery);
     const folder = new ResultFolder(record.folder, source);
     if (entries.length > 0 || subfolder === null) await folder.place(entries, subfolder, difference.movable);
 
@@ -161,7 +162,6 @@ export class ResultPlacer {
     await this.#ledger.files
       .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
-    await this.#recordProjectArrivals(job, delivery);
 
     const deleted = difference.deleted.map(({ path }) => path);
     const unloggedDeletions =
@@ -303,21 +303,12 @@ export class ResultPlacer {
     return Math.min(record.submittedAt, this.#clock.wall() - ageMs + clockToleranceMs);
   }
 
-  /**
-   * Records which files have come back into a project. Only the next submission can tell which of them are ignored
-   * files.
-   */
+  /** Records the folders that the results create in a project, so that no later job asks about what git ignores there. */
   async #recordProjectArrivals({ spec, record }: ResultsJob, delivery: PreparedDelivery): Promise<void> {
-    const { entries, subfolder, run, changes, namedOutputs } = delivery;
+    const { entries, subfolder, run } = delivery;
     if (spec.workdir === undefined || subfolder !== null || record.sentFrom?.folder !== run.folder) return;
-    const arrivals = entries.map((entry) => ({
-      path: entry.path,
-      version: changes.versionOf(entry),
-      isUntouched: entry.type === 'file' && entry.leftover === 'untouched',
-      isOutput: namedOutputs?.has(entry.path) === true,
-    }));
-    await this.#followedFiles
-      .recordReturned(run.folder, arrivals)
+    await this.#projectLogs
+      .recordArriving(run.folder, entries)
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
   }
 

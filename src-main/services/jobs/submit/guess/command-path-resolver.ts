@@ -5,13 +5,12 @@ import { nameFromBytes } from '../../../../../shared/domain/file-name-encoding.t
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
 import type { InputOptions } from '../select/input-files.ts';
 
 /** The reason why a path mentioned in a command is not sent. */
-export type WithheldReason = 'folder' | 'secret' | 'excluded' | 'link' | 'outside' | 'absolute';
+export type WithheldReason = 'folder' | 'excluded' | 'link' | 'outside' | 'absolute';
 
 /** The file to send, or a path with the reason why it is withheld; null if there is nothing to send or report. */
 type Lookup = SelectedFile | { readonly path: string; readonly reason: WithheldReason } | null;
@@ -82,7 +81,6 @@ export class CommandPathResolver {
     const target = pathWithin((await this.#realCwd) ?? cwd, real);
     if (target === null) return { path, reason: 'link' };
     const file = toSelectedFile(path, real, found);
-    if (looksSecret(file) || (await containsPrivateKey(file))) return { path, reason: 'secret' };
     this.#exclusions ??= new Exclusions(cwd, this.#options);
     const exclusions = this.#exclusions;
     const isExcluded = [path, target].some((candidate) => exclusions.excludedBy(join(cwd, candidate), false) !== null);

@@ -10,6 +10,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { looksSecret } from '../../../files/inputs/secret-files.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import {
   candidatePaths,
@@ -46,7 +47,6 @@ interface Job {
 type Reason = WithheldReason | 'output' | 'glob';
 
 const hints: Readonly<Record<Reason, (names: Text, flags: string) => Text>> = {
-  secret: (names, flags) => msg('submit.notSentSecret', { names, flags }),
   folder: (names, flags) => msg('submit.notSentFolder', { names, flags }),
   output: (names, flags) => msg('submit.notSentOutput', { names, flags }),
   excluded: (names, flags) => msg('submit.notSentExcluded', { names, flags }),
@@ -135,7 +135,8 @@ function isDeclaredOutput(path: string, outputs: readonly string[], task: Placeh
 }
 
 export function sentRemark(files: readonly SelectedFile[]): readonly Text[] {
-  const sizes = new Map(files.map(({ path, bytes }) => [path, bytes]));
+  // Whether a secret is sent is decided later.
+  const sizes = new Map(files.filter((file) => !looksSecret(file)).map(({ path, bytes }) => [path, bytes]));
   const total = byteAmount([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
   return sizes.size === 0 ? [] : [msg('submit.sendingNamedFiles', { total, sizes: formatNameList([...sizes.keys()]) })];
 }

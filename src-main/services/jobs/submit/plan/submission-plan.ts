@@ -63,7 +63,7 @@ import { findWrittenFiles } from '../guess/written-files.ts';
 import { fromWorkdir, outsideEntryMover } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
-import type { FollowedProject } from '../../../files/projects/followed-files.ts';
+import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
 import { fileRulesOf } from '../resolve/file-rules.ts';
 import { checkActivatedEnvironment } from '../../variables/activated-environment.ts';
 
@@ -90,8 +90,8 @@ export interface SubmissionPlan extends TaskPlan {
   readonly packages?: PackageRequest & { readonly pipFiles: readonly SelectedFile[] };
   readonly environment?: EnvironmentDetails;
   readonly workspace?: WorkspaceDetails;
-  /** Present for a project: what its workspaces must be told about ignored files that came back earlier. */
-  readonly followed?: FollowedProject;
+  /** Present for a project: what decides whether its workspaces are emptied first. */
+  readonly emptying?: ProjectToEmpty;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
   /** Present if a project runs a list of tasks rather than a single command. */
@@ -166,9 +166,9 @@ export async function planSubmission(
   if (folderFailure !== null) throw new FailureError(folderFailure);
 
   // Select the shared inputs. A project sends all its files, so none is guessed from the command.
-  const withoutSecrets = projectOf(submission)?.isFiltered === true;
-  const guessesFiles = submission.namedFiles === true && !withoutSecrets;
-  const selecting = { statReader, cwd, exclude: submission.exclude, gitignore, withoutSecrets };
+  const sendsAll = projectOf(submission)?.isFiltered === true;
+  const guessesFiles = submission.namedFiles === true && !sendsAll;
+  const selecting = { statReader, cwd, exclude: submission.exclude, gitignore };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
 
   // List the tasks.

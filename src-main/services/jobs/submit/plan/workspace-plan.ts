@@ -7,10 +7,8 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/submission.ts';
-import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
@@ -18,25 +16,24 @@ import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
-import type { RunTool } from '../../../../ports/local-tool.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
-import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
-import { isBytecode } from '../../../files/task-folders/unselected-changes.ts';
-import { isInGitFolder, parentsOf } from '../../../files/paths/relative-paths.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
+import {
+  emptyingFor,
+  selectWholeFolder,
+  type WholeFolder,
+  type WholeFolderDependencies,
+} from '../questions/whole-folder.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
-import { selectInputs, secretsLeftOut } from '../select/input-files.ts';
-import { selectProjectFiles, fromWorkdir, outsideEntryMover, type ProjectFiles } from '../select/project-files.ts';
+import { selectInputs } from '../select/input-files.ts';
+import { outsideEntryMover } from '../select/project-files.ts';
 import { withLinkedFolders, withPortableLinks } from '../select/project-links.ts';
 import { withFiles } from './planned-files.ts';
 import { type SubmissionPlan, filesOfItem } from './submission-plan.ts';
-import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
-import { realFolder } from '../../../files/paths/real-path.ts';
-import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
-import type { Text } from '../../../../../shared/language/message.ts';
 
 /** The files in which package managers list dependencies. */
 const dependencyList =
@@ -45,22 +42,18 @@ const dependencyList =
 const unsentMax = 1_000;
 
 /** Stands in for a project's files in a job that only has a set-up. */
-const noProjectFiles = (): ProjectFiles => ({
+const noFolder: WholeFolder = {
   entries: [],
   ignore: { exclude: [], git: [] },
   ignored: [],
-  isInProject: () => false,
-  secrets: [],
-  systemFiles: [],
-  warnings: [],
-});
+  gitFolders: [],
+  lacksGit: false,
+  remarks: [],
+};
 
-export interface WorkspacePlanDependencies extends OutlookDependencies {
+export interface WorkspacePlanDependencies extends OutlookDependencies, WholeFolderDependencies {
   readonly clock: Clock;
   readonly store: ContentStore;
-  readonly runTool: RunTool;
-  readonly projectIndexes: ProjectIndexes;
-  readonly followedFiles: FollowedFiles;
 }
 
 /** Adds what a job needs in order to run in a project's workspace, or after a set-up. Throws a FailureError. */
@@ -74,8 +67,9 @@ export async function withWorkspace(
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
 
-  const projectFiles = project === undefined ? noProjectFiles() : await selectProjectFiles(peer, submission);
-  const { entries, ignore, ignored, isInProject } = projectFiles;
+  const named = [...plan.shared, ...plan.items.flatMap(filesOfItem)];
+  const folder = project === undefined ? noFolder : await selectWholeFolder(peer, submission, named);
+  const { entries, ignore, ignored, gitFolders: dotGits } = folder;
   const workdir = project?.workdir;
   const setupDir = project?.setupDir ?? workdir ?? '.';
   // The set-up command that pip adds has its files in `plan.packages`.
@@ -87,14 +81,13 @@ export async function withWorkspace(
   if (isFiltered) refuseTogether('--project', { '--split': submission.split !== undefined });
 
   // Add the files that are sent whatever the project's ignore rules say.
-  const dotGits = requestedGitFolders(plan.shared, ignored);
   const moveIntoWorkdir = isFiltered && project.workdir !== '.' ? await outsideEntryMover(cwd, project) : undefined;
   const inputs = plan.shared
     .filter(({ path }) => !isAtOrBelowAny(path, dotGits))
     .map((entry) =>
       moveIntoWorkdir === undefined || entry.path === stdinStagingPath ? entry : moveIntoWorkdir(entry),
     );
-  const itemFiles = isList ? plan.items.flatMap(filesOfItem).filter((file) => !looksSecret(file)) : [];
+  const itemFiles = isList ? plan.items.flatMap(filesOfItem) : [];
   const added = [...itemFiles, ...setupInputs, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
   const addedPaths = parentsOf(added.map(({ path }) => `${path}/`));
   const allEntries =
@@ -104,7 +97,6 @@ export async function withWorkspace(
     : { entries: allEntries, remarks: [] };
 
   const workspaceId = workspaceIdOf(cwd, project === undefined ? setup : '');
-  const secretRemarks = sentSecretsRemark(entries, lastJobIn(peer, workspaceId), peer.clock.wall());
   // Ignored files do not come back by default, so those that the command appends to become outputs.
   const appendedPaths = noOutput === true || isList ? [] : (plan.appended?.kept ?? []);
   const addedOutputs = appendedPaths.filter(
@@ -116,8 +108,8 @@ export async function withWorkspace(
     shared,
     ...(project && {
       isPerTask: false,
-      followed: { root: await realFolder(cwd), isInProject, isFresh: project.isFresh === true },
-      unsent: [...projectFiles.secrets, ...ignored].filter((path) => !addedPaths.has(path)).slice(0, unsentMax),
+      emptying: await emptyingFor(peer, submission, project.isFresh === true),
+      unsent: ignored.filter((path) => !addedPaths.has(path)).slice(0, unsentMax),
     }),
     ...(isList && { projectList: { named: new Set([...setupInputs, ...inputs].map(({ path }) => path)) } }),
     inputBytes: isList
@@ -135,24 +127,12 @@ export async function withWorkspace(
       outputs: [...plan.spec.outputs, ...addedOutputs],
       ...(project && { workdir, ...(noOutput !== true && { createdFiles: true }) }),
     },
-    remarks: [
-      ...plan.remarks,
-      ...projectFiles.warnings,
-      ...(project ? unsentFilesRemarks(project, projectFiles, addedPaths, plan.spec.argv) : []),
-      ...linkRemarks,
-      ...secretRemarks,
-    ],
+    remarks: [...plan.remarks, ...folder.remarks, ...linkRemarks],
   };
 }
 
 const isAtOrBelowAny = (path: string, folders: readonly string[]): boolean =>
   folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
-
-/** The `.git` paths that `--input` asks for. The topmost `.git` includes those of the submodules. */
-function requestedGitFolders(inputs: readonly SelectedEntry[], ignored: readonly string[]): readonly string[] {
-  const requested = inputs.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
-  return ignored.filter((path) => isInGitFolder(path) && (requested.includes('.git') || requested.includes(path)));
-}
 
 /**
  * A project has one workspace, and passes an empty `setup`. Other jobs from the same folder get a workspace per set-up
@@ -160,44 +140,6 @@ function requestedGitFolders(inputs: readonly SelectedEntry[], ignored: readonly
  */
 const workspaceIdOf = (cwd: string, setup: string | undefined): string =>
   createHash('sha256').update(`${cwd}\0${setup}`).digest('hex').slice(0, 16);
-
-/** Warns of sent files whose names suggest secrets. The last job has already warned of those that are unchanged since. */
-function sentSecretsRemark(entries: readonly SelectedEntry[], lastJob: Job | undefined, now: number): readonly Text[] {
-  // If the clock has been set back, a new file may seem older than that job.
-  const warnedAt = lastJob !== undefined && lastJob.submittedAt <= now ? lastJob.submittedAt : 0;
-  const secrets = entries
-    .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
-    .map(({ path }) => path);
-  if (secrets.length === 0) return [];
-  return [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })];
-}
-
-/** Names the project's system files, ignored files and secrets that are not sent. `addedPaths` are sent after all. */
-function unsentFilesRemarks(
-  project: Project,
-  { systemFiles, ignored, secrets }: ProjectFiles,
-  addedPaths: ReadonlySet<string>,
-  argv: readonly string[],
-): readonly Text[] {
-  const isUnsent = (path: string): boolean => !addedPaths.has(path);
-  const remarks = [...systemFilesRemark(systemFiles.filter(isUnsent), argv)];
-  const unsentIgnored = ignored.filter((path) => isUnsent(path) && !isInGitFolder(path) && !isBytecode(path));
-  if (project.isFiltered === true && unsentIgnored.length > 0)
-    remarks.push(msg('submit.ignoredNotSent', { names: formatNameList(unsentIgnored) }));
-  remarks.push(...secretsLeftOut(secrets.filter(isUnsent).map((path) => fromWorkdir(project, path))));
-  return remarks;
-}
-
-/** Warns if the command names a system file that is not sent. A command that deletes `.DS_Store` files would silently do nothing. */
-function systemFilesRemark(unsent: readonly string[], argv: readonly string[]): readonly Text[] {
-  const names = [...new Set(unsent.map((path) => posix.basename(path)))];
-  const named = names.filter((name) => argv.some((word) => word.includes(name)));
-  const flags = flagsFor(
-    '--input',
-    named.map((name) => `**/${name}`),
-  );
-  return named.length === 0 ? [] : [msg('submit.systemFilesNotSent', { names: formatNameList(named), flags })];
-}
 
 /** A single command in a project prefers the machine on which the project last ran, or else the largest other one. */
 export function workspacePreference(

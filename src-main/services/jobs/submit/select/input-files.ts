@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { countByExtension } from '../../../../../shared/domain/count-by-extension.ts';
 import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
-import { formatNameList, flagsFor } from '../../../../../shared/domain/format-name-list.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -11,10 +11,9 @@ import type { ExclusionOptions } from '../../../files/inputs/exclusions.ts';
 import { selectFiles, type FileSelection } from '../../../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { InputPatterns } from '../../../files/inputs/input-patterns.ts';
-import { looksSecret } from '../../../files/inputs/secret-files.ts';
 import { findUnsearchedPaths } from '../../../files/inputs/unsearched-paths.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
-import { inputWarnings, isNamed } from './input-warnings.ts';
+import { inputWarnings } from './input-warnings.ts';
 
 export interface InputOptions extends ExclusionOptions {
   readonly statReader: FileStatReader;
@@ -22,15 +21,13 @@ export interface InputOptions extends ExclusionOptions {
   readonly cwd: string;
   /** Whether patterns may match nothing. */
   readonly allowsNoMatch?: boolean;
-  /** Whether shared files that look like secrets are left out unless a pattern names them. */
-  readonly withoutSecrets?: boolean;
 }
 
 /** Selects the files of `--input` (shared by all tasks) or of `--each-file`. Throws a FailureError. */
 export async function selectInputs(
   patterns: readonly string[],
   use: 'shared' | 'each',
-  { statReader, cwd, allowsNoMatch = false, withoutSecrets = false, ...exclusions }: InputOptions,
+  { statReader, cwd, allowsNoMatch = false, ...exclusions }: InputOptions,
 ): Promise<FileSelection> {
   if (patterns.length === 0 && use === 'shared') return { entries: [], remarks: [] };
   const inputs = new InputPatterns(cwd, exclusions);
@@ -43,30 +40,18 @@ export async function selectInputs(
     includesFolderContents: isShared,
     mayBeEmpty: isShared,
   };
-  const { entries: all, remarks } = unwrapResult(await selectFiles(patterns, { ...options, allowsNoMatch }));
+  const { entries, remarks } = unwrapResult(await selectFiles(patterns, { ...options, allowsNoMatch }));
   const request = { cwd, patterns, literal: inputs.literal };
-  const secrets = new Set(
-    withoutSecrets && isShared
-      ? all.filter((entry) => entry.type === 'file' && looksSecret(entry) && !isNamed(entry, request))
-      : [],
-  );
-  const entries = all.filter((entry) => !secrets.has(entry));
   const excluded = isShared ? [] : [...inputs.excluded].map((path) => pathWithin(cwd, path) ?? path).sort();
   return {
     entries,
     remarks: [
       ...inputWarnings(entries, request),
-      ...secretsLeftOut([...secrets].map(({ path }) => path)),
       ...(excluded.length === 0 ? [] : [msg('submit.excludedFiles', { names: formatNameList(excluded) })]),
       ...remarks,
     ],
   };
 }
-
-export const secretsLeftOut = (names: readonly string[]): readonly Text[] =>
-  names.length === 0
-    ? []
-    : [msg('submit.notSentSecret', { names: formatNameList(names), flags: flagsFor('--input', names) })];
 
 export type ResultFinder = (files: readonly SelectedFile[]) => Promise<ReadonlySet<SelectedFile>>;
 

@@ -1,5 +1,5 @@
 /** Warns of inputs that a folder or a glob has brought along, and that the user probably did not mean to send. */
-import { join, matchesGlob, posix, resolve } from 'node:path';
+import { join, posix } from 'node:path';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
@@ -7,7 +7,6 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { rulesWithoutGit } from '../../../files/inputs/git-rules.ts';
-import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
 
 /** Folders that tools manage, and that are rarely meant to be sent whatever their size. */
 const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
@@ -28,7 +27,7 @@ interface FolderSize {
   files: number;
 }
 
-/** Warns of secrets and of large ignored folders, and says which flag leaves them out. */
+/** Warns of large ignored folders, and says which flag leaves them out. */
 export function inputWarnings(entries: readonly SelectedEntry[], request: InputRequest): readonly Text[] {
   const { cwd, literal } = request;
   const files = entries.filter((entry) => entry.type === 'file');
@@ -45,27 +44,11 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: InputR
     const isIgnored = (): boolean => isGitIgnored(path, true) && !isGitIgnored(posix.dirname(path), true);
     if (toolFolders.has(name) || (isLarge && (buildFolders.has(name) || isIgnored()))) folders.set(path, size);
   }
-  const secrets = files
-    .filter((file) => looksSecret(file) && !isInside(folders, file.path) && !isNamed(file, request))
-    .map(({ path }) => path);
-  const remedy = (paths: readonly string[], areFolders: boolean): string =>
-    paths.every((path) => isGitIgnored(path, areFolders)) ? '--gitignore' : flagsFor('--exclude', paths);
+  if (folders.size === 0) return [];
+  const paths = [...folders.keys()];
+  const remedy = paths.every((path) => isGitIgnored(path, true)) ? '--gitignore' : flagsFor('--exclude', paths);
   const foldersWithSizes = [...folders].map(([path, { bytes }]) => phrase`${path} (${byteAmount(bytes)})`);
-
-  const warnings: Text[] = [];
-  if (secrets.length > 0)
-    warnings.push(msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: remedy(secrets, false) }));
-  if (foldersWithSizes.length > 0) {
-    const flags = remedy([...folders.keys()], true);
-    warnings.push(msg('submit.sendingIgnoredFolders', { folders: formatNameList(foldersWithSizes), remedy: flags }));
-  }
-  return warnings;
-}
-
-/** Whether the user named the file, by its path or by a glob that itself asks for secrets, such as `*.pem`. */
-export function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: InputRequest): boolean {
-  if (literal.has(absolute) || literal.has(join(cwd, path))) return true;
-  return patterns.some((pattern) => isSecretName(pattern) && matchesGlob(join(cwd, path), resolve(cwd, pattern)));
+  return [msg('submit.sendingIgnoredFolders', { folders: formatNameList(foldersWithSizes), remedy })];
 }
 
 /** The total size of each folder. Every folder comes before those inside it. */

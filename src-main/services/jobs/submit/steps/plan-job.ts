@@ -47,7 +47,7 @@ import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { findEarlierResults } from '../select/earlier-results.ts';
 import { handedFiles } from '../select/handed-files.ts';
 import { fromWorkdir, inWorkdir, withProjectRoot } from '../select/project-files.ts';
-import { withFollowedWarnings } from '../check/followed-warnings.ts';
+import { scopeOfPlan, withoutSecrets } from './ask-questions.ts';
 import { withComposedNames } from '../plan/composed-plan.ts';
 import { fileRulesOf } from '../resolve/file-rules.ts';
 
@@ -71,7 +71,10 @@ export async function planJob(
   helperJobs?: HelperJobs,
 ): Promise<SubmissionPlan> {
   const resolved = await resolveSubmission(peer, original);
-  const selected = withComposedNames(await selectFiles(peer, resolved, messages));
+  const listed = await selectFiles(peer, resolved, messages);
+  if (!original.project && (await scopeOfPlan(peer, resolved.submission, listed)) === 'folder')
+    return planJob(peer, { ...original, project: true }, messages, helperJobs);
+  const selected = withComposedNames(await withoutSecrets(peer, resolved.submission, listed));
   const settled = await settleInputs(peer, resolved, selected);
   const expanded = await withFolderRemarks(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
   const wanted = await leaveOutTasks(peer, resolved, expanded);
@@ -197,8 +200,7 @@ async function finishPlan(
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   const batched = withJobDependencies(peer, submission, inBatches(plan, submission));
-  const checked = await withDatabaseWarning(await withSecretWarnings(batched, submission), peer.store.userFiles);
-  return withFollowedWarnings(checked, submission, peer.followedFiles);
+  return withDatabaseWarning(await withSecretWarnings(batched, submission), peer.store.userFiles);
 }
 
 /** Adds optional hints for the scheduler. */

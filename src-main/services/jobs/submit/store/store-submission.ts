@@ -20,10 +20,11 @@ import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
-import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
+import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/emptied-workspaces.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
-  ResultLookupDependencies & { readonly jobUploads: JobUploads; readonly followedFiles: FollowedFiles };
+  ResultLookupDependencies &
+  EmptyingDependencies & { readonly jobUploads: JobUploads };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
 const inlineResultListsTasksMin = 50;
@@ -41,7 +42,7 @@ export async function storeSubmission(
   const existing = await existingPartOf(plan.folder, options.destination?.existing);
   const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
   const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
-  const followed = plan.followed && (await peer.followedFiles.publish(plan.followed, options.hold));
+  const followed = plan.emptying && (await emptyingOf(peer, plan.emptying));
   const workspace = plan.workspace && { workspace: { ...plan.workspace, followed } };
   const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, submitter: peer.self });
   const { sharedIn, sharedChunks } = (await peer.manifests.read(manifest)) ?? {};

@@ -56,7 +56,7 @@ export function useSubmitter(): void {
 
 const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
   new ResultDelivery({
-    followedFiles: { recordReturned: async () => undefined },
+    projectLogs: { recordArriving: async () => undefined },
     undo: undoStoreIn(root, store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

@@ -43,7 +43,7 @@ beforeEach(async () => {
   submissions = new SubmissionRecords(join(home, 'submissions'));
   ledger = openLedger({ clock: systemClock, home, store, logger: silentLogger });
   delivery = new ResultDelivery({
-    followedFiles: { recordReturned: async () => undefined },
+    projectLogs: { recordArriving: async () => undefined },
     undo: undoStoreIn(home, store),
     ledger,
     pieces: {

@@ -1,0 +1,27 @@
+export const question = {
+  'question.runsScript': '{word} may read other files in this folder, such as {names}.',
+  'question.namesFolder': 'The command names the folder “{word}”, so it may read files such as {names}.',
+  'question.hasWildcard': 'The command has the wildcard {word}, so it may read files such as {names}.',
+  'question.folderSize': 'The whole folder is {folder} ({size}).',
+  'question.folderIsHome': '{folder} is never sent whole, since it is a home folder or a whole disk.',
+  'question.folderFlags':
+    'Add --project to send the whole folder, or --only-named to send only the files that the command names. To answer once for this folder: skein answers',
+  'question.homeFlags':
+    'Name the files that the command needs with --input, or add --only-named if it needs no others.',
+  'question.hasIgnored': 'Git ignores some files in {folder}, but the command may need them.',
+  'question.patternSizes': 'Their patterns are {patterns}.',
+  'question.patternFlags':
+    'Add --gitignore to leave them all here, or send those that it needs: {flags}. To answer once for this folder: skein answers',
+  'question.patternAndGitFlags':
+    'Add --gitignore to leave them all here, or send those that it needs: {flags}. If it uses git: {gitFlag}. To answer once for this folder: skein answers',
+  'question.hasSecrets': 'Files that look like secrets would be sent from {folder} to other machines.',
+  'question.secretSizes': 'They are {names}.',
+  'question.secretFlags':
+    'To leave them here, add {keep}. To send them, add {send}. To answer once for this folder: skein answers',
+  'question.onlySecrets': 'All matching files look like secrets, and stay here.',
+  'question.size': '{count} files, {size}',
+  'question.sizeOfOne': '{count} file, {size}',
+  'question.sizeAtLeast': 'more than {count} files, {size}',
+  'question.offerSetup':
+    'Installed dependencies stay here: {names}. If the command needs them, give the command that installs them with --setup.',
+} as const;

@@ -1,0 +1,24 @@
+import type { question as english } from '../../english/node/question.ts';
+
+export const question: Record<keyof typeof english, string> = {
+  'question.runsScript': '{word} liest womöglich weitere Dateien in diesem Ordner, etwa {names}.',
+  'question.namesFolder': 'Der Befehl nennt den Ordner „{word}“ und liest daher womöglich Dateien wie {names}.',
+  'question.hasWildcard': 'Der Befehl enthält das Muster {word} und liest daher womöglich Dateien wie {names}.',
+  'question.folderSize': 'Der ganze Ordner ist {folder} (<t>{size}</t>).',
+  'question.folderIsHome': '{folder} wird nie ganz gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
+  'question.folderFlags': 'Wähle, ob der ganze Ordner gesendet wird oder nur die Dateien, die der Befehl nennt.',
+  'question.homeFlags': 'Trag die Dateien, die der Befehl braucht, unter --input ein.',
+  'question.hasIgnored': 'Git ignoriert einige Dateien in {folder}, aber der Befehl braucht sie womöglich.',
+  'question.patternSizes': 'Ihre Muster sind <t>{patterns}</t>.',
+  'question.patternFlags': 'Wähle, welche davon gesendet werden.',
+  'question.patternAndGitFlags': 'Wähle, welche davon gesendet werden.',
+  'question.hasSecrets': 'Aus {folder} würden Dateien an andere Rechner gesendet, die wie Geheimnisse aussehen.',
+  'question.secretSizes': 'Es sind <t>{names}</t>.',
+  'question.secretFlags': 'Wähle, welche davon gesendet werden.',
+  'question.onlySecrets': 'Alle passenden Dateien sehen wie Geheimnisse aus und bleiben hier.',
+  'question.size': '{count} Dateien, <t>{size}</t>',
+  'question.sizeOfOne': '{count} Datei, <t>{size}</t>',
+  'question.sizeAtLeast': 'mehr als {count} Dateien, <t>{size}</t>',
+  'question.offerSetup':
+    'Installierte Abhängigkeiten bleiben hier: {names}. Wenn der Befehl sie braucht, trag unter --setup den Befehl ein, der sie installiert.',
+};

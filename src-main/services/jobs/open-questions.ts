@@ -1,0 +1,63 @@
+/** Finds the questions that a submission still has, for `tasks.questions` and for plans, which must ask before they run. */
+import type { Question } from '../../../shared/contract/questions.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
+import { gitRulesFor } from '../files/inputs/git-rules.ts';
+import { planOnly } from './preview-submission.ts';
+import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
+import { scopeOf } from './submit/questions/folder-question.ts';
+import { stayingSecrets } from './submit/questions/secret-question.ts';
+import { selectWholeFolder } from './submit/questions/whole-folder.ts';
+import { selectInputs } from './submit/select/input-files.ts';
+import { withProjectRoot } from './submit/select/project-files.ts';
+import type { TasksDependencies } from './tasks-dependencies.ts';
+
+export async function openQuestions(
+  peer: TasksDependencies,
+  submission: CheckedSubmission,
+): Promise<Unrendered<Question>[]> {
+  const error = await findOpenQuestion(peer, submission);
+  return error === null ? [] : [error.question];
+}
+
+/** The submission with its folder's answers, for a plan that will run when nobody can be asked. Throws an OpenQuestionError. */
+export async function withAnswers(peer: TasksDependencies, submission: CheckedSubmission): Promise<CheckedSubmission> {
+  const error = await findOpenQuestion(peer, submission);
+  if (error !== null) throw error;
+  return { ...submission, answers: (await Answers.for(peer, submission)).all };
+}
+
+/** Null if there is none. Whatever else is wrong with the submission is reported when it is submitted. */
+async function findOpenQuestion(
+  peer: TasksDependencies,
+  submission: CheckedSubmission,
+): Promise<OpenQuestionError | null> {
+  for (const ask of [planOnly, askWithoutTasks]) {
+    try {
+      await ask(peer, submission);
+      return null;
+    } catch (error) {
+      if (error instanceof OpenQuestionError) return error;
+      if (!(error instanceof FailureError)) throw error;
+    }
+  }
+  return null;
+}
+
+/** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
+async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
+  const sendsFolder =
+    Boolean(given.project) || (await scopeOf(peer, given, { tasks: [], paths: () => [] })) === 'folder';
+  const submission = await withProjectRoot(sendsFolder ? { ...given, project: given.project || true } : given);
+  const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
+    statReader: peer.store.statReader,
+    cwd: submission.cwd,
+    exclude: submission.exclude,
+    gitignore: await gitRulesFor(peer.runTool, submission),
+    allowsNoMatch: true,
+  });
+  const folder = sendsFolder ? (await selectWholeFolder(peer, submission, inputs)).entries : [];
+  const files = [...inputs, ...folder].filter((entry) => entry.type === 'file');
+  await stayingSecrets(peer, submission, files, new Set());
+}

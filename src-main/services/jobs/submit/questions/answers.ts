@@ -1,0 +1,60 @@
+/** The answers that count for one submission, and the failure with which planning stops if one is missing. */
+import { isAbsolute, relative, resolve, sep } from 'node:path';
+import type { Answer, Question, Subject } from '../../../../../shared/contract/questions.ts';
+import { subjectKey } from '../../../../../shared/contract/subjects.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { FailureError, makeFailure } from '../../../../../shared/domain/failure.ts';
+import { joined, type Text, type Unrendered } from '../../../../../shared/language/message.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import type { RememberedAnswers } from '../../../files/projects/remembered-answers.ts';
+import { findRepository } from '../select/project-files.ts';
+
+export interface AnswerDependencies {
+  readonly answers: Pick<RememberedAnswers, 'of'>;
+}
+
+export class Answers {
+  /** The real path of the repository in which the command runs, or else of its folder. */
+  readonly folder: string;
+  /** The real path of the folder in which the user has typed the command. */
+  readonly workdir: string;
+  readonly #bySubject: ReadonlyMap<string, Answer>;
+
+  private constructor(folder: string, workdir: string, answers: readonly Answer[]) {
+    this.folder = folder;
+    this.workdir = workdir;
+    this.#bySubject = new Map(answers.map((answer) => [subjectKey(answer.subject), answer]));
+  }
+
+  /** The answers that the submission carries count before the remembered ones. Throws a FailureError. */
+  static async for(peer: AnswerDependencies, { cwd, project, answers = [] }: CheckedSubmission): Promise<Answers> {
+    const place = typeof project === 'object' ? project : undefined;
+    const folder = await realFolder(place === undefined ? await findRepository(resolve(cwd)) : cwd);
+    const workdir = await realFolder(resolve(cwd, place?.workdir ?? '.'));
+    return new Answers(folder, workdir, [...(await peer.answers.of(folder)), ...answers]);
+  }
+
+  get all(): Answer[] {
+    return [...this.#bySubject.values()];
+  }
+
+  /** Undefined if the user has not answered. */
+  travels(subject: Subject): boolean | undefined {
+    return this.#bySubject.get(subjectKey(subject))?.travels;
+  }
+
+  /** A path in the folder, as the user would type it. */
+  typed(path: string): string {
+    return isAbsolute(path) ? path : relative(this.workdir, resolve(this.folder, path)).replaceAll(sep, '/') || '.';
+  }
+}
+
+/** Its message and hint are all that a script needs. A client that can ask gets `question` from `tasks.questions`. */
+export class OpenQuestionError extends FailureError {
+  readonly question: Unrendered<Question>;
+
+  constructor(question: Unrendered<Question>, details: Text, hint: Text) {
+    super(makeFailure('needs-answer', joined([question.reason, details], ' '), hint));
+    this.question = question;
+  }
+}

@@ -1,0 +1,166 @@
+/** The first question: the whole folder, or only what is named? */
+import { basename, relative, resolve, sep } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { composed } from '../../../../os/composed-names.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
+import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
+import { IgnoreRules } from '../../../files/inputs/ignore-rules.ts';
+import { parseGlob } from '../../../files/inputs/input-patterns.ts';
+import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
+import type { Ledger } from '../../../files/ledger/ledger.ts';
+import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { candidatePaths, expandWords, tokenizeCommand } from '../guess/command-tokenizer.ts';
+import { containsHome } from '../select/project-files.ts';
+import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.ts';
+import { isDelivered } from './delivered-files.ts';
+import { FolderReaders, type FolderReader } from './folder-readers.ts';
+import { examplesMax, itemOf, LocalFiles, sizeOf } from './local-files.ts';
+
+/** The wildcards of only this many tasks are expanded. */
+const wildcardTasksMax = 100;
+const tasksPerTurn = 500;
+
+export interface FolderQuestionDependencies extends AnswerDependencies {
+  readonly store: Pick<ContentStore, 'statReader'>;
+  readonly ledger: Pick<Ledger, 'files'>;
+  readonly jobUploads: Pick<JobUploads, 'contains'>;
+}
+
+/** What a job gets if the folder does not travel. */
+export interface NamedJob {
+  /** The values of the placeholders. */
+  readonly tasks: readonly PlaceholderValues[];
+  /** The paths in the tasks' folders. */
+  readonly paths: () => Iterable<string>;
+}
+
+/**
+ * `folder`: the whole folder travels. `named`: the named files are all that the command needs, or that the user wants to send.
+ * `unasked`: the named files travel and nobody was asked, so a task that lists its folder must fail.
+ */
+export type Scope = 'folder' | 'named' | 'unasked';
+
+/** Decides what travels for a job that is not a project. Throws an OpenQuestionError. */
+export async function scopeOf(
+  peer: FolderQuestionDependencies,
+  submission: CheckedSubmission,
+  job: NamedJob,
+): Promise<Scope> {
+  if (declaresInputs(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
+  const answers = await Answers.for(peer, submission);
+  const reader = await findReader(answers, submission, job.tasks);
+  if (reader === null) return 'unasked';
+  // The folders and wildcards of such a job are about the results that it is given.
+  const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
+  if (getsResults && reader.kind !== 'script') return 'named';
+
+  const travels = answers.travels({ type: 'folder' });
+  if (travels === false) return 'named';
+  const { folder } = answers;
+  const exclude = (submission.exclude ?? []).map((pattern) => asIgnorePattern(pattern, resolve(submission.cwd)));
+  const rules = IgnoreRules.ofProject(folder, { exclude, git: [], staying: [] });
+  const files = new LocalFiles(folder, rules, peer.store.statReader);
+  const isSent = await sentFilesOf(answers, submission, job, reader);
+
+  // Nobody is there to ask when a stored plan runs again, so its own results must not raise the question.
+  const isStored = submission.answers !== undefined;
+  const others: string[] = [];
+  let hasResults = false;
+  for await (const [path] of files.below([''])) {
+    if (isSent(path)) continue;
+    if (isStored && travels === undefined && (await isDelivered(peer, folder, [path]))[0]) hasResults = true;
+    else if (others.push(path) > examplesMax) break;
+  }
+  const canTravel = !(await containsHome(folder));
+  if (others.length === 0) return hasResults && canTravel && submission.each.type === 'once' ? 'folder' : 'named';
+  if (travels === true && canTravel) return 'folder';
+
+  const examples = others.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
+  const size = await itemOf({ type: 'folder' }, canTravel ? files.below(['']) : []);
+  const item = { ...size, label: readableName(basename(folder)), examples, canTravel };
+  const names = formatNameList(others.length > examplesMax ? [...examples, '…'] : examples);
+  const reason = msg(reasons[reader.kind], { word: readableName(reader.word), names });
+  const values = { folder: readableName(folder), size: sizeOf(item) };
+  throw new OpenQuestionError(
+    { kind: 'folder', folder, reason, items: [item] },
+    canTravel ? msg('question.folderSize', values) : msg('question.folderIsHome', values),
+    canTravel ? msg('question.folderFlags') : msg('question.homeFlags'),
+  );
+}
+
+const reasons = {
+  script: 'question.runsScript',
+  folder: 'question.namesFolder',
+  wildcard: 'question.hasWildcard',
+} as const;
+
+function declaresInputs(submission: CheckedSubmission): boolean {
+  const { namedFiles, onlyNamed, unasked, inputs, recipe, uses, repeatable, split, isPiece } = submission;
+  // A saved job has a `recipe` too, but may be any command.
+  const isRecipe = repeatable === true || (recipe !== undefined && uses !== undefined);
+  return (
+    namedFiles === false ||
+    onlyNamed === true ||
+    inputs.length > 0 ||
+    isRecipe ||
+    [unasked, split, isPiece, projectProgramOf(submission)].some((option) => option !== undefined)
+  );
+}
+
+async function findReader(
+  { workdir, folder }: Answers,
+  { argv }: CheckedSubmission,
+  tasks: readonly PlaceholderValues[],
+): Promise<FolderReader | null> {
+  const readers = new FolderReaders(workdir, folder);
+  const words = tokenizeCommand(argv);
+  const [first] = tasks;
+  if (first === undefined) return readers.find(words, true);
+  const varies = words.some(({ text }) => expandPlaceholders(text, first) !== text);
+  // A path to a file does not name its folder, so the files of a list all look like the first.
+  const distinct = varies && first.file === undefined ? tasks : [first];
+  const withoutOwnFolder = words.filter(({ text }) => first.file === undefined || !/^(\S+=)?\{dir\}\/?$/.test(text));
+  for (const [index, task] of distinct.entries()) {
+    const reader = await readers.find(expandWords(withoutOwnFolder, task), index < wildcardTasksMax);
+    if (reader !== null) return reader;
+    if (index % tasksPerTurn === tasksPerTurn - 1) await setImmediate();
+  }
+  return null;
+}
+
+/** Returns a test for whether a path in the folder is sent anyway, or is none that a task could miss. */
+async function sentFilesOf(
+  { workdir, folder }: Answers,
+  { argv, each, list, origin, stdin, with: packages = [] }: CheckedSubmission,
+  job: NamedJob,
+  reader: FolderReader,
+): Promise<(path: string) => boolean> {
+  const definitions = [list?.path, origin?.list?.path, origin?.jobFile?.path, stdin?.type === 'file' && stdin.path];
+  const realDefinitions = await Promise.all(
+    [...definitions, ...packages].flatMap((path) => (path ? [realFolder(resolve(workdir, path))] : [])),
+  );
+  // A later step of a workflow cannot be planned yet, so its paths come from its words.
+  const named = tokenizeCommand(argv).flatMap(candidatePaths);
+  // Each task gets only its own item, which is not enough for a command that has a folder or a wildcard.
+  const countsItems = reader.kind === 'script';
+  const items = new Set(countsItems ? [] : job.tasks.map(({ file }) => file));
+  const paths = [...[...job.paths()].filter((path) => !items.has(path) || items.size === 1), ...named];
+  const fromFolder = (path: string): string => composed(relative(folder, resolve(workdir, path)).replaceAll(sep, '/'));
+  // Only what lies in the command's own folder has its path in a task's folder.
+  const inside = paths.filter((path) => !path.startsWith('..'));
+  const sent = new Set([...inside, ...realDefinitions].map(fromFolder));
+  // A watch gets its items a few at a time.
+  const globs = each.type === 'files' && countsItems ? each.globs.map((glob) => parseGlob(glob).glob) : [];
+  const matchers = globs.map((glob) => compileGlobMatcher(fromFolder(glob)));
+  return (path) =>
+    sent.has(composed(path)) ||
+    ['skein.yaml', '.skeinignore'].includes(basename(path)) ||
+    matchers.some((matches) => matches(path));
+}

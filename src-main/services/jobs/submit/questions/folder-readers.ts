@@ -1,0 +1,160 @@
+/**
+ * Tells from a command's words whether it may read files that it does not name: it runs one of the folder's files, or has an
+ * argument that is a folder or a wildcard. It only leads to a question, and decides nothing.
+ */
+import { readdir, stat } from 'node:fs/promises';
+import { isAbsolute, resolve, sep } from 'node:path';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import { programName } from '../../../common/shell-scripts.ts';
+import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { candidatePaths, type CommandWord } from '../guess/command-tokenizer.ts';
+
+const setOf = (...lines: string[]): ReadonlySet<string> => new Set(lines.flatMap((line) => line.split(' ')));
+
+/** Programs that run the first file among their arguments. */
+const interpreters = setOf(
+  '. source sh ash bash csh dash fish ksh tcsh zsh cmd powershell pwsh wscript cscript osascript expect',
+  'python pythonw py ipython pypy pytest jupyter papermill streamlit uv perl ruby php lua luajit tclsh guile racket sbcl',
+  'node nodejs deno bun tsx ts-node java groovy scala kotlin dotnet mono go swift dart elixir runghc',
+  'r rscript quarto julia octave matlab sage gnuplot latex pdflatex xelatex lualatex latexmk tectonic typst',
+);
+/** Programs that run the file after an option. */
+const scriptOptions = new Map([
+  ...['awk', 'gawk', 'mawk', 'make'].map((name) => [name, /^(-f|--file)$/] as const),
+  ['blender', /^(-P|--python)$/],
+]);
+/** Programs that start the command in their arguments. */
+const wrappers = setOf(
+  'env nice ionice nohup setsid stdbuf timeout time command exec call start sudo doas flock taskset caffeinate',
+  'xargs parallel watch strace gdb valgrind perf mpirun mpiexec xvfb-run wine uv poetry pipenv conda pixi npx bundle',
+);
+/** An interpreter's option that is followed by the code itself, such as `-c` or `-pe`. The files after it are data. */
+const inlineCode = /^(-[a-z]{0,4}[ceE]|-p|-r|--eval|--print)$/;
+/** Interpreters to which those options mean something else. The tokenizer has already taken out the script of `sh -c`. */
+const withoutInlineCode = /sh$|^(java|pytest|uv|latexmk)$/;
+/** Programs that never read what their arguments name. The shell still expands wildcards for them. */
+const nonReaders = setOf('echo printf mkdir');
+
+/** Why a command may read files that it does not name. */
+export interface FolderReader {
+  readonly kind: 'script' | 'folder' | 'wildcard';
+  readonly word: string;
+}
+
+export class FolderReaders {
+  readonly #cwd: string;
+  readonly #root: string;
+  #names: Promise<ReadonlySet<string>> | undefined;
+
+  /** Both are real paths: `cwd` is where the command runs, and `root` is the folder that could travel. */
+  constructor(cwd: string, root: string) {
+    this.#cwd = cwd;
+    this.#root = root;
+  }
+
+  /** Arguments with wildcards are expanded only `withWildcards`, since each costs a search. */
+  async find(words: readonly CommandWord[], withWildcards: boolean): Promise<FolderReader | null> {
+    const commands: CommandWord[][] = [[]];
+    for (const word of words)
+      if (word.role === 'program') commands.push([word]);
+      else commands.at(-1)?.push(word);
+
+    for (const command of commands) {
+      const script = await this.#scriptOf(command);
+      if (script !== null) return { kind: 'script', word: script };
+    }
+    for (const command of commands) {
+      const readsArguments = !nonReaders.has(nameOf(command[0]));
+      for (const word of command) {
+        if (word.role === 'program' || (word.role !== 'glob' && !readsArguments)) continue;
+        if (withWildcards && (await this.#matchesFiles(word))) return { kind: 'wildcard', word: word.text };
+        if ((await this.#typeOf(word)) === 'folder') return { kind: 'folder', word: word.text };
+      }
+    }
+    return null;
+  }
+
+  /** The folder's file that one simple command runs. */
+  async #scriptOf([program, ...args]: readonly CommandWord[]): Promise<string | null> {
+    if (program === undefined) return null;
+    if ((await this.#typeOf({ ...program, role: 'program' })) === 'file') return program.text;
+
+    const name = nameOf(program);
+    const wrapped = wrappers.has(name) ? args.findIndex(isProgramLike) : -1;
+    if (wrapped >= 0) return this.#scriptOf(args.slice(wrapped));
+
+    const option = scriptOptions.get(name);
+    if (option !== undefined) return this.#firstFile(args.filter((_, at) => option.test(args[at - 1]?.text ?? '')));
+    if (!interpreters.has(name)) return null;
+
+    const end = withoutInlineCode.test(name)
+      ? -1
+      : args.findIndex(({ text }) => text === '-m' || inlineCode.test(text));
+    const script = await this.#firstFile(end < 0 ? args : args.slice(0, end));
+    return script ?? (args[end]?.text === '-m' ? this.#moduleOf(args.slice(end + 1)) : null);
+  }
+
+  /** For `python -m`: a module of the folder, or what an installed one such as `pytest` runs. */
+  async #moduleOf(words: readonly CommandWord[]): Promise<string | null> {
+    const [top = ''] = words[0]?.text.split('.') ?? [];
+    for (const text of [`${top}.py`, top]) if ((await this.#typeOf({ text, role: 'argument' })) !== null) return text;
+    return this.#scriptOf(words);
+  }
+
+  async #firstFile(words: readonly CommandWord[]): Promise<string | null> {
+    for (const word of words) if ((await this.#typeOf(word)) === 'file') return word.text;
+    return null;
+  }
+
+  /** Null if the word names nothing in the folder. */
+  async #typeOf(word: CommandWord): Promise<'file' | 'folder' | null> {
+    for (const text of candidatePaths(word)) {
+      if (!(await this.#mayExist(text))) continue;
+      const path = resolve(this.#cwd, text);
+      const found = await stat(toFsPath(path)).catch(() => null);
+      if (found === null || !(await this.#isInside(path))) continue;
+      if (found.isFile()) return 'file';
+      if (found.isDirectory() && word.role !== 'program') return 'folder';
+    }
+    return null;
+  }
+
+  async #matchesFiles(word: CommandWord): Promise<boolean> {
+    for (const text of candidatePaths(word)) {
+      if (!/[*?]|\[.+\]/.test(text)) continue;
+      // A wildcard elsewhere is about the worker's own files, and could search a whole disk.
+      const start = resolve(this.#cwd, text.replace(/[^/\\]*[*?[{].*/s, ''));
+      if (!(await this.#isInside(start))) continue;
+      if ((await globMatches(text.replace(/\*+/g, '*'), this.#cwd, 1).catch(() => [])).length > 0) return true;
+    }
+    return false;
+  }
+
+  /** One listing saves a system call for each of the many lines and cells that are not paths. */
+  async #mayExist(text: string): Promise<boolean> {
+    const [first = ''] = text.replaceAll(sep, '/').split('/', 1);
+    if (isAbsolute(text) || first === '.' || first === '..') return true;
+    this.#names ??= readdir(toFsPath(this.#cwd)).then(
+      (names) => new Set(names.map(folded)),
+      () => new Set<string>(),
+    );
+    return (await this.#names).has(folded(first));
+  }
+
+  /** An absolute path may reach the folder through a link. */
+  async #isInside(path: string): Promise<boolean> {
+    const isIn = (other: string): boolean => other === this.#root || pathWithin(this.#root, other) !== null;
+    return isIn(path) || isIn(await realFolder(path).catch(() => path));
+  }
+}
+
+const folded = (name: string): string => name.normalize().toLowerCase();
+
+/** Without a version, so that `python3.12` is `python`. */
+const nameOf = (word: CommandWord | undefined): string => programName(word?.text ?? '').replace(/(?<=\w)[\d.]+$/, '');
+
+const isProgramLike = (word: CommandWord, at: number, words: readonly CommandWord[]): boolean =>
+  [interpreters, wrappers, scriptOptions].some((names) => names.has(nameOf(word))) ||
+  // A path is the program only if no other program comes before it.
+  (/[\\/]/.test(word.text) && words.slice(0, at).every(({ text }) => /^(-|\d|\w+=|run$|exec$)/.test(text)));

@@ -1,0 +1,195 @@
+/** Selects the files of a folder that travels whole. It asks about those that git ignores, and leaves secrets to `secret-question.ts`. */
+import { existsSync } from 'node:fs';
+import { join, posix, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
+import type { IgnorePattern, IgnorePatterns } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { exactMirrorsLevel } from '../../../../core/levels/feature-levels.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import { composed } from '../../../../os/composed-names.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
+import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
+import { toEntries, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { readGitRules } from '../../../files/inputs/git-rules.ts';
+import {
+  everyPattern,
+  gitFoldersOf,
+  IgnoreRules,
+  isSamePattern,
+  isTracked,
+  patternsOutside,
+  readIgnoreFile,
+  type GitRules,
+} from '../../../files/inputs/ignore-rules.ts';
+import type { Ledger } from '../../../files/ledger/ledger.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { isInGitFolder } from '../../../files/paths/relative-paths.ts';
+import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
+import type { ProjectLogs } from '../../../files/projects/project-logs.ts';
+import { tooManyFiles, type TreeScan } from '../../../files/workspaces/tree-index.ts';
+import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import { gitIgnoredIn } from '../select/input-warnings.ts';
+import { Answers, type AnswerDependencies } from './answers.ts';
+import { LocalFiles } from './local-files.ts';
+import { matchedPatterns, travellingPatterns, type MatchedPattern } from './pattern-question.ts';
+
+export interface WholeFolderDependencies extends AnswerDependencies {
+  readonly store: Pick<ContentStore, 'statReader'>;
+  readonly ledger: Ledger;
+  readonly runTool: RunTool;
+  readonly projectIndexes: ProjectIndexes;
+  readonly projectLogs: ProjectLogs;
+}
+
+export interface WholeFolder {
+  /** The files, links and folders to send. */
+  readonly entries: readonly SelectedEntry[];
+  /** The ignore patterns that a worker cannot read from the files that are sent, and those that stay. */
+  readonly ignore: IgnorePatterns;
+  /** The topmost paths that stay here. */
+  readonly ignored: readonly string[];
+  /** The `.git` paths that travel. */
+  readonly gitFolders: readonly string[];
+  /** The folder is a repository whose `.git` stays, and the user has not answered for it. */
+  readonly lacksGit: boolean;
+  readonly remarks: readonly Text[];
+}
+
+/** `named` are the entries that the job's options send anyway. Throws a FailureError, such as an OpenQuestionError. */
+export async function selectWholeFolder(
+  peer: WholeFolderDependencies,
+  submission: CheckedSubmission,
+  named: readonly Pick<SelectedEntry, 'path'>[],
+): Promise<WholeFolder> {
+  const root = resolve(submission.cwd);
+  const answers = await Answers.for(peer, submission);
+  const isRepository = existsSync(join(root, '.git'));
+  // Without a repository, the ignore files alone decide.
+  const git = isRepository ? await readGitRules(peer.runTool, [root]) : undefined;
+  const outer = {
+    // Workers of release 0.8 do not know that Python's bytecode stays, and every task would return its own.
+    exclude: ['__pycache__/', ...(submission.exclude ?? [])].map((pattern) => asIgnorePattern(pattern, root)),
+    git: patternsOutside(root, git),
+  };
+  const gitAnswer = submission.gitignore === true ? false : answers.travels({ type: 'git' });
+  const namedGit = named.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
+  const requestedGit = new Set([...namedGit, ...(gitAnswer === true ? ['.git'] : [])]);
+  const lacksGit = isRepository && gitAnswer === undefined && !requestedGit.has('.git');
+
+  const { scan, staying } =
+    submission.unasked === undefined
+      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit })
+      : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined };
+  if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
+
+  const tracked = git?.repositories.get(root);
+  const entries = (await toEntries(root, scan.found)).filter(
+    ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(tracked?.tracked, path),
+  );
+  const nested = nestedRepositories(root, scan, git);
+  const ignored = [...scan.ignored.keys()];
+  return {
+    entries,
+    ignore: { ...outer, ...(nested.length > 0 && { nested }), ...(staying && { staying }) },
+    ignored,
+    // The topmost `.git` includes those of the submodules.
+    gitFolders: ignored.filter((path) => isInGitFolder(path) && (requestedGit.has('.git') || requestedGit.has(path))),
+    lacksGit: lacksGit && staying !== undefined,
+    remarks: [...(git?.warnings ?? []), ...setupOffer(submission, answers, scan, named)],
+  };
+}
+
+/** What decides whether the workspaces of a project are emptied before this job. */
+export async function emptyingFor(
+  { replica }: { readonly replica: Pick<Replica, 'state'> },
+  { cwd, unasked }: CheckedSubmission,
+  isFresh: boolean,
+): Promise<ProjectToEmpty> {
+  const isMirrored = unasked === undefined && replica.state().levels.level >= exactMirrorsLevel;
+  const isIgnored = gitIgnoredIn(resolve(cwd));
+  return { root: await realFolder(cwd), isFresh, mayKeep: isMirrored ? undefined : (path) => isIgnored(path, false) };
+}
+
+interface Project {
+  readonly root: string;
+  readonly answers: Answers;
+  readonly git: GitRules | undefined;
+  readonly outer: IgnorePatterns;
+  readonly named: readonly Pick<SelectedEntry, 'path'>[];
+  readonly lacksGit: boolean;
+}
+
+/** The first scan does not enter ignored folders, which may be too large to travel. The second enters those that do. */
+async function scanTravelling(
+  peer: WholeFolderDependencies,
+  submission: CheckedSubmission,
+  { root, answers, git, outer, named, lacksGit }: Project,
+): Promise<{ readonly scan: TreeScan; readonly staying: readonly IgnorePattern[] }> {
+  const { statReader } = peer.store;
+  const unignored = await peer.projectIndexes.scan(root, { ignore: { ...outer, staying: [everyPattern] }, git });
+  const patterns = matchedPatterns(unignored);
+  const gitFolder = gitFoldersOf(root).common;
+  const noRules = { exclude: [], git: [] };
+  const travelling = await travellingPatterns(peer, submission, {
+    answers,
+    patterns,
+    files: new LocalFiles(root, IgnoreRules.ofProject(root, { ...outer, staying: [] }, git), statReader),
+    named: new Set(patterns.length === 0 ? [] : named.map(({ path }) => path)),
+    delivered: patterns.length === 0 ? new Set() : await peer.projectLogs.deliveredIn(answers.folder),
+    gitFiles: lacksGit
+      ? () => new LocalFiles(gitFolder, IgnoreRules.ofProject(gitFolder, noRules), statReader).below([''])
+      : undefined,
+  });
+
+  // A pattern that has no file here stays only if the user has said so.
+  const unmatched =
+    submission.gitignore === true
+      ? allPatterns(root, unignored, outer, git)
+      : answers.all.flatMap(({ subject, travels }) =>
+          subject.type === 'pattern' && !travels ? { folder: subject.folder, line: subject.line } : [],
+        );
+  const isAmong = (list: readonly MatchedPattern[], one: IgnorePattern): boolean =>
+    list.some(({ pattern }) => isSamePattern(pattern, one));
+  const staying = [
+    ...patterns.filter((matched) => !travelling.includes(matched)).map(({ pattern }) => pattern),
+    ...unmatched.filter((pattern) => !isAmong(patterns, pattern)),
+  ];
+  if (travelling.length === 0) return { scan: unignored, staying };
+  return { scan: await peer.projectIndexes.scan(root, { ignore: { ...outer, staying }, git }, 'travelling'), staying };
+}
+
+const nestedRepositories = (root: string, { ignored }: TreeScan, git: GitRules | undefined) =>
+  [...ignored.keys()]
+    .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
+    .map((path) => ({ path, git: patternsOutside(join(root, path), git) }));
+
+/** Every line of git's rules in a project that can ignore a file. */
+function allPatterns(root: string, scan: TreeScan, outer: IgnorePatterns, git: GitRules | undefined): IgnorePattern[] {
+  const files = [...scan.found.keys(), ...scan.ignored.keys()].filter((path) => /(^|\/)\.gitignore$/.test(path));
+  return [
+    { path: '.', git: outer.git },
+    ...nestedRepositories(root, scan, git),
+    ...files.map((path) => ({ path: posix.dirname(path), git: readIgnoreFile(join(root, path)) })),
+  ].flatMap(({ path, git: lines }) =>
+    lines.filter((line) => /^[^#!]/.test(line)).map((line) => ({ folder: composed(path), line: composed(line) })),
+  );
+}
+
+/** Dependencies stay without a question, so the workers have to install their own. */
+function setupOffer(
+  { setup, with: packages }: CheckedSubmission,
+  answers: Answers,
+  { verdicts }: TreeScan,
+  named: Project['named'],
+): readonly Text[] {
+  if (setup !== undefined || packages !== undefined) return [];
+  const names = [...verdicts]
+    .filter(([path, { excludedBy }]) => excludedBy === 'dependencies' && !named.some((entry) => entry.path === path))
+    .map(([path]) => answers.typed(path));
+  return names.length === 0 ? [] : [msg('question.offerSetup', { names: formatNameList(names) })];
+}

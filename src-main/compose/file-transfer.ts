@@ -140,6 +140,7 @@ export async function openFileParts(
     isRemoved,
     hasSpaceFor,
     reportNoSpace: () => disk.reportNoSpace(),
+    requestDeferred: (worker, job, signal) => resultForwarder.request(worker, job, signal),
     hasReachableCopies: (job) => resultForwarder.hasReachableCopies(job),
     retainedBlobsExcept: async (attempt) =>
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),

@@ -52,6 +52,33 @@ const moveSchema = z.object({
 });
 export type Move = z.infer<typeof moveSchema>;
 
+/** Why `apply` or `undo` leaves a path as it is. */
+export const leftReasons = [
+  'changed',
+  'conflict',
+  'in-use',
+  'task-failed',
+  'not-from-here',
+  'results-missing',
+  'still-needed',
+  'not-empty',
+  'source-gone',
+  'no-room',
+  'not-kept',
+  'expired',
+  'unwritable',
+  'twins',
+  'moved-outside',
+  'renamed',
+  'existing',
+  'old-lines',
+  'setting',
+  'blocked',
+  'link-outside',
+  'foreign',
+] as const;
+export type LeftReason = (typeof leftReasons)[number];
+
 /** Paths are relative to the folder. A line is written before the change that it describes, which may then not have happened. */
 export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({
@@ -74,7 +101,7 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     ...ofTask,
     before: orNothing,
     after: orNothing,
-    /** `unseen`: the task was not given `before`. `rerun` and `no-room`: there is no copy of it. `applied` and `redone`: by `skein apply`. */
+    /** `unseen`: the task was not given `before`. `rerun` and `no-room`: a release up to 0.8 kept no copy of it. `applied` and `redone`: by `skein apply`. */
     note: z.optional(z.enum(['unseen', 'rerun', 'no-room', 'applied', 'redone'])),
     /** `before` has moved to this path. */
     movedTo: z.optional(z.string()),
@@ -89,11 +116,14 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     text: addedTextSchema,
     before: z.optional(orNothing),
   }),
-  /** An edit of an input that was saved `beside` it. */
+  /** A result that was saved `beside` its path. A link that was not created has its own path there. */
   z.object({
     kind: z.literal('edited'),
     ...ofTask,
-    given: versionSchema,
+    /** Absent for an edit of an input. Any other result waits for `skein apply`. */
+    reason: z.optional(z.enum(leftReasons)),
+    /** The version that the result may replace: the input or, with a `reason`, what was at the path. */
+    given: orNothing,
     after: versionSchema,
     beside: z.string(),
     isAppend: z.boolean(),
@@ -107,6 +137,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
         path: z.string(),
         given: versionSchema,
         isFromHere: z.boolean(),
+        /** It was sent from `path`, and had another name on the worker. */
+        isElsewhere: z.optional(z.boolean()),
         isShared: z.boolean(),
         /** The file has no successor, and the command names this folder, to which it may have been moved on the worker. */
         outsideFolder: z.optional(z.string()),
@@ -122,6 +154,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     withheld: z.array(z.string()),
     hasFailed: z.boolean(),
   }),
+  /** These results wait in the store for `skein apply`. A later line without paths says that they have been written. */
+  z.object({ kind: z.literal('held'), task: count, attempt: z.string(), paths: z.array(z.string()) }),
   /** The task wrote a file that another had written. It is no conflict if both created the same content. */
   z.object({ kind: z.literal('collided'), ...ofTask, attempt: z.string(), isConflict: z.boolean() }),
   z.object({ kind: z.literal('withheld'), paths: z.array(z.string()), isIgnored: z.boolean() }),
@@ -153,27 +187,6 @@ export const parkedFilesSchema = z.object({
 });
 export type ParkedFiles = z.infer<typeof parkedFilesSchema>;
 
-/** Why `apply` or `undo` leaves a path as it is. */
-export const leftReasons = [
-  'changed',
-  'conflict',
-  'in-use',
-  'task-failed',
-  'not-from-here',
-  'results-missing',
-  'still-needed',
-  'not-empty',
-  'source-gone',
-  'no-room',
-  'not-kept',
-  'expired',
-  'unwritable',
-  'twins',
-  'moved-outside',
-  'renamed',
-] as const;
-export type LeftReason = (typeof leftReasons)[number];
-
 /** One line of a job's summary, about the first of `count` files. */
 export const changeNoticeSchema = z.object({
   kind: z.enum([
@@ -204,10 +217,15 @@ export const changeNoticeSchema = z.object({
 });
 export type ChangeNotice = z.infer<typeof changeNoticeSchema>;
 
+/** What a job has failed for, and the command that settles it: `apply`, `apply --force`, or `undo` if tasks conflict. */
+const unfinishedSchema = z.object({ remedy: z.enum(['apply', 'force', 'undo']), names: z.array(z.string()), count });
+export type Unfinished = z.infer<typeof unfinishedSchema>;
+
 /** How a job's changes stood when it had made this `progress`. */
 export const settlementSchema = z.object({
   progress: z.string(),
   notices: validElements(changeNoticeSchema),
+  unfinished: z.optional(unfinishedSchema),
   isUndone: z.optional(z.boolean()),
 });
 export type Settlement = z.infer<typeof settlementSchema>;

@@ -32,15 +32,18 @@ export const touchedSince = (user: User, action: number): string[] =>
 export function checkNothingLost(
   user: User,
   { before, after, copies }: Record<'before' | 'after' | 'copies', Tree>,
-  { submitted, started, mayLackCopies }: { submitted: number; started: number; mayLackCopies: boolean },
+  { submitted, started, isForced }: { submitted: number; started: number; isForced: boolean },
 ): void {
   const earlier = userLinesIn(textsIn(before));
   const present = userLinesIn(textsIn(after));
   const kept = userLinesIn(textsIn(copies));
   for (const [line, savedAt] of user.lines) {
     if (present.has(line) || !(earlier.has(line) || savedAt > started)) continue;
-    assert(savedAt <= submitted, `F1: “${line}” was saved after the job was submitted, and has left the folder`);
-    assert(kept.has(line) || mayLackCopies, `F1: “${line}” has left the folder, and there is no copy`);
+    assert(
+      savedAt <= submitted || isForced,
+      `F1: “${line}” was saved after the job was submitted, and has left the folder`,
+    );
+    assert(kept.has(line), `F1: “${line}” has left the folder, and there is no copy`);
   }
 }
 
@@ -66,6 +69,10 @@ export function checkWholeLines(tree: Tree): void {
   }
 }
 
+/** A strict job that is to change the folder has no excuse for a difference. */
+const mayOnlyName = ({ generated }: SubmittedJob): boolean =>
+  !generated.isStrict || !generated.apply || generated.isSentFromElsewhere;
+
 /** Whether the summary tells the user about a path. A notice lists only its first five names, so any later name may be among the rest. */
 function isNamed(name: string, { notices, remarks }: Summary): boolean {
   const problems = notices.filter(({ kind }) => !['replaced', 'renamed', 'deleted'].includes(kind));
@@ -78,7 +85,7 @@ function isNamed(name: string, { notices, remarks }: Summary): boolean {
   return problems.some(isListed) || remarks.some(isRemarked);
 }
 
-/** F2, for a job with `--apply` that has succeeded undisturbed. */
+/** F2, for an undisturbed job that has succeeded, or that `skein apply` has finished. */
 export function checkLocalResult(job: SubmittedJob, before: Tree, after: Tree, summary: Summary): void {
   const { tasks, sharedInputs } = job.generated;
   const sent = new Set([...sharedInputs, ...tasks.flatMap(({ ownInputs }) => ownInputs)]);
@@ -103,8 +110,8 @@ export function checkLocalResult(job: SubmittedJob, before: Tree, after: Tree, s
     const isOneName =
       disk.kind.ignoresCase && [...local.keys()].some((path) => path !== name && fold(path) === fold(name));
     assert(
-      isBeyondTask || isOneName || isNamed(name, summary),
-      `F2: ${name} is not as after the local run, and is not named`,
+      isBeyondTask || isOneName || (mayOnlyName(job) && isNamed(name, summary)),
+      `F2: ${name} is not as after the local run`,
     );
   }
   if (summary.remarks.length > 0 || summary.notices.some(({ kind }) => kind.startsWith('not-'))) return;
@@ -135,22 +142,31 @@ function isPlainRename(name: string, entry: TreeEntry, before: Tree, local: Tree
   return isUnedited && !local.has(oldName) && !before.has(name) && isUnique(before) && isUnique(local);
 }
 
-/** F4, for a job whose exit code is 0: each result is in its place and each deletion has happened, or the summary says otherwise. */
+/** F4, for a job whose exit code is 0: each result is in its place and each deletion has happened. Only if the user has kept the originals is it enough to name a file. */
 export function checkNothingHidden(job: SubmittedJob, after: Tree, summary: Summary, touched: readonly string[]): void {
   const folded = new Map([...after].map(([name, entry]) => [fold(name), entry]));
   const { apply, overwrite, form } = job.generated;
   for (const difference of job.differences)
     for (const [name, entry] of difference) {
-      if (touched.some((path) => isRelated(path, name)) || isNamed(name, summary)) continue;
+      if (touched.some((path) => isRelated(path, name)) || (mayOnlyName(job) && isNamed(name, summary))) continue;
       // An input from another folder that was merely touched is no result.
       if (entry?.text === `elsewhere ${name}\n`) continue;
       const now = folded.get(fold(name));
       const others = job.differences.flatMap((changes) => [...changes].filter(([other]) => fold(other) === fold(name)));
-      // Without `--apply`, `--output` and `--overwrite` let the last task win.
+      // With `--no-apply`, `--output` and `--overwrite` let the last task win.
       if (others.length > 1 && (entry === null || (!apply && overwrite && form === 'named'))) continue;
       if (entry === null) assert(now === undefined, `F4: the deletion of ${name} is neither done nor named`);
       else assert(hasContent(now, entry), `F4: the result ${name} is neither here nor named`);
     }
+}
+
+/** What no command can overcome: the user must act first, or the tasks contradict each other. */
+const lastingReasons = ['blocked', 'in-use', 'unwritable', 'no-room', 'conflict', 'not-from-here'];
+
+/** F4: the command that a failed job names leaves nothing undone, unless it says what the user must do first. */
+export function checkFinished({ left }: ChangeOutcome): void {
+  if (left.some(({ reason }) => lastingReasons.includes(reason))) return;
+  assert.deepEqual(left, [], 'F4: the command that the job names does not finish it');
 }
 
 /** A file is called deleted only if it was gone before the delivery, or the user has `touched` it. */

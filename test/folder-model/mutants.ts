@@ -47,8 +47,8 @@ export const mutants: Readonly<Record<string, Mutant>> = {
   },
   'replaces a file although there is no room for its copy': {
     file: 'writer/folder-writer.ts',
-    from: 'if (pending.step.isUndoOptional === true)',
-    to: 'if (true)',
+    from: 'if (pending.step.isUndoOptional !== true)',
+    to: 'if (false)',
   },
   'logs a step only after it has been taken': {
     file: 'writer/folder-writer.ts',

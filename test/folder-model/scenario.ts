@@ -128,7 +128,7 @@ export class Scenario {
       await this.#submitter.settle(job);
     });
     const summary = await this.#submitter.summaryOf(job);
-    const after = this.#check(submission, before, started, !job.generated.apply && this.#hasLackedRoom, summary.text);
+    const after = this.#check(submission, before, started, false, summary.text);
     invariants.checkNoFalseDeletion(summary, before, invariants.touchedSince(this.#user, submitted));
     const isUndisturbed = this.#disturbances === disturbances;
     if (summary.isSuccess && job.generated.apply && isUndisturbed && !job.generated.isSentFromElsewhere)
@@ -138,9 +138,24 @@ export class Scenario {
         ...invariants.touchedSince(this.#user, submitted),
         ...differingNames(submission.sent, before),
       ]);
-    if (chance(this.#random, 0.1)) await this.#deliverAnotherAttempt(submission);
+    const haveCommandsSucceeded = job.generated.tasks.every(({ hasFailed }) => !hasFailed);
+    const { remedy = 'undo' } = summary.unfinished ?? {};
+    if (remedy !== 'undo' && haveCommandsSucceeded && chance(this.#random, 0.6))
+      await this.#finish(submission, remedy === 'force');
+    else if (chance(this.#random, 0.1)) await this.#deliverAnotherAttempt(submission);
     else if (chance(this.#random, 0.3)) await this.#change(submission, 'apply');
     return { ...submission, before, started, after: readTree(this.#folder) };
+  }
+
+  /** Runs the command that a failed job names. */
+  async #finish({ job, submitted, sent }: Submission, isForced: boolean): Promise<void> {
+    const before = readTree(this.#folder);
+    const started = this.#user.actions;
+    this.transcript.push(`finish job ${job.id}${isForced ? ' by force' : ''}`);
+    const outcome = await this.#submitter.change(job, 'apply', false, isForced);
+    this.#check({ job, submitted, sent }, before, started, isForced, JSON.stringify(outcome));
+    // The user may have saved files while the job was settled, after its remedy was chosen.
+    if (outcome !== null && (isForced || started === submitted)) invariants.checkFinished(outcome);
   }
 
   async #deliverAnotherAttempt(submission: Submission): Promise<void> {
@@ -149,7 +164,7 @@ export class Scenario {
     const started = this.#user.actions;
     await this.#changeResults(job, 'retried');
     await this.#disturbed(`deliver job ${job.id} again`, () => this.#submitter.deliver(job, 0, { isRepeated: true }));
-    this.#check(submission, before, started, !job.generated.apply && this.#hasLackedRoom);
+    this.#check(submission, before, started, false);
   }
 
   /** Undoes the jobs, latest first. Stops once the folder is no longer known to be as the previous job left it. */
@@ -212,12 +227,12 @@ export class Scenario {
     return outcome;
   }
 
-  #check({ submitted }: Submission, before: Tree, started: number, mayLackCopies: boolean, output = ''): Tree {
+  #check({ submitted }: Submission, before: Tree, started: number, isForced: boolean, output = ''): Tree {
     const after = readTree(this.#folder);
     this.transcript.push(`${output}\n${formatTree(after)}`);
     const undoFolder = join(this.#root, 'home', '.skein-undo');
     const copies: Tree = fs.existsSync(undoFolder) ? readTree(undoFolder) : new Map();
-    invariants.checkNothingLost(this.#user, { before, after, copies }, { submitted, started, mayLackCopies });
+    invariants.checkNothingLost(this.#user, { before, after, copies }, { submitted, started, isForced });
     invariants.checkTidy(after);
     invariants.checkWholeLines(after);
     return after;

@@ -44,6 +44,8 @@ export class Submitter {
   roomBytes = Infinity;
   /** How far the node's clock is ahead of the disk's. */
   clockAheadMs = 0;
+  /** Whether the workers have another system or processor. */
+  hasForeignWorkers = false;
   /** Where the user runs `apply` and `undo`. */
   cwd: string;
   /** The jobs that have left the job log. */
@@ -153,6 +155,7 @@ export class Submitter {
         shared: await stage(subtree(sharedInputs), store),
         items,
         returnsEdits: apply,
+        workspace: { root: this.#folder, ignore: { exclude: [], git: [], staying: [] }, setupDir: '', setupKey: '' },
       },
       tasks: tasks.map(({ hasFailed }, index) => {
         const state = hasFailed ? 'failed' : 'succeeded';
@@ -166,6 +169,7 @@ export class Submitter {
       existing: this.#folder,
       perTask: false,
       apply,
+      isStrict: generated.isStrict,
       overwrite,
       submittedAt: submittedAt + this.clockAheadMs,
       order: await ledger.ordinals.next(),
@@ -221,9 +225,10 @@ export class Submitter {
   async summaryOf(job: SubmittedJob) {
     const { settlement } = (await this.#withRecord(job)).record;
     const notices = settlement?.notices ?? [];
-    const hasError = notices.some(({ kind }) => kind === 'not-written' || (kind === 'conflict' && job.generated.apply));
+    const hasError = notices.some(({ kind }) => kind === 'not-written');
     return {
       notices,
+      unfinished: settlement?.unfinished,
       remarks: job.remarks,
       text: [...job.remarks, ...english(describeChanges(job.id, settlement))].join('\n'),
       isSuccess: !hasError && job.tasks.every(({ state }) => state === 'succeeded'),
@@ -235,9 +240,9 @@ export class Submitter {
     return english((await this.#withRecord(job)).record.notices.shown);
   }
 
-  change(job: SubmittedJob, action: ChangeAction, isPreview = false) {
+  change(job: SubmittedJob, action: ChangeAction, isPreview = false, isForced = false) {
     const logged = this.removed.has(job) ? null : this.#logged(job.id);
-    return this.#node.changes.run(job.id, logged, { action, isPreview, cwd: this.cwd });
+    return this.#node.changes.run(job.id, logged, { action, isPreview, isForced, cwd: this.cwd });
   }
 
   latestChange(): Promise<number | null> {
@@ -251,7 +256,8 @@ export class Submitter {
   async #endedTask({ id, manifest }: ResultsJob, index: number) {
     const name = `${index}#1`;
     const list = (await this.#node.records.listOf(manifest, name))!;
-    return { index, name, list, failed: this.#jobs.get(id)!.generated.tasks[index]!.hasFailed, isFromWindows: false };
+    const failed = this.#jobs.get(id)!.generated.tasks[index]!.hasFailed;
+    return { index, name, list, failed, isFromWindows: false, isForeign: this.hasForeignWorkers };
   }
 
   #all(): SubmittedJob[] {
@@ -261,7 +267,8 @@ export class Submitter {
   #logged(id: number): Job {
     const job = this.#jobs.get(id)!;
     const counts = { succeeded: job.tasks.filter(({ state }) => state === 'succeeded').length };
-    return { ...job, counts, endedAt: 1 } as unknown as Job;
+    const state = counts.succeeded === job.taskCount ? 'succeeded' : 'failed';
+    return { ...job, counts, state, endedAt: 1 } as unknown as Job;
   }
 
   #replica() {

@@ -85,6 +85,7 @@ beforeAll(async () => {
   });
   delivery = new ResultDelivery({
     projectLogs: { recordArriving: async () => undefined },
+    requestDeferred: async () => true,
     undo: undoStoreIn(root, here.store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

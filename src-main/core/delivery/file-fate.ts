@@ -5,8 +5,8 @@
 
 /** The inputs of the rules. "Here" is the file's path on the submitter. An absent flag counts as false. */
 export interface FileFacts {
-  /** What the task did. `cached` is an ignored file that an earlier command left on the worker, and `extended` one that has grown. */
-  readonly returned: 'created' | 'edited' | 'unchanged' | 'deleted' | 'cached' | 'extended';
+  /** What the task did. A `leftover` was not sent, and an earlier command left all or a part of it on the worker. */
+  readonly returned: 'created' | 'edited' | 'unchanged' | 'deleted' | 'leftover';
   /** What is at the path now: the version that the task was `given`, the one that it `returned`, or something else. */
   readonly here: 'nothing' | 'given' | 'returned' | 'other' | 'folder';
   /** Which task wrote what is there, if it is an unedited result. A `sibling` is another task of the same job. */
@@ -16,17 +16,17 @@ export interface FileFacts {
   /** The task was given the file from this very path. */
   readonly isFromHere?: boolean;
 
-  /** The job has `--apply`, or `skein apply` is run. */
+  /** The job has no `--no-apply`, or `skein apply` is run. */
   readonly apply?: boolean;
   readonly overwrite?: boolean;
   /** The job is expected to edit its inputs: it runs in a project, or `--output` or `--state` names them. */
   readonly editsInputs?: boolean;
   /** The task returns every file that it created or changed, and not only those that `--output` names. */
   readonly returnsCreatedFiles?: boolean;
-  /** In a project: the file was not sent, and `--output` names it or it is an earlier result too large to send. */
+  /** In a project: the file was not sent, and `--output` names it. */
   readonly isExpectedOutput?: boolean;
-  /** In a project: the file came back earlier, the user has changed it, and it was not sent. */
-  readonly isEditedResult?: boolean;
+  /** False for a job that was stored by a release up to 0.8. */
+  readonly replacesEarlierResults?: boolean;
 
   /** The task only added lines, which can be added here too. */
   readonly isAppend?: boolean;
@@ -59,10 +59,12 @@ export interface FileFacts {
   readonly mayHaveMovedOutside?: boolean;
   /** The user has run `skein apply`. */
   readonly isConfirmed?: boolean;
+  /** The user has run `skein apply --force`. */
+  readonly isForced?: boolean;
 }
 
 /** Why a result is saved beside the file that has its name. */
-export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'edited' | 'existing';
+export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'changed' | 'existing';
 /** Why a file stays although its task deleted it. */
 export type KeepReason =
   | 'task-failed'
@@ -77,10 +79,10 @@ export type KeepReason =
 
 /**
  * What to do with the file. `beside` saves the result under another name, whereas `set-aside` renames the existing file
- * and gives the result its name. `discard` drops the result and tells the user, and `none` does nothing silently.
+ * and gives the result its name.
  */
 export type Fate =
-  | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' | 'discard' }
+  | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' }
   | { readonly action: 'beside'; readonly reason: BesideReason }
   | { readonly action: 'keep'; readonly reason: KeepReason };
 
@@ -103,9 +105,11 @@ export const resultRules: readonly Rule[] = [
     fate: beside('setting'),
   },
   {
-    when: 'you have deleted the input, and the task did not change it',
+    when: 'the task left its input as it was, and you have changed or deleted yours since',
     holds: (facts) =>
-      facts.here === 'nothing' && facts.isFromHere && !facts.overwrite && facts.returned === 'unchanged',
+      facts.returned === 'unchanged' &&
+      (facts.here === 'nothing' ? facts.isFromHere : facts.here !== 'returned' && facts.isRecent) &&
+      (facts.returnsCreatedFiles || !facts.overwrite),
     fate: act('none'),
   },
   {
@@ -129,15 +133,9 @@ export const resultRules: readonly Rule[] = [
     fate: act('write'),
   },
   {
-    when: 'another result of the task has the same name on this system',
-    holds: (facts) => facts.isNameTaken,
+    when: 'a folder is in the way, or another result of the task has the same name on this system',
+    holds: (facts) => facts.here === 'folder' || facts.isNameTaken,
     fate: beside('existing'),
-  },
-  {
-    when: 'the task left its input as it was, and yours has changed since',
-    holds: (facts) =>
-      facts.returned === 'unchanged' && facts.isRecent && (facts.returnsCreatedFiles || !facts.overwrite),
-    fate: act('none'),
   },
   {
     when: 'the file belongs to an SQLite database that is open here',
@@ -145,59 +143,35 @@ export const resultRules: readonly Rule[] = [
     fate: beside('in-use'),
   },
   {
-    when: 'another task of the job has written the file, and the job has `--apply` or no `--output`',
+    when: 'another task of the job has written the file, unless the job has both `--no-apply` and `--output`',
     holds: (facts) => facts.producer === 'sibling' && (facts.apply || facts.returnsCreatedFiles),
     fate: beside('sibling'),
   },
   {
-    when: 'your file is the version that the task was given, and the job is a project, or has `--apply`, `--overwrite` or an `--output` or `--state` that names it',
+    when: 'your file is the version that the task was given, and the job has no `--no-apply`, is a project, or has `--overwrite` or an `--output` or `--state` that names it',
     holds: (facts) => facts.here === 'given' && (facts.apply || facts.overwrite || facts.editsInputs),
     fate: act('replace'),
   },
   {
-    when: 'a later run of the same job has written the file',
-    holds: (facts) => facts.producer === 'later-run',
+    when: 'the file is newer than the job: you have saved it, a later run of the job has, or another job has and this one has no `--output`',
+    holds: ({ producer, isRecent, returnsCreatedFiles }) =>
+      producer === 'later-run' ||
+      (isRecent && (producer === undefined || (returnsCreatedFiles && producer !== 'earlier-run'))),
+    fate: beside('changed'),
+  },
+  {
+    when: 'the file is yours, and the result may continue another: a `.log` file that the command does not name, or a file that an earlier command left on the worker',
+    holds: (facts) => facts.producer === undefined && (facts.mayBeAppendedLog || facts.returned === 'leftover'),
     fate: beside('existing'),
   },
   {
-    when: 'you have saved the file since the job was submitted, or another job has and this one has no `--output`',
-    holds: (facts) =>
-      facts.isRecent &&
-      (facts.producer === undefined || (facts.returnsCreatedFiles && facts.producer !== 'earlier-run')),
-    fate: beside('existing'),
-  },
-  {
-    when: 'an ignored file of yours is in the way, and the run did not write the worker’s version',
-    holds: (facts) => facts.returned === 'cached' && facts.producer === undefined,
-    fate: act('discard'),
-  },
-  {
-    when: 'an ignored file of yours is in the way, and the run only extended the worker’s version',
-    holds: (facts) => facts.returned === 'extended' && facts.producer === undefined,
-    fate: beside('existing'),
-  },
-  {
-    when: 'you have changed an earlier result in a project, it was not sent, and the job has no `--overwrite`',
-    holds: (facts) => facts.isEditedResult && !facts.overwrite,
-    fate: beside('edited'),
-  },
-  {
-    when: 'a folder or a `.log` file of yours, which the command does not name, is in the way',
-    holds: (facts) => facts.here === 'folder' || (facts.mayBeAppendedLog && facts.producer === undefined),
-    fate: beside('existing'),
-  },
-  {
-    when: 'the job has `--overwrite`, or is a project that did not send the file, and `--output` names it or it is this task’s large earlier result',
-    holds: (facts) => facts.overwrite || facts.isExpectedOutput,
+    when: 'the file is an earlier result that nobody has edited, the job has `--overwrite`, or it is a project and `--output` names the file',
+    holds: ({ producer, replacesEarlierResults, overwrite, isExpectedOutput }) =>
+      (producer !== undefined && replacesEarlierResults) || producer === 'this-task' || overwrite || isExpectedOutput,
     fate: act('replace'),
   },
   {
-    when: 'an earlier attempt of the task has written the file',
-    holds: (facts) => facts.producer === 'this-task',
-    fate: act('replace'),
-  },
-  {
-    when: 'the file is an earlier result that nobody has edited',
+    when: 'the file is such an earlier result, and the job or its schedule was created before Skein 0.9',
     holds: (facts) => facts.producer !== undefined,
     fate: act('set-aside'),
   },
@@ -205,7 +179,7 @@ export const resultRules: readonly Rule[] = [
   { when: 'any other file is in the way', holds: () => true, fate: beside('existing') },
 ];
 
-/** The rules for an input that the task deleted or renamed. Without `--apply`, they say what `skein apply` would do. */
+/** The rules for an input that the task deleted or renamed. With `--no-apply`, they say what `skein apply` would do. */
 export const deletionRules: readonly Rule[] = [
   { when: 'the task failed', holds: (facts) => facts.hasTaskFailed, fate: keep('task-failed') },
   {
@@ -217,7 +191,7 @@ export const deletionRules: readonly Rule[] = [
   { when: 'only the letter case of its name has changed', holds: (facts) => facts.isRespelled, fate: act('rename') },
   {
     when: 'your file is no longer the version that the task was given',
-    holds: (facts) => facts.here !== 'given',
+    holds: (facts) => facts.here !== 'given' && !facts.isForced,
     fate: keep('changed'),
   },
   {
@@ -227,7 +201,7 @@ export const deletionRules: readonly Rule[] = [
   },
   {
     when: 'a file that the task created or changed, ignored ones included, is not here under its own name',
-    holds: (facts) => facts.lacksResults,
+    holds: (facts) => facts.lacksResults && !facts.isForced,
     fate: keep('results-missing'),
   },
   {
@@ -245,7 +219,11 @@ export const deletionRules: readonly Rule[] = [
     holds: (facts) => facts.mayHaveMovedOutside && !facts.isConfirmed,
     fate: keep('moved-outside'),
   },
-  { when: 'it is a folder that is not empty here', holds: (facts) => facts.isNonEmptyFolder, fate: keep('not-empty') },
+  {
+    when: 'it is a folder that is not empty here',
+    holds: (facts) => facts.isNonEmptyFolder && !facts.isForced,
+    fate: keep('not-empty'),
+  },
   { when: 'otherwise', holds: () => true, fate: act('delete') },
 ];
 

@@ -95,7 +95,9 @@ export async function findRetentionReasons(
     for (const list of record?.listBlobs ?? []) lists.add(list);
     for (const name of [...(record?.waiting.names() ?? []), ...(record?.postponed ?? [])]) {
       if (manifest === except?.manifest && name === except.name) continue;
-      const list = isDiscarded(tasks(), job, name) ? null : await records.listOf(manifest, name);
+      // A task that has failed for its postponed results needs them for `skein apply`.
+      const isWanted = record?.postponed.has(name) === true || !isDiscarded(tasks(), job, name);
+      const list = isWanted ? await records.listOf(manifest, name) : null;
       if (list === null) continue;
       if (record?.spilled.has(name) !== true || record.joined.has(name)) waiting.push(list);
       else if (typeof list === 'string') results.contents.add(list);

@@ -10,7 +10,7 @@ import {
   type Failure,
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
-import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { jobId, wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
@@ -320,7 +320,11 @@ export class PlanScheduler {
   /** `otherwise` is the state of a run whose job is not in the log. */
   #currentRun(plan: StoredPlan, run: Unrendered<PlanRun>, otherwise = run.state): Unrendered<PlanRun> {
     if (plan.workflow !== undefined) return this.#workflows.current(plan, run);
-    return { ...withNotices(this.#options.peer(), run), state: runStateInLog(this.#options.replica, run) ?? otherwise };
+    const state = runStateInLog(this.#options.replica, run) ?? otherwise;
+    // A job still fails if its changes cannot be carried out.
+    const mayStillFail =
+      state === 'succeeded' && run.state === 'going' && run.job !== null && this.#options.isDelivering(jobId(run.job));
+    return { ...withNotices(this.#options.peer(), run), state: mayStillFail ? 'going' : state };
   }
 
   #currentView(plan: StoredPlan): Unrendered<Plan> {

@@ -207,6 +207,13 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'Not sent, because a link leads out of this folder: {names}. To send it, enter it under --input.',
   'changes.toEdit': 'Changed by the command, but not here yet: {names}.',
   'changes.toDelete': 'Deleted by the command, but kept here: {names}.',
+  'changes.unfinished': 'the command succeeded, but these changes are not made here: {names}. Apply finishes them',
+  'changes.unfinishedNeedsForce':
+    'the command succeeded, but these changes would cost files of yours: {names}. Keep the version of each that you want',
+  'changes.unmerged':
+    'tasks changed the same file without seeing each other’s changes: {names}. Let each write its own file, or add lines to one that has its header already',
+  'changes.becauseForeign':
+    'Git ignores them, and they were made on another system or processor, so they may not work here.',
   'changes.toUndo': 'This can be undone.',
   'changes.notWritten': 'Some changes could not be made here: {names}. <t>{why}</t> Apply finishes them.',
   'changes.becauseTwins':

@@ -67,7 +67,6 @@ export const results = {
   'results.submissionForgotten':
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, run: skein retry {job}',
   'results.recoveredInto': 'This machine has lost its record of where the results should go, so they are in {folder}.',
-  'results.leftoverIgnored': 'Your {path} was kept: the worker has another version, but this run did not write it.',
   'results.largerThanInput': '{path} ({size}) is larger than its original ({original}).',
   'results.gitChangesStay': 'The command made a commit or changed a branch. Changes in .git do not come back.',
   'results.rescued': 'Files that an interrupted run had written are in the folder “{folder}”.',
@@ -110,6 +109,19 @@ export const results = {
     'The lines that these tasks had added in an earlier run were replaced by their new ones: {names}. To take the job back: skein undo {job}',
   'changes.undone': 'This job was undone. To have its changes again: skein apply {job}',
   'changes.taskConflicts': 'another task changed the same file: {names}',
+  'changes.unfinished':
+    'the command succeeded, but these changes are not made here: {names}. To finish: skein apply {job}',
+  'changes.unfinishedNeedsForce':
+    'the command succeeded, but these changes would cost files of yours: {names}. To make them all the same, with copies for undo: skein apply {job} --force',
+  'changes.unmerged':
+    'tasks changed the same file without seeing each other’s changes: {names}. Let each write its own file, or add lines to one that has its header already. To take the job back: skein undo {job}',
+  'changes.becauseExisting': 'The command was not given the file that has this name here.',
+  'changes.becauseOldLines': 'The command was not given the lines that are here, so its own are not added yet.',
+  'changes.becauseSetting': 'It is among the settings in your home folder.',
+  'changes.becauseForeign':
+    'Git ignores them, and they were made on another system or processor, so they may not work here. With --gitignore, such files stay on their machine.',
+  'changes.becauseBlocked': 'A file, a link, or a folder that may not be written is in its way. Move that away first.',
+  'changes.becauseLinkOutside': 'It is a link that leads out of the folder.',
   'changes.becauseChanged': 'The file here has changed since.',
   'changes.becauseConflict': 'Several tasks changed it in different ways.',
   'changes.becauseTaskFailed': 'The task failed.',
@@ -137,7 +149,7 @@ export const results = {
   'changes.wholeJobsOnly': '{selector} is one task, but changes are applied and undone for a whole job.',
   'changes.nameTheJob': 'Name the job: {job}',
   'changes.copiesStay': '{size} are copies of files that jobs replaced or removed; they stay for {days} days.',
-  'results.replacedWithoutCopy': '{path} was replaced, and there was no room to keep a copy of it.',
+  'results.noRoomToLog': 'Skein cannot record the job’s changes: the disk with its own files may be full.',
   'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}. For their own dates, add --fresh.',
@@ -147,8 +159,6 @@ export const results = {
     'The command deleted ignored files on the other machine, and yours stay: {names}. To have them deleted here, send them with --input and add --apply.',
   'results.ignoredUnchecked':
     'Ignored folders that are too large to check for changes stayed on the other machine: {names}.',
-  'results.editedResultKept':
-    '{path} was kept, because you have changed it and it was not sent; the result is {other}.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
   'results.editedElsewhere': '{path} stays as it was; the command’s version of it is in {folder}.',
   'changes.becauseInUse': 'It belongs to a database that is open here.',

@@ -71,8 +71,6 @@ export const results: Record<keyof typeof english, string> = {
     'Dieser Rechner hat seinen Eintrag zum Auftrag verloren, und diese Ergebnisse sind seitdem nicht angekommen. Fehlen sie in ihrem Ordner, starte den Auftrag neu.',
   'results.recoveredInto':
     'Dieser Rechner weiß nicht mehr, wohin die Ergebnisse sollten, daher liegen sie in {folder}.',
-  'results.leftoverIgnored':
-    'Deine Datei {path} bleibt: Der andere Rechner hat eine andere Fassung, die aber nicht aus diesem Lauf stammt.',
   'results.largerThanInput': '{path} ({size}) ist größer als das Original ({original}).',
   'results.gitChangesStay':
     'Der Befehl hat einen Commit erstellt oder einen Branch geändert. Änderungen in .git kommen nicht zurück.',
@@ -114,6 +112,21 @@ export const results: Record<keyof typeof english, string> = {
     'Die Zeilen, die diese Aufgaben früher angehängt hatten, wurden durch ihre neuen ersetzt: {names}.',
   'changes.undone': 'Dieser Auftrag wurde rückgängig gemacht.',
   'changes.taskConflicts': 'eine andere Aufgabe hat dieselbe Datei geändert: {names}',
+  'changes.unfinished':
+    'der Befehl war erfolgreich, aber diese Änderungen fehlen hier: {names}. „Übernehmen“ holt sie nach',
+  'changes.unfinishedNeedsForce':
+    'der Befehl war erfolgreich, aber diese Änderungen würden Dateien von dir kosten: {names}. Behalte jeweils die Fassung, die du möchtest',
+  'changes.unmerged':
+    'Aufgaben haben dieselbe Datei geändert, ohne die Änderungen der anderen zu sehen: {names}. Lass jede ihre eigene Datei schreiben oder Zeilen an eine anhängen, die schon ihre Kopfzeile hat',
+  'changes.becauseExisting': 'Der Befehl hat die Datei, die hier so heißt, nicht bekommen.',
+  'changes.becauseOldLines':
+    'Der Befehl hat die Zeilen, die hier stehen, nicht bekommen; seine eigenen sind deshalb noch nicht angehängt.',
+  'changes.becauseSetting': 'Sie gehört zu den Einstellungen in deinem Benutzerordner.',
+  'changes.becauseForeign':
+    'Git ignoriert sie, und sie stammen von einem anderen System oder Prozessor, laufen hier also vielleicht nicht.',
+  'changes.becauseBlocked':
+    'Eine Datei, ein Link oder ein Ordner, in den nicht geschrieben werden darf, ist im Weg. Verschiebe das zuerst.',
+  'changes.becauseLinkOutside': 'Es ist ein Link, der aus dem Ordner hinausführt.',
   'changes.becauseChanged': 'Die Datei hier hat sich inzwischen geändert.',
   'changes.becauseConflict': 'Mehrere Aufgaben haben sie verschieden geändert.',
   'changes.becauseTaskFailed': 'Die Aufgabe ist fehlgeschlagen.',
@@ -143,7 +156,8 @@ export const results: Record<keyof typeof english, string> = {
   'changes.nameTheJob': 'Nenne den Auftrag: {job}',
   'changes.copiesStay':
     '{size} sind Kopien von Dateien, die Aufträge ersetzt oder entfernt haben; sie bleiben {days} Tage.',
-  'results.replacedWithoutCopy': '{path} wurde ersetzt; für eine Kopie war kein Platz.',
+  'results.noRoomToLog':
+    'Skein kann die Änderungen nicht festhalten: Die Festplatte mit seinen eigenen Dateien ist vielleicht voll.',
   'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',
   'results.redated':
     'Diese Dateien hatten auf dem anderen Rechner die aktuelle Zeit, damit Builds ihre Änderung bemerken: {names}.',
@@ -153,8 +167,6 @@ export const results: Record<keyof typeof english, string> = {
     'Der Befehl hat auf dem anderen Rechner ignorierte Dateien gelöscht, deine bleiben: {names}.',
   'results.ignoredUnchecked':
     'Ignorierte Ordner, die für eine Prüfung auf Änderungen zu groß sind, blieben auf dem anderen Rechner: {names}.',
-  'results.editedResultKept':
-    '{path} bleibt, weil du die Datei geändert hast und sie nicht gesendet wurde; das Ergebnis ist {other}.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
   'results.editedElsewhere': '{path} bleibt, wie es war; die Fassung des Befehls liegt in {folder}.',
   'changes.becauseInUse': 'Sie gehört zu einer Datenbank, die hier geöffnet ist.',

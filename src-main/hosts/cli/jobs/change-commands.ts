@@ -10,6 +10,7 @@ type Action = 'apply' | 'undo';
 interface ChangeFlags {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
+  readonly force?: boolean;
 }
 
 /** A terminal gets this many lines of a list; `--json` has more. */
@@ -26,9 +27,10 @@ export function addChangeCommands(program: Command, run: ActionFactory): void {
     .argument('<job>', 'job id, or “last”')
     .summary('replace, rename and delete your files as a job did')
     .description(
-      'replace, rename and delete your own files as a finished job did with its copies, without asking; also reverses skein undo. Files that you have changed since are left alone, and the exit code is then 1',
+      'replace, rename and delete your own files as a finished job did with its copies, without asking. It finishes a job that had --no-apply or could not make all its changes, and reverses skein undo. Files that you have changed since are left alone, and the exit code is then 1',
     )
     .option('--dry-run', 'list the changes without making them')
+    .option('--force', 'also replace and delete what you have changed since')
     .option('-y, --yes', 'has no effect, since apply never asks')
     .action(
       run((context, flags: ChangeFlags, selector: string) =>
@@ -56,14 +58,14 @@ async function change(
   context: CliContext,
   action: Action,
   selector: string | undefined,
-  { yes = false, dryRun = false }: ChangeFlags,
+  { yes = false, dryRun = false, force }: ChangeFlags,
 ): Promise<number> {
   const { client } = await context.node();
   const asks = !yes && !dryRun;
   const { cwd } = context.world;
   const request = (job: string | undefined, isDryRun: boolean): Promise<ChangeReportView> =>
     action === 'apply' && job !== undefined
-      ? client.results.apply({ selector: job, cwd, dryRun: isDryRun })
+      ? client.results.apply({ selector: job, cwd, force, dryRun: isDryRun })
       : client.results.undo({ selector: job, cwd, dryRun: isDryRun });
   const preview = asks ? await request(selector, true) : null;
   if (preview !== null && preview.fileCount > 0) {

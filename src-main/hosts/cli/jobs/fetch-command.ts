@@ -8,9 +8,8 @@ import { isDelivering } from './job-outcome.ts';
 import { reportResultFiles, waitForJob } from './wait-for-job.ts';
 
 const help = `
-Without --output, the files that a task creates are returned automatically, up
-to ${formatIecSize(createdFilesLimits.bytes)} and ${createdFilesLimits.fileCount} files. Larger results stay on the machine that
-produced them for ${deferredDays} days.`;
+Results are returned automatically. Only a job or schedule from before Skein 0.9
+leaves those beyond ${formatIecSize(createdFilesLimits.bytes)} or ${createdFilesLimits.fileCount} files on their machine, for ${deferredDays} days.`;
 
 export function addFetchCommand(program: Command, run: ActionFactory): void {
   program

@@ -5,6 +5,7 @@
 import { FolderHistory } from '../history/folder-history.ts';
 import { applyDeletions } from './apply-deletions.ts';
 import { applyEdits, removeBesideFiles } from './apply-edits.ts';
+import { writeHeldResults } from './apply-held-results.ts';
 import { applyMoves, movesIn, type WriteResults, writeUnmovedResults } from './apply-moves.ts';
 import type { ChangeRun } from './change-run.ts';
 import { finishFolders, restoreFolderTimes } from './change-steps.ts';
@@ -16,6 +17,8 @@ import { parentsOf } from '../paths/relative-paths.ts';
 export interface ApplyOptions {
   /** True for `skein apply`, which unlike `--apply` also redoes undone changes and carries out doubtful deletions. */
   readonly isRequested: boolean;
+  /** True for `skein apply --force`, which also replaces and deletes what the user has changed since. */
+  readonly isForced?: boolean;
   /** Called again after results have been written, because a conflict among them makes the job fail. */
   readonly hasJobSucceeded: (history: FolderHistory) => Promise<boolean>;
   /** Absent if the job is no longer listed. */
@@ -23,23 +26,26 @@ export interface ApplyOptions {
 }
 
 export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<void> {
-  const { isRequested, writeResults } = options;
+  const { isRequested, isForced = false, writeResults } = options;
   const deletionPolicy = async () => ({
     isConfirmed: isRequested,
+    isForced,
     hasJobSucceeded: await options.hasJobSucceeded(run.history),
   });
   const redo = (isSelected: (name: string) => boolean) => (isRequested ? redoChanges(run, isSelected) : []);
 
   return run.untilSettled(async () => {
-    const edits = await applyEdits(run);
+    const edits = await applyEdits(run, { isRequested, isForced });
     const edited = new Set(edits.flatMap(({ path, beside }) => [path, beside]));
     const moveTargets = new Set(movesIn(run.history).map(({ to }) => to));
     const redone = await redo((name) => !edited.has(name) && !moveTargets.has(name));
 
-    await applyMoves(run, await deletionPolicy());
+    // A file that has changed is not what the task renamed, so it is never moved.
+    await applyMoves(run, { ...(await deletionPolicy()), isForced: false });
     await redo((name) => moveTargets.has(name));
     const hasWrittenResults = await writeUnmovedResults(run, writeResults);
-    if (hasWrittenResults) run.history = await FolderHistory.read(run.log);
+    const hasWrittenHeld = await writeHeldResults(run, isRequested, writeResults);
+    if (hasWrittenResults || hasWrittenHeld) run.history = await FolderHistory.read(run.log);
 
     await finishFolders(run, redone);
     await removeBesideFiles(run, edits);

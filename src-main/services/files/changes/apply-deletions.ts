@@ -41,8 +41,22 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
 
     await respell(run, respellings);
     await removeSystemFiles(run, folders);
+    if (policy.isForced) for (const folder of folders) await emptyFolder(run, folder);
     await run.takeSteps(steps);
   }
+}
+
+/** Deletes the files that the task did not know of. Those that it knew of and that stay, stay for a reason. */
+async function emptyFolder(run: ChangeRun, { name, line }: RemovedFolder): Promise<void> {
+  const kept = new Set(run.report.left.map((left) => left.name));
+  const entries = ((await run.entriesOf(name)) ?? [])
+    .map((entry) => `${name}/${entry}`)
+    .filter((entry) => !kept.has(entry));
+  await run.read(entries);
+  const present = entries.filter((entry) => run.found(entry).version !== null);
+  for (const entry of present)
+    if (run.found(entry).version?.type === 'folder') await emptyFolder(run, { name: entry, line });
+  await run.takeSteps(present.map((entry) => stepTo(entry, run.found(entry), null, line)));
 }
 
 /** Emptying a folder changes its modification time. The log gets the time that the folder was sent with, so that undo restores that. */

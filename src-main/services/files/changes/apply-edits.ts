@@ -1,20 +1,23 @@
 /**
- * The first phase of `applyChanges`. Delivery saves a task's edit of an input beside the user's file. This module gives the user's file
- * the edited content, and then removes the file beside it.
+ * The first phase of `applyChanges`. Delivery saves a result beside the user's file if it may not replace that. This module gives
+ * the user's file the result's content, and then removes the file beside it.
  */
-import { fateOf } from '../../../core/delivery/file-fate.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import type { ByteRange } from '../history/versions.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 import { applyLine, stepTo } from './change-steps.ts';
-import { compareWithGiven } from './deletion-fates.ts';
 
 type Edit = LineOf<'edited'>;
 
+interface Request {
+  readonly isRequested: boolean;
+  readonly isForced: boolean;
+}
+
 /** Returns the edits that are now in the user's files, including those that an earlier run applied. */
-export async function applyEdits(run: ChangeRun): Promise<readonly Edit[]> {
+export async function applyEdits(run: ChangeRun, request: Request): Promise<readonly Edit[]> {
   const { paths, edits } = run.history;
   const editsOf = (name: string): Edit[] =>
     [...(edits.get(name)?.values() ?? [])].sort((one, other) => one.task - other.task);
@@ -28,32 +31,14 @@ export async function applyEdits(run: ChangeRun): Promise<readonly Edit[]> {
     const fileEdits = editsOf(name);
     const [first] = fileEdits;
     if (first === undefined) continue;
-    const { task, given, after, beside } = first;
-    const history = paths.get(name);
-    if (editedVersions(history, fileEdits).some((version) => run.hasVersion(name, version))) {
+    const { task, given, beside } = first;
+    if (editedVersions(paths.get(name), fileEdits).some((version) => run.hasVersion(name, version))) {
       applied.push(name);
       continue;
     }
 
-    // The edits of several tasks can be merged only if each of them appends.
-    const canMerge = fileEdits.length === 1 || fileEdits.every(({ isAppend }) => isAppend);
-    const isWrittenByDelivery = history?.isApplied === false;
-    const isContested = isWrittenByDelivery || !canMerge;
-    const fate = fateOf({
-      returned: 'edited',
-      here: compareWithGiven(run, name, given),
-      producer: isContested ? 'sibling' : undefined,
-      apply: true,
-      isFromHere: true,
-      isOpenDatabase: areOpen[index] === true,
-    });
-    if (fate.action !== 'replace') {
-      if (fate.action === 'beside' && fate.reason === 'in-use') run.report.leave(name, 'in-use');
-      else run.report.leave(name, isContested ? 'conflict' : 'changed');
-      continue;
-    }
-
-    const edited = fileEdits.length === 1 || run.isPreview ? after : await mergeAppends(run, fileEdits);
+    const obstacle = obstacleTo(run, first, fileEdits, request) ?? (areOpen[index] === true ? 'in-use' : null);
+    const edited = obstacle ?? (await editedVersion(run, first, fileEdits));
     if (typeof edited === 'string') {
       run.report.leave(name, edited);
       continue;
@@ -63,6 +48,31 @@ export async function applyEdits(run: ChangeRun): Promise<readonly Edit[]> {
   }
   for (const { name } of await run.takeSteps(steps)) applied.push(name);
   return applied.flatMap(editsOf);
+}
+
+/** Why the `edits` of a file may not be applied now; null if they may. */
+function obstacleTo(run: ChangeRun, first: Edit, edits: readonly Edit[], request: Request): LeftReason | null {
+  const { path, given, reason } = first;
+  // The edits of several tasks can be merged only if each of them appends.
+  const canMerge = edits.length === 1 || edits.every(({ isAppend }) => isAppend);
+  const history = run.history.paths.get(path);
+  const isWrittenByDelivery = history?.isApplied === false && reason !== 'changed' && reason !== 'blocked';
+  if (!canMerge || isWrittenByDelivery) return 'conflict';
+  if (reason !== undefined && !request.isRequested) return reason;
+  const { stat } = run.found(path);
+  if (stat === undefined || stat?.type === 'folder') return 'blocked';
+  const isAsExpected = run.hasVersion(path, given) && reason !== 'changed';
+  if (isAsExpected || request.isForced) return null;
+  return reason === 'blocked' ? 'blocked' : 'changed';
+}
+
+/** The version that the edits give the file, or why it cannot be built. */
+async function editedVersion(run: ChangeRun, first: Edit, edits: readonly Edit[]): Promise<Version | LeftReason> {
+  const lacksOldLines = first.reason === 'old-lines' && first.isAppend;
+  if (run.isPreview || (edits.length === 1 && !lacksOldLines)) return first.after;
+  const { version } = run.found(first.path);
+  const userLines = version?.type === 'file' ? [{ path: run.log.pathOf(first.path), at: 0, bytes: version.bytes }] : [];
+  return mergeAppends(run, edits, lacksOldLines ? userLines : []);
 }
 
 /** The versions that show that a file's edits have been applied. A merged version is known only once it has been logged. */
@@ -76,27 +86,31 @@ export async function removeBesideFiles(run: ChangeRun, applied: readonly Edit[]
   const byName = new Map(applied.map((edit) => [edit.beside, edit]));
   await run.read(byName.keys(), (name) => [byName.get(name)?.after ?? null]);
   const surplus = [...byName.values()].filter(
-    ({ beside, after }) => run.history.paths.has(beside) && run.hasVersion(beside, after),
+    ({ path, beside, after }) => beside !== path && run.history.paths.has(beside) && run.hasVersion(beside, after),
   );
   await run.takeSteps(surplus.map(({ task, beside }) => stepTo(beside, run.found(beside), null, applyLine(task))));
 }
 
 /** The edited version with the permissions that the user's file has now, unless the task has changed the permissions itself. */
-function withCurrentMode(current: Version | null, given: Version, edited: Version): Version {
-  if (current?.type !== 'file' || given.type !== 'file' || edited.type !== 'file') return edited;
+function withCurrentMode(current: Version | null, given: Version | null, edited: Version): Version {
+  if (current?.type !== 'file' || given?.type !== 'file' || edited.type !== 'file') return edited;
   return given.mode === edited.mode ? { ...edited, mode: current.mode } : edited;
 }
 
-/** Builds a file from the input and the text that each task has appended. Returns its version, or why it cannot be built. */
-async function mergeAppends({ writer }: ChangeRun, edits: readonly Edit[]): Promise<Version | LeftReason> {
-  const parts: ByteRange[] = [];
+/** Builds a file from `start`, the input and the text that each task has appended. Returns its version, or why it cannot be built. */
+async function mergeAppends(
+  { writer }: ChangeRun,
+  edits: readonly Edit[],
+  start: readonly ByteRange[],
+): Promise<Version | LeftReason> {
+  const parts = [...start];
   let mode = 0;
-  for (const { path: name, given, after } of edits) {
-    if (given.type !== 'file' || after.type !== 'file') return 'conflict';
+  for (const { path: name, given, after, reason } of edits) {
+    if (given?.type !== 'file' || after.type !== 'file') return 'conflict';
     const [path] = await writer.pathsOfCopies([{ name, version: after }]);
     if (path === undefined) return 'expired';
-    // Every edit begins with the input, which is taken only from the first.
-    const offset = parts.length === 0 ? 0 : given.bytes;
+    // Every edit of an input begins with that input, which is taken only from the first.
+    const offset = parts.length === 0 || reason !== undefined ? 0 : given.bytes;
     parts.push({ path, at: offset, bytes: after.bytes - offset });
     mode = after.mode;
   }

@@ -15,7 +15,7 @@ export interface TaskMove extends Move {
 }
 
 /** Delivers these results of a task as new files instead of by moving its inputs. Throws if that fails. */
-export type WriteResults = (deletion: Deletion, paths: ReadonlySet<string>) => Promise<void>;
+export type WriteResults = (task: Pick<Deletion, 'attempt'>, paths: ReadonlySet<string>) => Promise<void>;
 
 export const movesIn = ({ deletions }: FolderHistory): readonly TaskMove[] =>
   [...deletions.values()].flatMap((deletion) => (deletion.moves ?? []).map((move) => ({ ...move, deletion })));

@@ -30,6 +30,7 @@ export interface DeletionPolicy {
   readonly hasJobSucceeded: boolean;
   /** The user has run `skein apply`, and so has confirmed the doubtful deletions that the job's summary listed. */
   readonly isConfirmed: boolean;
+  readonly isForced: boolean;
 }
 
 /** Collects the facts about the inputs that `filesOf` selects, by path. A result that `isArriving` counts as present. */
@@ -65,7 +66,7 @@ export async function vacatedFiles(
 }
 
 /** Whether a path, which must have been read, is free, has the version that a task was given, or has something else. */
-export function compareWithGiven(run: ChangeRun, name: string, given: Version): FileFacts['here'] {
+function compareWithGiven(run: ChangeRun, name: string, given: Version): FileFacts['here'] {
   if (run.hasVersion(name, null)) return 'nothing';
   return run.hasVersion(name, given) ? 'given' : 'other';
 }
@@ -74,7 +75,7 @@ export function compareWithGiven(run: ChangeRun, name: string, given: Version): 
 export async function fatesOfVacated(
   run: ChangeRun,
   files: readonly VacatedFile[],
-  { hasJobSucceeded, isConfirmed }: DeletionPolicy,
+  { hasJobSucceeded, isConfirmed, isForced }: DeletionPolicy,
 ): Promise<ReadonlyMap<VacatedFile, Fate>> {
   const areOpen = await run.store.userFiles.areOpenDatabases(files.map(({ file }) => run.log.pathOf(file.path)));
   const spellings = new Spellings(run);
@@ -86,7 +87,7 @@ export async function fatesOfVacated(
       returned: 'deleted',
       here: compareWithGiven(run, file.path, file.given),
       hasTaskFailed: deletion.hasFailed,
-      isFromHere: file.isFromHere && stat !== undefined,
+      isFromHere: (file.isFromHere || (file.isElsewhere === true && isConfirmed)) && stat !== undefined,
       isRespelled:
         newSpelling !== undefined && version !== null && !(await spellings.areDistinct(file.path, newSpelling)),
       lacksResults: missingResults.length > 0,
@@ -95,6 +96,8 @@ export async function fatesOfVacated(
       isTwin,
       mayHaveMovedOutside: file.outsideFolder !== undefined,
       isConfirmed,
+      // A folder that has taken the place of a file is not what the task deleted.
+      isForced: isForced && (version?.type === 'folder') === (file.given.type === 'folder'),
       isNonEmptyFolder: version?.type === 'folder' && !(await hasOnlySystemFiles(run, file.path)),
     });
     fates.set(vacated, fate);

@@ -11,7 +11,7 @@ import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 import { posix } from 'node:path';
 import { coveringPatterns } from '../../../../shared/domain/covering-patterns.ts';
 
-const namesMax = 5;
+export const namesMax = 5;
 
 /** A list with one notice about these paths, or an empty list if there are no paths. */
 export const noticesOf = (
@@ -45,8 +45,10 @@ export function summarize(
   const identical = collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
 
   const moveTargets = new Set(movesIn(history).map(({ to }) => to));
+  const held = new Set([...history.held.values()].flatMap(({ paths }) => paths));
   const kindOfLeft = ({ name, reason }: LeftPath): ChangeNotice['kind'] => {
     if (deletions.has(name)) return 'not-deleted';
+    if (held.has(name)) return 'not-written';
     return moveTargets.has(name) && reason !== 'changed' ? 'not-written' : 'not-edited';
   };
   const isListedAsConflict = ({ name, reason }: LeftPath): boolean => reason === 'conflict' && conflicts.has(name);
@@ -93,7 +95,7 @@ function isReplaced({ original, results, movedTo }: PathHistory): boolean {
 }
 
 /** Whether tasks appended different texts to a new file that all begin with the same line, probably a table's header. */
-function hasRepeatedHeader({ appends }: PathHistory): boolean {
+export function hasRepeatedHeader({ appends }: PathHistory): boolean {
   const texts = [...appends.values()];
   return (
     appends.has(0) &&

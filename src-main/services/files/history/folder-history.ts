@@ -29,6 +29,8 @@ export class FolderHistory {
   readonly edits = new Map<string, Map<number, LineOf<'edited'>>>();
   /** The inputs that each task deleted or moved, by task. */
   readonly deletions = new Map<number, LineOf<'deleted'>>();
+  /** The results that wait for `skein apply` without having been written, by task. */
+  readonly held = new Map<number, LineOf<'held'>>();
   /** The tasks whose moves have been carried out, or whose results were written instead. */
   readonly arrived = new Set<number>();
   /** The inputs that each task's results were made from. The key `undefined` stands for every task. */
@@ -49,7 +51,7 @@ export class FolderHistory {
   hasSucceeded = false;
 
   get isEmpty(): boolean {
-    return this.paths.size + this.edits.size + this.deletions.size === 0;
+    return this.paths.size + this.edits.size + this.deletions.size + this.held.size === 0;
   }
 
   static async read(log: ChangeLog): Promise<FolderHistory> {
@@ -78,6 +80,10 @@ export class FolderHistory {
       case 'deleted':
         this.deletions.set(line.task, line);
         this.arrived.delete(line.task);
+        return;
+      case 'held':
+        if (line.paths.length > 0) this.held.set(line.task, line);
+        else this.held.delete(line.task);
         return;
       case 'arrived':
         for (const task of line.tasks) this.arrived.add(task);
@@ -120,6 +126,9 @@ export class FolderHistory {
   }
 
   #addPlaced(line: LineOf<'placed'>): void {
+    // A later attempt has written its result where an earlier one could not.
+    const edits = line.note === 'applied' || line.note === 'redone' ? undefined : this.edits.get(line.path);
+    if (edits?.delete(line.task) === true && edits.size === 0) this.edits.delete(line.path);
     const earlier = this.paths.get(line.path);
     const startsFrom = (version: Version | null): boolean => isSameVersion(version, line.before);
     // If the user has edited the file between two tasks, its history starts anew, so that undo goes back to that edit.

@@ -6,7 +6,7 @@ import { flagsForAll, formatNameList } from '../../../../shared/domain/format-na
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { sentences, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { ChangeNotice, LeftReason, Settlement } from '../../../formats/change-log.ts';
+import type { ChangeNotice, LeftReason, Settlement, Unfinished } from '../../../formats/change-log.ts';
 import { undoDays } from '../history/undo-store.ts';
 
 const reasonMessages = {
@@ -26,6 +26,12 @@ const reasonMessages = {
   twins: 'changes.becauseTwins',
   'moved-outside': 'changes.becauseMovedOutside',
   renamed: 'changes.becauseRenamed',
+  existing: 'changes.becauseExisting',
+  'old-lines': 'changes.becauseOldLines',
+  setting: 'changes.becauseSetting',
+  foreign: 'changes.becauseForeign',
+  blocked: 'changes.becauseBlocked',
+  'link-outside': 'changes.becauseLinkOutside',
 } as const;
 
 const noticeMessages = {
@@ -47,6 +53,12 @@ const noticeMessages = {
   header: 'changes.header',
 } as const;
 
+const unfinishedMessages = {
+  apply: 'changes.unfinished',
+  force: 'changes.unfinishedNeedsForce',
+  undo: 'changes.unmerged',
+} as const;
+
 const undoableKinds: ReadonlySet<ChangeNotice['kind']> = new Set(['replaced', 'renamed', 'deleted']);
 
 /** Says why `apply` or `undo` left a file as it is. `causes` are the files that the reason is about. */
@@ -65,10 +77,18 @@ export const describeNotice = (
     flags: flagsForAll('--output', patterns),
   });
 
+/** Why a job has failed although its commands succeeded. */
+export const describeUnfinished = (job: JobId, { remedy, names, count }: Unfinished): Text =>
+  msg(unfinishedMessages[remedy], { job, names: formatNameList(names, count) });
+
 /** The lines of a job's summary. The last one about a change that can be undone also says how to undo it. */
-export function describeChanges(job: JobId, { notices = [], isUndone }: Partial<Settlement> = {}): readonly Text[] {
+export function describeChanges(
+  job: JobId,
+  { notices = [], isUndone, unfinished }: Partial<Settlement> = {},
+): readonly Text[] {
   if (isUndone === true) return [msg('changes.undone', { job })];
-  const lastUndoable = notices.findLast(({ kind }) => undoableKinds.has(kind));
+  // A job that is unfinished names only the command that finishes it.
+  const lastUndoable = unfinished === undefined ? notices.findLast(({ kind }) => undoableKinds.has(kind)) : undefined;
   // Results that could not be written are the job's error instead.
   return notices
     .filter(({ kind }) => kind !== 'not-written')

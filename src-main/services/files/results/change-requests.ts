@@ -20,6 +20,7 @@ interface ChangeRequestInput {
   readonly selector?: string | undefined;
   readonly cwd?: string | undefined;
   readonly dryRun?: boolean | undefined;
+  readonly force?: boolean | undefined;
 }
 
 interface ChangeFolderDependencies extends JobResultsDependencies {
@@ -34,7 +35,7 @@ export async function changeFolder(
   action: ChangeAction,
   request: ChangeRequestInput,
 ): Promise<Unrendered<ChangeReportView>> {
-  const { cwd, dryRun = false } = request;
+  const { cwd, dryRun = false, force = false } = request;
   const id = await selectedJob({ self, replica, delivery }, request);
   const job = replica.state().tasks.job(id);
   if (job !== null && job.submitter !== self) {
@@ -58,7 +59,7 @@ export async function changeFolder(
       msg('changes.fetchFirst', { job: id }),
     );
 
-  const outcome = await delivery.applyOrUndo(id, job, { action, isPreview: dryRun, cwd });
+  const outcome = await delivery.applyOrUndo(id, job, { action, isPreview: dryRun, isForced: force, cwd });
   if (outcome === null) {
     const record = job === null ? null : await submissions.read(job.manifest);
     const hasExpired = job === null || clock.wall() - job.submittedAt > undoMs;

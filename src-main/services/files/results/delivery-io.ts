@@ -1,6 +1,6 @@
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
-import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
+import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
@@ -121,7 +121,8 @@ export class DeliveryIo {
     if (!isExpected(job, task)) return { at: 'nowhere' };
     // `place` will report that these results are no longer on record.
     if (isForgotten(job, name)) return { at: 'home', bytes: 0 };
-    return { at: isDeferred(job.spec, task.outputs) ? 'worker-until-fetched' : 'worker' };
+    const waitsForFetch = job.record?.isStrict !== true && isDeferred(job.spec, task.outputs);
+    return { at: waitsForFetch ? 'worker-until-fetched' : 'worker' };
   }
 
   async place(job: OwnJob, name: string): Promise<Outcome> {
@@ -182,6 +183,7 @@ export class DeliveryIo {
         ...attempt,
         list,
         isFromWindows,
+        isForeign: worker !== undefined && this.#isForeign(worker),
         retainedBlobs: () => retainedBlobsExcept({ manifest, name }),
       });
     });
@@ -206,6 +208,14 @@ export class DeliveryIo {
     await this.#prepareFolder(job);
     const task = { index, name, failed: false, list, isFromWindows };
     await records.recordRemarks(manifest, await this.placer.placePostponed(job, task, paths));
+  }
+
+  /** Whether a worker is known to have another system or processor than this machine. */
+  #isForeign(worker: NodeId): boolean {
+    const { sessions, inventory } = this.#options.replica.state();
+    const machine = sessions.ofNode(worker)?.capacity ?? inventory.attributesOf(worker);
+    const { os = process.platform, arch = process.arch } = machine ?? {};
+    return os !== process.platform || arch !== process.arch;
   }
 
   /** Creates the results folder if it has never existed. Throws if it has, and is missing now. */

@@ -1,16 +1,15 @@
 /** Turns the delivery state of a job into what its status shows: counts of results, the current error, and remarks. */
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 import { mayHaveResults } from './records/attempt-names.ts';
-import { describeChanges, describeNotice } from './change-notices.ts';
+import { describeChanges, describeNotice, describeUnfinished } from './change-notices.ts';
 import { needsSettling } from './folder-changes.ts';
-import type { DeliveryProblem, OwnJob } from './own-job.ts';
+import { unnoticedTasks, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { remarksMax } from './records/result-notices.ts';
 
 export interface ResultDeliveryState {
@@ -51,16 +50,12 @@ function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 
   });
 }
 
-/**
- * A conflict between tasks must fail a job with `--apply`, even if the rejection of those tasks did not reach the log.
- */
-function unrejectedConflict(job: Job | null, record: OwnJob['record']): Text | undefined {
-  if (record?.apply !== true || job?.counts.failed !== 0) return undefined;
+/** Changes that were not carried out must fail a job, even if the rejection of their tasks did not reach the log. */
+function unrejectedChanges(job: Job | null, record: OwnJob['record']): Text | undefined {
+  const unfinished = record?.settlement?.unfinished;
+  if (record === null || unfinished === undefined || job?.state !== 'succeeded') return undefined;
   // After a retry, the last settlement says nothing about the new attempts.
-  if (needsSettling(job, record)) return undefined;
-  const conflict = record.settlement?.notices.find(({ kind }) => kind === 'conflict');
-  if (conflict === undefined) return undefined;
-  return msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });
+  return needsSettling(job, record) ? undefined : describeUnfinished(job.id, unfinished);
 }
 
 function unwrittenResults({ id, record }: Pick<OwnJob, 'id' | 'record'>): Text | undefined {
@@ -73,12 +68,14 @@ function deliveryError({ id, record, stateMachine, waitReason }: OwnJob, loggedJ
   const blocked = stateMachine.reasonFor('no-space') ?? stateMachine.reasonFor('unwritable');
   if (blocked !== undefined) return blocked.reason;
   if (stateMachine.results.count('lost') > 0) return msg('results.lostWithMachine');
-  return unrejectedConflict(loggedJob, record) ?? unwrittenResults({ id, record }) ?? waitReason;
+  return unrejectedChanges(loggedJob, record) ?? unwrittenResults({ id, record }) ?? waitReason;
 }
 
 /** An ended job that has not been settled counts as one pending result, so that `skein wait` waits for that too. */
-function countPending({ record, stateMachine }: OwnJob, loggedJob: Job | null): number {
+function countPending(job: OwnJob, loggedJob: Job | null, tasks: TaskTableView): number {
+  const { record, stateMachine } = job;
   if (stateMachine.pending > 0) return stateMachine.pending;
+  if (unnoticedTasks(job, tasks).length > 0) return 1;
   return loggedJob !== null && record !== null && needsSettling(loggedJob, record) ? 1 : 0;
 }
 
@@ -90,7 +87,7 @@ export function describeDelivery(
 ): ResultDeliveryState | null {
   const { id, spec, record } = job;
   const loggedJob = tasks.job(id);
-  const pending = countPending(job, loggedJob);
+  const pending = countPending(job, loggedJob, tasks);
   const delivered = record?.delivered.size ?? 0;
   const error = deliveryError(job, loggedJob);
   if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;

@@ -1,7 +1,7 @@
 /**
  * Changes a job's results folder after its results have been delivered. When the job ends, it is *settled*: superseded
- * lines are removed, with `--apply` its moves and deletions are carried out, and notices that summarize its changes are
- * recorded for the user. `skein apply` and `skein undo` run here too.
+ * lines are removed, its moves and deletions are carried out, tasks whose changes could not be carried out are failed,
+ * and notices that summarize its changes are recorded for the user. `skein apply` and `skein undo` run here too.
  *
  * - A *postponed result* is a result file that is just an input under a new name. Delivery does not write it, because
  *   moving the user's own file will produce it.
@@ -11,7 +11,6 @@
  */
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
@@ -22,7 +21,7 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import type { Replica } from '../../replica/replica.ts';
+import { noTimeoutMs, type Replica } from '../../replica/replica.ts';
 import { applyChanges, type ApplyOptions } from '../changes/apply-changes.ts';
 import type { ChangeReport } from '../changes/change-report.ts';
 import { ChangeRun } from '../changes/change-run.ts';
@@ -37,9 +36,12 @@ import type { UndoStore } from '../history/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { FolderWriter } from '../writer/folder-writer.ts';
 import { appendRuleFor } from './placing/appended-results.ts';
-import { decidingAttemptName, taskEndedBy } from './records/attempt-names.ts';
+import { decidingAttemptName } from './records/attempt-names.ts';
 import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import { absenceOf } from './placing/destination.ts';
+import { describeUnfinished } from './change-notices.ts';
+import type { DeliveryPolicy } from './delivery-policy.ts';
+import { findUnfinished, unfinished, type UnfinishedChanges } from './unfinished-changes.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer, ResultsJob } from './placing/result-placer.ts';
 import type { SubmissionRecords, SubmissionHistory } from './records/submission-records.ts';
@@ -57,6 +59,8 @@ export type ChangeAction = 'apply' | 'undo';
 export interface ChangeRequest {
   readonly action: ChangeAction;
   readonly isPreview: boolean;
+  /** See `ApplyOptions`. */
+  readonly isForced?: boolean;
   /** The user's working directory. If the job's folder has been moved, it may be this folder or one above it. */
   readonly cwd?: string | undefined;
 }
@@ -65,15 +69,15 @@ export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
   readonly folder: string;
 }
 
-type Placer = Pick<ResultPlacer, 'locks' | 'forget' | 'interruptedAppends'>;
+type Placer = Pick<ResultPlacer, 'locks' | 'forget' | 'interruptedAppends' | 'policyOf'>;
 
 /** Writes the postponed results that an attempt has at `paths`. */
 type PlacePostponed = (job: ResultsJob, attempt: string, paths: ReadonlySet<string>) => Promise<void>;
 
-/** What settling a job has to record. */
-interface SettlementDraft {
-  /** The job's progress (see `progressOf`) that this settlement covers. */
-  progress: string;
+/** What `#carryOutChanges` has found. */
+interface Settled {
+  readonly notices: readonly ChangeNotice[];
+  readonly unfinished?: UnfinishedChanges | undefined;
 }
 
 /** A fingerprint of how far a job has got. A retry or a late result changes it, so that the job is settled again. */
@@ -110,23 +114,38 @@ export class FolderChanges {
     await this.#placer.interruptedAppends.recoverAll();
   }
 
-  /** Call when the job has ended and its results are delivered. With `--apply`, this moves and deletes files, and fails the tasks that conflict. */
+  /**
+   * Call when the job has ended and its results are delivered. Moves and deletes files, and fails the tasks whose changes are not
+   * carried out. Until this is recorded the job counts as delivering, so nobody who waits for it takes it for a success.
+   */
   settle(submitted: ResultsJob): Promise<void> {
     const { replica, records, logger } = this.#options;
     const { id, manifest, record } = submitted;
     return this.#jobMutex.run(String(id), async () => {
       const job = replica.state().tasks.job(id);
       if (job === null || !needsSettling(job, record)) return;
-      const draft: SettlementDraft = { progress: progressOf(job, record) };
-      const notices = await this.#folderMutex
-        .run(record.folder, () => this.#carryOutChanges(submitted, job, draft))
-        .catch((error: unknown): readonly ChangeNotice[] => {
+      const policy = await this.#placer.policyOf(submitted);
+      // Failing a task changes the job's progress, which must not count as a reason to settle it again.
+      let progress = progressOf(job, record);
+      const delivered = record.delivered.size;
+      const fail = async (changes: UnfinishedChanges): Promise<void> => {
+        const hasRejected = await this.#reject(id, changes);
+        if (hasRejected && record.delivered.size === delivered)
+          progress = progressOf(replica.state().tasks.job(id) ?? job, record);
+      };
+
+      const settled = await this.#folderMutex
+        .run(record.folder, () => this.#carryOutChanges(submitted, policy, fail))
+        .catch((error: unknown) => {
           logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
-          // Tell the user that the folder could not be written or, without `--apply`, that its files were not edited.
-          const noticeKind = record.apply === true ? 'not-written' : 'not-edited';
-          return noticesOf(noticeKind, [record.folder], { reason: 'unwritable' });
+          return unwritable(record.folder, policy);
         });
-      await records.recordSettled(manifest, { progress: draft.progress, notices: [...notices] });
+      // The changes of a job that has failed anyway are looked at again after its retry.
+      const isSuccess = replica.state().tasks.job(id)?.state === 'succeeded';
+      if (isSuccess && settled.unfinished !== undefined) await fail(settled.unfinished);
+      const { notices, unfinished: open } = settled;
+      const summary = open && { remedy: open.remedy, names: open.names, count: open.count };
+      await records.recordSettled(manifest, { progress, notices: [...notices], unfinished: summary });
     });
   }
 
@@ -134,7 +153,11 @@ export class FolderChanges {
    * Carries out `skein apply` or `skein undo`. `job` is null if the job is no longer listed, so that only its change log
    * is left. Returns null if no changes are on record. Throws if the folder is gone, and on disk errors.
    */
-  run(id: JobId, job: Job | null, { action, isPreview, cwd }: ChangeRequest): Promise<ChangeOutcome | null> {
+  run(
+    id: JobId,
+    job: Job | null,
+    { action, isPreview, isForced = false, cwd }: ChangeRequest,
+  ): Promise<ChangeOutcome | null> {
     const { records, undo, replica } = this.#options;
     return this.#jobMutex.run(String(id), async () => {
       const record = job === null ? null : await records.read(job.manifest);
@@ -165,7 +188,8 @@ export class FolderChanges {
         await applyChanges(changeRun, {
           // Unlike `--apply`, an explicit `skein apply` also redoes undone changes and carries out doubtful deletions.
           isRequested: true,
-          hasJobSucceeded: (history) => Promise.resolve(job === null ? history.hasSucceeded : hasSucceeded(job)),
+          isForced,
+          hasJobSucceeded: (history) => Promise.resolve(history.hasSucceeded || (job !== null && hasSucceeded(job))),
           writeResults: canWriteResults ? this.#resultWriter(submitted) : undefined,
         });
         await recordSettled({ notices: this.#summarize(id, changeRun) });
@@ -180,13 +204,17 @@ export class FolderChanges {
     return latestChangeIn(await realFolder(cwd), undo, store);
   }
 
-  /**
-   * The work of `settle`. Returns the notices that summarize it. Failing a task changes the job's progress, so this
-   * updates `draft.progress` in place: the caller must record the new value even if a later step throws.
-   */
-  async #carryOutChanges(submitted: ResultsJob, job: Job, draft: SettlementDraft): Promise<readonly ChangeNotice[]> {
+  /** The work of `settle`. Conflicts `fail` their tasks at once, because deletions depend on whether the job has succeeded. */
+  async #carryOutChanges(
+    submitted: ResultsJob,
+    policy: DeliveryPolicy,
+    fail: (changes: UnfinishedChanges) => Promise<void>,
+  ): Promise<Settled> {
     const { id, record } = submitted;
-    const current = (): Job => this.#options.replica.state().tasks.job(id) ?? job;
+    const hasJobSucceeded = (): boolean => {
+      const job = this.#options.replica.state().tasks.job(id);
+      return job !== null && hasSucceeded(job);
+    };
     await requirePresent(record);
     const log = await this.#logOf(submitted);
     const history = await FolderHistory.read(log);
@@ -194,35 +222,37 @@ export class FolderChanges {
     const superseded =
       texts.length === 0 ? [] : await removeSupersededLines(this.#newRun(log, history, { isPreview: false }), texts);
 
-    const rejectConflictsThenCheckSuccess = async ({ collisions }: FolderHistory): Promise<boolean> => {
-      const hasRejectedTasks = record.apply === true && (await this.#rejectConflicts(id, collisions));
-      if (hasRejectedTasks) draft.progress = progressOf(current(), record);
-      return hasSucceeded(current());
+    let conflicts: UnfinishedChanges | undefined;
+    const failConflictsThenCheckSuccess = async (latest: FolderHistory): Promise<boolean> => {
+      conflicts = policy.apply || policy.isStrict ? this.#conflictsIn(id, latest) : undefined;
+      if (conflicts !== undefined) await fail(conflicts);
+      return hasJobSucceeded();
     };
 
-    // Without `--apply`, the run only finds out what `skein apply` would do.
-    const changeRun = this.#newRun(log, history, { isPreview: record.apply !== true });
+    // With `--no-apply`, the run only finds out what `skein apply` would do.
+    const changeRun = this.#newRun(log, history, { isPreview: !policy.apply });
     await applyChanges(changeRun, {
       isRequested: false,
-      hasJobSucceeded: rejectConflictsThenCheckSuccess,
+      hasJobSucceeded: failConflictsThenCheckSuccess,
       writeResults: this.#resultWriter(submitted),
     });
 
-    // Deletions depend on whether the job succeeded. A later `skein apply` reads that from the change log if the job is
-    // no longer listed.
-    if (hasSucceeded(current()) && changeRun.history.deletions.size > 0)
-      await succeeds(log.add([{ kind: 'succeeded' }]));
-    return [...noticesOf('superseded', superseded), ...this.#summarize(id, changeRun)];
+    // A later `skein apply` must know that all commands succeeded, also if the job fails for its changes or is no longer listed.
+    if (hasJobSucceeded() && changeRun.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
+    return {
+      notices: [...noticesOf('superseded', superseded), ...this.#summarize(id, changeRun)],
+      unfinished: conflicts ?? (policy.isStrict ? findUnfinished(changeRun, policy) : undefined),
+    };
   }
 
   #summarize(id: JobId, changeRun: ChangeRun): ChangeNotice[] {
-    const { tasks } = this.#options.replica.state();
-    // An attempt has been retried if it is no longer the one whose result counts for its task.
-    const isRetried = (attempt: string): boolean => {
-      const task = tasks.task(id, parseAttemptName(attempt).index);
-      return task !== null && decidingAttemptName(task) !== attempt;
-    };
-    return summarize(changeRun, isRetried);
+    return summarize(changeRun, (attempt) => this.#isRetried(id, attempt));
+  }
+
+  /** Whether an attempt is no longer the one whose result counts for its task. */
+  #isRetried(id: JobId, attempt: string): boolean {
+    const task = this.#options.replica.state().tasks.task(id, parseAttemptName(attempt).index);
+    return task !== null && decidingAttemptName(task) !== attempt;
   }
 
   /** Returns the callback that writes postponed results when the moves that should have produced them are not possible. */
@@ -282,20 +312,30 @@ export class FolderChanges {
     });
   }
 
-  /** Fails the tasks whose collisions are conflicts. Returns whether any task was rejected. */
-  async #rejectConflicts(id: JobId, collisions: FolderHistory['collisions']): Promise<boolean> {
+  #conflictsIn(id: JobId, { collisions }: FolderHistory): UnfinishedChanges | undefined {
+    const conflicts = collisions.filter(({ isConflict, attempt }) => isConflict && !this.#isRetried(id, attempt));
+    const changes = conflicts.map(({ path, task }) => ({ name: path, task }));
+    return changes.length === 0 ? undefined : unfinished('undo', changes);
+  }
+
+  /** Fails the tasks of these changes in the job log. Returns whether that has failed any. */
+  async #reject(id: JobId, changes: UnfinishedChanges): Promise<boolean> {
     const { replica } = this.#options;
-    const conflicts = collisions.filter(({ isConflict }) => isConflict);
-    const tasks = [...new Set(conflicts.map(({ attempt }) => attempt))]
-      .flatMap((attempt) => taskEndedBy(replica.state().tasks, id, attempt) ?? [])
-      .filter(({ state }) => state === 'succeeded');
-    if (tasks.length === 0) return false;
-    const names = formatNameList([...new Set(conflicts.map(({ path }) => path))]);
-    // One command in the job log can name only this many tasks.
-    const rejectedTasks = tasks.slice(0, tasksPerJobMax);
-    return succeeds(rejectResults(replica, id, rejectedTasks, msg('changes.taskConflicts', { names })));
+    const tasks = changes.tasks
+      .flatMap((index) => replica.state().tasks.task(id, index) ?? [])
+      .filter(({ state }) => state === 'succeeded')
+      // One command in the job log can name only this many tasks.
+      .slice(0, tasksPerJobMax);
+    const reason = describeUnfinished(id, changes);
+    return tasks.length > 0 && succeeds(rejectResults(replica, id, tasks, reason, { timeoutMs: noTimeoutMs }));
   }
 }
+
+/** Tells the user that the folder could not be written or, with `--no-apply`, that its files were not edited. */
+const unwritable = (folder: string, { apply, isStrict }: DeliveryPolicy): Settled => ({
+  notices: noticesOf(apply ? 'not-written' : 'not-edited', [folder], { reason: 'unwritable' }),
+  unfinished: apply && isStrict ? unfinished('apply', [{ name: folder, task: 0 }]) : undefined,
+});
 
 const hasSucceeded = ({ counts, taskCount }: Job): boolean => counts.succeeded === taskCount;
 

@@ -1,10 +1,15 @@
 /** The per-job state that `result-delivery.ts`, `delivery-io.ts` and `delivery-view.ts` share. */
 import type { Text } from '../../../../shared/language/message.ts';
 import type { JobDelivery } from '../../../core/delivery/job-delivery.ts';
-import type { priorityOf, Task } from '../../../core/tasks/job.ts';
+import type { Job, priorityOf, Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
+import type { TaskTableView } from '../../../core/tasks/task-table.ts';
+import { deliveredStates, taskEndedBy } from './records/attempt-names.ts';
 import type { ResultsJob } from './placing/result-placer.ts';
 import type { SubmissionHistory } from './records/submission-records.ts';
+
+/** `unnoticedTasks` compares a job with more tasks than this with the log only once the job has ended. */
+const comparedTasksMax = 10_000;
 
 export interface DeliveryProblem {
   readonly reason: Text;
@@ -18,7 +23,7 @@ export interface OwnJob extends Omit<ResultsJob, 'record'> {
   record: SubmissionHistory | null;
   /** Why this machine accepts no further results of the job; empty if it does. */
   waitReason: Text;
-  /** The job's progress when it was last compared with the log. */
+  /** The job's `arrivalsOf` when it last had no `unnoticedTasks`. */
   caughtUpTo?: string;
   /** The job's progress (see `progressOf`) when the current settlement started, so that it does not start twice. */
   settlingAt?: string | undefined;
@@ -41,3 +46,21 @@ export const isExpected = (job: OwnJob, { outputs, state }: Task): boolean =>
 /** Whether an attempt's results may have arrived before the job's record was lost, as when the home was restored from a backup. */
 export const isForgotten = ({ record }: OwnJob, name: string): boolean =>
   record === null || (record.isRecovered === true && !record.received.has(name));
+
+/** Changes whenever a task of the job ends, or its results arrive. */
+export const arrivalsOf = ({ record }: OwnJob, { counts }: Job): string =>
+  [record?.received.size, ...deliveredStates.map((state) => counts[state])].join();
+
+/**
+ * The tasks that have ended in the log's state, but whose events have not arrived yet because events wait for the journal. In
+ * between, such a task must not appear to have ended with nothing left to deliver.
+ */
+export function unnoticedTasks(job: OwnJob, tasks: TaskTableView): readonly Task[] {
+  const { id, record, stateMachine } = job;
+  const loggedJob = tasks.job(id);
+  if (record === null || record.waiting.size === 0 || loggedJob === null) return [];
+  if (loggedJob.endedAt === null && job.taskCount > comparedTasksMax) return [];
+  if (job.caughtUpTo === arrivalsOf(job, loggedJob)) return [];
+  const names = [...record.waiting.names()].filter((name) => stateMachine.results.is(name, undefined));
+  return names.flatMap((name) => taskEndedBy(tasks, id, name) ?? []);
+}

@@ -1,5 +1,5 @@
 import type { JobSource } from '../../../../shared/contract/job-views.ts';
-import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { TaskRange } from '../../../../shared/domain/task-activity.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
@@ -23,12 +23,18 @@ import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } fro
 import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
 import { describeDelivery, describeFolderWait, expiryOfDeferred, type ResultDeliveryState } from './delivery-view.ts';
 import { needsSettling, progressOf, type FolderChanges } from './folder-changes.ts';
-import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
+import {
+  arrivalsOf,
+  hasRecord,
+  isExpected,
+  isForgotten,
+  unnoticedTasks,
+  type DeliveryProblem,
+  type OwnJob,
+} from './own-job.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer } from './placing/result-placer.ts';
 
-/** `#catchUp` compares a job with more tasks than this with the log only once the job has ended. */
-const catchUpTasksMax = 10_000;
 /** Interval between checks whether results held by other machines can still arrive. */
 const sweepMs = 15_000;
 /** How long shutdown waits for results that are being written. Interrupted ones are placed again after the next start. */
@@ -41,6 +47,8 @@ export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly isRemoved?: (node: NodeId) => boolean;
   /** Whether a reachable machine keeps results of the job, such as those of a worker that has left. */
   readonly hasReachableCopies?: (job: JobId) => Promise<boolean>;
+  /** Asks a worker to send its deferred results of a job. Throws if it is unreachable. */
+  readonly requestDeferred: (worker: NodeId, job: JobId, signal: AbortSignal) => Promise<unknown>;
   /** Called when the result of `stateOf` may have changed. */
   readonly changed: () => void;
   /** Called when the results of an attempt are in their folder. */
@@ -101,8 +109,6 @@ export class ResultDelivery {
   stateOf(id: JobId): ResultDeliveryState | null {
     const job = this.#jobs.get(id);
     if (job === undefined) return null;
-    this.#catchUp(job);
-    this.#settle(job);
     return describeDelivery(job, [...this.#tasksIn(id, 'deferred')], this.#tasks);
   }
 
@@ -250,6 +256,7 @@ export class ResultDelivery {
     if (this.#stopping.signal.aborted) return;
     for (const effect of effects) this.#track(job.id, this.#perform(job, effect));
     if (job.stateMachine.results.count('awaited') > 0) this.#sweep.within(sweepMs);
+    this.#settle(job);
   }
 
   async #perform(job: OwnJob, effect: DeliveryEffect): Promise<void> {
@@ -259,6 +266,8 @@ export class ResultDelivery {
         const location = await this.#io.locate(job, effect.name);
         this.#step(job, { type: 'located', name: effect.name, location });
         if (location.at !== 'home') changed();
+        const { outputs = null } = taskEndedBy(this.#tasks, job.id, effect.name) ?? {};
+        if (location.at === 'worker' && isDeferred(job.spec, outputs)) await this.#requestLargeResults(job);
         return;
       }
       case 'place': {
@@ -327,20 +336,23 @@ export class ResultDelivery {
       if (change.type === 'job-removed') this.#track(change.job, this.#forget(change.job));
     }
     for (const change of event.events) if (change.type === 'attempt-ended') this.#reportIfComplete(change.key.job);
+    // Cancelling the tasks that still wait ends a job without ending an attempt.
+    if (command?.type === 'tasks-cancelled') this.#reportIfComplete(command.job);
   }
 
   #reportIfComplete(id: JobId): void {
     const job = this.#jobs.get(id);
     if (job?.stateMachine.pending !== 0 || this.#tasks.job(id)?.endedAt === null) return;
     if (hasRecord(job)) this.#io.placer.forget(job.record);
-    if (!this.#settle(job)) this.#options.completed?.(id);
+    if (!this.#settle(job) && job.stateMachine.pending === 0) this.#options.completed?.(id);
   }
 
   /** Starts to settle an ended job (see `FolderChanges`) if that is due. Returns whether a settlement is under way. */
   #settle(job: OwnJob): boolean {
     const loggedJob = this.#tasks.job(job.id);
-    if (loggedJob === null || !hasRecord(job) || job.stateMachine.pending > 0 || !needsSettling(loggedJob, job.record))
-      return false;
+    if (loggedJob === null || !hasRecord(job)) return false;
+    if (job.stateMachine.pending === 0) this.#catchUp(job, loggedJob);
+    if (job.stateMachine.pending > 0 || !needsSettling(loggedJob, job.record)) return false;
     const progress = progressOf(loggedJob, job.record);
     if (job.settlingAt === progress || this.#stopping.signal.aborted) return true;
     job.settlingAt = progress;
@@ -400,6 +412,7 @@ export class ResultDelivery {
       else
         for (const state of deliveredStates)
           for (const task of this.#tasks.tasksPage(job.id, 0, job.taskCount, state).tasks) this.#onTaskEnded(task);
+      this.#settle(job);
     }
   }
 
@@ -418,22 +431,22 @@ export class ResultDelivery {
         this.#step(job, { type: 'located', name, location: { at: 'home', bytes: 0 } });
   }
 
-  /**
-   * Picks up tasks that have ended in the log's state, but whose events have not arrived yet because events wait for
-   * the journal. In between, such a task must not appear to have ended with nothing left to deliver.
-   */
-  #catchUp(job: OwnJob): void {
-    const { id, record, stateMachine } = job;
-    if (record === null || record.waiting.size === 0 || stateMachine.pending > 0) return;
-    const loggedJob = this.#tasks.job(id);
-    if (loggedJob === null || (loggedJob.endedAt === null && job.taskCount > catchUpTasksMax)) return;
-    const progress = [record.received.size, ...deliveredStates.map((state) => loggedJob.counts[state])].join();
-    if (job.caughtUpTo === progress) return;
-    job.caughtUpTo = progress;
-    for (const name of record.waiting.names()) {
-      const task = stateMachine.results.is(name, undefined) ? taskEndedBy(this.#tasks, id, name) : null;
-      if (task !== null) this.#onTaskEnded(task);
-    }
+  /** Does not wait for the events of tasks that have ended, so that a job is not settled without their results. */
+  #catchUp(job: OwnJob, loggedJob: Job): void {
+    if (job.record === null) return;
+    const tasks = unnoticedTasks(job, this.#tasks);
+    job.caughtUpTo = arrivalsOf(job, loggedJob);
+    for (const task of tasks) this.#onTaskEnded(task);
+  }
+
+  /** Asks the workers for results that they hold back for their size. A strict job wants those like any others. */
+  async #requestLargeResults(job: OwnJob): Promise<void> {
+    if (job.record?.isStrict !== true) return;
+    const large = [...this.#tasksIn(job.id, 'awaited')].filter(({ outputs }) => isDeferred(job.spec, outputs));
+    const workers = new Set(large.flatMap(({ attempts }) => attempts.at(-1)?.node ?? []));
+    const { requestDeferred } = this.#options;
+    // A worker that does not answer is asked again by the next sweep.
+    await Promise.all([...workers].map((worker) => succeeds(requestDeferred(worker, job.id, this.#stopping.signal))));
   }
 
   /**
@@ -447,6 +460,7 @@ export class ResultDelivery {
     for (const [id, job] of this.#jobs) {
       if (job.stateMachine.results.count('awaited') === 0) continue;
       this.#sweep.within(sweepMs);
+      this.#track(id, this.#requestLargeResults(job));
       const findLost = (): Task[] =>
         [...this.#tasksIn(id, 'awaited')].filter(({ attempts }) => attempts.slice(-1).some(isLost));
       if (findLost().length === 0 || (await hasReachableCopies?.(id)) === true) continue;
@@ -490,8 +504,6 @@ export class ResultDelivery {
     const opening = this.#io.findRecord(job).then(() => {
       if (isLongJob(job)) this.#scanLong(job, this.#tasks.job(id) ?? loggedJob);
       this.#step(job, { type: 'opened', ownsHold: job.record?.ownsHold === true });
-      // Called for its effects: it catches up with the log, and settles the job if that is due.
-      this.stateOf(id);
       this.#options.changed();
     });
     this.#track(id, opening);

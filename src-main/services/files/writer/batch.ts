@@ -30,8 +30,6 @@ export interface PendingStep {
   originPath?: string;
   /** The copy for undo that was made of the old version. */
   copy?: { readonly path: string; readonly bytes: number };
-  /** The step goes ahead although its old version could not be kept. */
-  lacksCopy?: boolean;
   /** Set once the step has been taken or given up. */
   outcome?: Outcome | undefined;
 }
@@ -82,7 +80,7 @@ export function newFileOf(pending: PendingStep): FileVersion | null {
 export function lostFileOf({ step }: PendingStep): FileVersion | null {
   if (step.type !== 'replace' && step.type !== 'delete') return null;
   const { version } = step.expected;
-  if (step.type === 'replace' && (step.isRepeatable === true || isSameVersion(version, step.to))) return null;
+  if (step.type === 'replace' && isSameVersion(version, step.to)) return null;
   return version?.type === 'file' ? version : null;
 }
 

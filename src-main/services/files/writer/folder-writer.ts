@@ -18,15 +18,7 @@ import type { ContentStore, PlacingOptions } from '../../../ports/content-store.
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import { describesStep } from '../history/folder-history.ts';
-import {
-  lostFileOf,
-  newFileOf,
-  originOf,
-  pendingStep,
-  type PendingStep,
-  withoutOutcome,
-  temporaryFor,
-} from './batch.ts';
+import { newFileOf, originOf, pendingStep, type PendingStep, withoutOutcome, temporaryFor } from './batch.ts';
 import { Copies } from './copies.ts';
 import { finalOperation } from './final-operation.ts';
 import { findSources, type WantedFile } from './find-sources.ts';
@@ -151,7 +143,15 @@ export class FolderWriter {
     const steps = withoutOutcome(batch);
     // Delivering new files needs no sync: if a power cut loses such a line, undo merely leaves that file in place.
     const sync = steps.some(({ step, copy }) => copy !== undefined || step.isUndoOptional !== true);
-    if (await succeeds(this.#log.add(steps.flatMap(linesOf), { sync }))) return steps;
+    if (
+      await succeeds(
+        this.#log.add(
+          steps.flatMap(({ step }) => step.lines),
+          { sync },
+        ),
+      )
+    )
+      return steps;
     steps.forEach(handleLostUndo);
     return [];
   }
@@ -161,7 +161,7 @@ export class FolderWriter {
     const results = await this.#store.userFiles.perform(steps.map((pending) => finalOperation(pending, this.#log)));
     for (const [index, pending] of steps.entries()) {
       const result = results[index];
-      pending.outcome = result?.type === 'done' ? { type: 'done', lacksCopy: pending.lacksCopy === true } : result;
+      pending.outcome = result?.type === 'done' ? { type: 'done' } : result;
     }
   }
 
@@ -212,10 +212,5 @@ function skippedLines(logged: readonly PendingStep[]): readonly ChangeLine[] {
 
 /** Handles a step that could not be undone because its copy or log line is missing: it is given up, unless undo is optional for it. */
 function handleLostUndo(pending: PendingStep): void {
-  if (pending.step.isUndoOptional === true) pending.lacksCopy = lostFileOf(pending) !== null;
-  else pending.outcome = { type: 'no-room' };
+  if (pending.step.isUndoOptional !== true) pending.outcome = { type: 'no-room' };
 }
-
-/** A step's lines for the log, marked if there is no copy of the old version. */
-const linesOf = ({ step, lacksCopy }: PendingStep): readonly ChangeLine[] =>
-  step.lines.map((line) => (lacksCopy === true && line.kind === 'placed' ? { ...line, note: 'no-room' } : line));

@@ -11,8 +11,8 @@ interface StepBase {
   /** The lines that are added to the change log before the step is taken. */
   readonly lines: readonly ChangeLine[];
   /**
-   * Take the step even if Skein's home has no room for its log lines or its copy. Delivery needs this, since it frees
-   * space in the home.
+   * Take the step even if Skein's home has no room for its log lines. Delivery needs this, since it frees space in
+   * the home. Only for a step that loses no content.
    */
   readonly isUndoOptional?: boolean;
 }
@@ -43,8 +43,6 @@ export interface ReplaceStep extends StepBase {
   readonly expected: PathState;
   readonly to: Version;
   readonly content: Content;
-  /** The old version needs no copy, because running the same command again would reproduce it. */
-  readonly isRepeatable?: boolean;
 }
 
 /** With `createMode` the path must be free. Otherwise it may have any file, since other programs may be appending to it too. */
@@ -78,7 +76,7 @@ export interface DeleteStep extends StepBase {
 export type Step = CreateStep | ReplaceStep | AppendStep | RenameStep | RespellStep | DeleteStep;
 
 export type Outcome =
-  | { readonly type: 'done'; readonly lacksCopy?: boolean }
+  | { readonly type: 'done' }
   /** The path was not as expected. The caller should read it again and decide anew. */
   | { readonly type: 'changed' }
   /** The old version could not be kept, or the step could not be logged. */

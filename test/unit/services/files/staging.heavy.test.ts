@@ -234,6 +234,7 @@ describe('files between submitter and worker', () => {
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
         projectLogs: { recordArriving: async () => undefined },
+        requestDeferred: async () => true,
         undo: undoStoreIn(root, own),
         pieces: {
           join: () => expect.unreachable('nothing is split'),

@@ -315,10 +315,7 @@ describe('workflow steps', () => {
     await expect.poll(stepStates).toEqual(['going', 'It waits until film/shrink (job 1) has succeeded.']);
     arriving.add(1);
     await end(1, 0);
-    expect(english(stepStates())).toEqual([
-      'succeeded',
-      'It waits until the results of film/shrink (job 1) have arrived.',
-    ]);
+    expect(english(stepStates())).toEqual(['going', 'It waits until the results of film/shrink (job 1) have arrived.']);
     arriving.clear();
     await clock.advance(200);
     await expect.poll(stepStates).toEqual(['succeeded', 'going']);

@@ -15,6 +15,7 @@ import { isSameFile } from '../../manifests/compare-files.ts';
 import { lstat } from '../../paths/read-only-fs.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { type AppendJournal, addedPart, appendRuleFor } from './appended-results.ts';
+import type { DeliveryPolicy } from '../delivery-policy.ts';
 import type { LocatedResult } from './result-paths.ts';
 import type { TaskChanges } from './task-changes.ts';
 
@@ -23,38 +24,27 @@ export interface Producer {
   /** As in `job 81` or `task 81.3`. */
   readonly name: string;
   readonly relation: NonNullable<FileFacts['producer']>;
-  /** Whether the same command would produce the file again, so that undo needs no copy of it. */
-  readonly isRepeatable: boolean;
 }
 
 /** Which results are appended to the user's files instead of replacing them. */
-interface AppendPolicy extends AppendJournal {
+export interface Appends extends AppendJournal {
   /** The files that the command line appends to, as with `>>`. */
   readonly files: AppendedFiles | undefined;
   /** Whether an input that has only grown counts as appended to, although the command line does not show it. */
   readonly treatsGrowthAsAppend: (path: string) => boolean;
 }
 
-/** The job's options and the look-ups that decide the fate of one task's results. */
-export interface ResultPolicy {
+/** What is known about one task, and the look-ups that decide the fate of its results. */
+export interface TaskFacts {
   readonly store: ContentStore;
-  readonly overwrite: boolean;
-  readonly apply?: boolean;
-  /**
-   * Whether the task returns every file that it created or changed, and not only those that `--output` names. Such
-   * results replace an input only in a project or with `apply`.
-   */
-  readonly returnsCreatedFiles: boolean;
-  /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
-  readonly project?: { readonly namedOutputs: ReadonlySet<string>; readonly resultsStayed?: boolean } | undefined;
-  /** Whether the inputs were at their own paths in this folder, so that a missing one has been deleted or moved. */
-  readonly wereInputsInFolder?: boolean;
-  /** The folder of `--state`, whose files are meant to change. */
-  readonly state?: string | undefined;
+  readonly policy: DeliveryPolicy;
+  readonly hasFailed: boolean;
+  /** The results go into a subfolder of their own, where there are no inputs. */
+  readonly hasSubfolder: boolean;
+  /** The results that `--output` names. */
+  readonly namedOutputs: ReadonlySet<string>;
   /** Absent if this task's new lines must not be appended to any file. */
-  readonly appends?: AppendPolicy | undefined;
-  /** Whether the job names no log file. A `.log` result may then be one that the program appends to by itself. */
-  readonly hasUnknownLogs?: boolean;
+  readonly appends?: Appends | undefined;
   /** Submission time by this machine's clock. */
   readonly submittedAt: number;
   readonly changes: TaskChanges;
@@ -64,8 +54,6 @@ export interface ResultPolicy {
   givenVersion(name: string): Version | undefined;
   /** Returns the producer of each file that is an unedited earlier result, by path. */
   producersOf(files: ReadonlyMap<string, PathState>): Promise<ReadonlyMap<string, Producer>>;
-  /** Returns the paths to which an earlier result was delivered. */
-  deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }
 
 /** A result together with everything that `examine` has found out about it. */
@@ -90,20 +78,17 @@ export type AddedPart = StagedFile & { readonly text: AddedText & { readonly isL
 interface ExistingFileFacts {
   readonly producer: Producer | undefined;
   readonly isOpenDatabase: boolean;
-  readonly isEditedResult: boolean;
 }
 
 /** Returns the findings in the order of `results`. Throws on file system errors. */
-export async function examine(results: readonly LocatedResult[], policy: ResultPolicy): Promise<readonly Findings[]> {
-  const found = await findAtPaths(results, policy);
+export async function examine(results: readonly LocatedResult[], task: TaskFacts): Promise<readonly Findings[]> {
+  const found = await findAtPaths(results, task);
   const files = new Map([...found].filter(([, { stat }]) => stat?.type === 'file'));
   const [producers, areOpen] = await Promise.all([
-    policy.producersOf(files),
-    policy.store.userFiles.areOpenDatabases([...files.keys()]),
+    task.producersOf(files),
+    task.store.userFiles.areOpenDatabases([...files.keys()]),
   ]);
   const databases = new Set([...files.keys()].filter((_, index) => areOpen[index]));
-  const withoutProducer = policy.project === undefined ? [] : [...files.keys()].filter((path) => !producers.has(path));
-  const editedResults = withoutProducer.length === 0 ? new Set() : await policy.deliveredAmong(withoutProducer);
 
   const findings: Findings[] = [];
   for (const result of results) {
@@ -112,15 +97,14 @@ export async function examine(results: readonly LocatedResult[], policy: ResultP
     const existing = {
       producer: producers.get(path),
       isOpenDatabase: databases.has(path),
-      isEditedResult: editedResults.has(path),
     };
-    findings.push(await findingsOf(result, here, existing, policy));
+    findings.push(await findingsOf(result, here, existing, task));
   }
   return findings;
 }
 
-async function findAtPaths(results: readonly LocatedResult[], policy: ResultPolicy): Promise<Map<string, PathState>> {
-  const { userFiles } = policy.store;
+async function findAtPaths(results: readonly LocatedResult[], task: TaskFacts): Promise<Map<string, PathState>> {
+  const { userFiles } = task.store;
   const stats = await userFiles.inspect(results.map(({ path }) => path));
   const toHash: { path: string; bytes: number }[] = [];
   for (const [index, { entry, path }] of results.entries()) {
@@ -128,7 +112,7 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
     // The path could not be inspected. `lstat` throws the error that says why.
     if (stat === undefined) await lstat(toFsPath(path));
     if (stat?.type !== 'file') continue;
-    const sizes = [entry, policy.given(entry.path)].map((file) => (file?.type === 'file' ? file.bytes : null));
+    const sizes = [entry, task.given(entry.path)].map((file) => (file?.type === 'file' ? file.bytes : null));
     if (stat.bytes <= pieceBytes || sizes.includes(stat.bytes)) toHash.push({ path, bytes: stat.bytes });
   }
 
@@ -145,56 +129,59 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
 async function findingsOf(
   result: LocatedResult,
   found: PathState,
-  { producer, isOpenDatabase, isEditedResult }: ExistingFileFacts,
-  policy: ResultPolicy,
+  { producer, isOpenDatabase }: ExistingFileFacts,
+  task: TaskFacts,
 ): Promise<Findings> {
-  const { changes, appends, project, state } = policy;
+  const { changes, appends, policy } = task;
   const { entry, path } = result;
   const { stat = null } = found;
-  const given = policy.given(entry.path);
-  const givenVersion = policy.givenVersion(entry.path);
-  const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, policy.store));
-  const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), policy.store);
+  const given = task.given(entry.path);
+  const givenVersion = task.givenVersion(entry.path);
+  const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, task.store));
+  const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), task.store);
   // This uses the change time (ctime), so a new hard link to the file counts as a change too.
-  const isRecent = stat !== null && stat.changedMs > policy.submittedAt && !changes.isAsJobLeftIt(path, found);
+  const isRecent = stat !== null && stat.changedMs > task.submittedAt && !changes.isAsJobLeftIt(path, found);
   const sibling = changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
 
-  const rule = returned === 'cached' ? null : appendRuleFor(appends?.files, entry.path);
+  const rule = appendRuleOf(entry, appends);
   const mayBeAppend =
     rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
-  const added = mayBeAppend ? await addedText(entry, policy) : null;
+  const added = mayBeAppend ? await addedText(entry, task) : null;
 
   const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
-  const isNamedOutput = project?.namedOutputs.has(entry.path) === true;
-  const isUnsentEarlierResult = project?.resultsStayed === true && relation === 'earlier-run';
-  const isInStateFolder = state !== undefined && entry.path.startsWith(`${state}/`);
+  const isInStateFolder = policy.stateFolder !== undefined && entry.path.startsWith(`${policy.stateFolder}/`);
   const facts: FileFacts = {
     returned,
     here: kindOfPath(stat, isReturned, isGivenVersion),
     producer: sibling !== null && !isRecent ? 'sibling' : relation,
     isRecent,
     isFromHere:
-      policy.wereInputsInFolder === true &&
+      policy.holdsInputs &&
+      !task.hasSubfolder &&
       !result.isDiverted &&
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
-    apply: policy.apply === true,
+    apply: policy.apply && !task.hasFailed,
     overwrite: policy.overwrite,
-    editsInputs: !policy.returnsCreatedFiles || project !== undefined || isInStateFolder,
+    editsInputs: policy.editsInputs || isInStateFolder,
     returnsCreatedFiles: policy.returnsCreatedFiles,
-    isExpectedOutput: given === undefined && (isNamedOutput || isUnsentEarlierResult),
-    isEditedResult: isEditedResult && given === undefined,
+    isExpectedOutput: policy.replacesNamedOutputs && given === undefined && task.namedOutputs.has(entry.path),
+    replacesEarlierResults: policy.replacesEarlierResults,
     isAppend: added !== null && (stat === null || stat.type === 'file'),
-    lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, policy)),
-    mayBeAppendedLog: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
+    lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, task)),
+    mayBeAppendedLog: policy.hasUnknownLogs && given === undefined && entry.path.endsWith('.log'),
     isHomeSetting: result.isHomeSetting,
     isOpenDatabase,
     isNameTaken: result.isNameTaken,
   };
   return { ...result, facts, found, producer, added, isGivenVersion };
 }
+
+/** A file that the command has not written has no new lines. */
+const appendRuleOf = (entry: StagedEntry, appends: Appends | undefined) =>
+  entry.type === 'file' && entry.leftover === 'untouched' ? null : appendRuleFor(appends?.files, entry.path);
 
 function kindOfPath(stat: PathStat | null, isReturned: boolean, isGivenVersion: boolean): FileFacts['here'] {
   if (stat === null) return 'nothing';
@@ -204,8 +191,7 @@ function kindOfPath(stat: PathStat | null, isReturned: boolean, isGivenVersion: 
 }
 
 function kindOfResult(entry: StagedFile | StagedLink, returned: Version, given?: Version): FileFacts['returned'] {
-  if (entry.type === 'file' && entry.leftover !== undefined)
-    return entry.leftover === 'untouched' ? 'cached' : 'extended';
+  if (entry.type === 'file' && entry.leftover !== undefined) return 'leftover';
   if (given === undefined) return 'created';
   return entry.type === 'file' && isSameVersion(returned, given) ? 'unchanged' : 'edited';
 }
@@ -232,11 +218,11 @@ export async function hasContentOf(
  * Returns the part that the task appended to a file; null if the result is not an append. Unless the command line shows
  * that it appends to the file, only whole lines at the end of a non-empty input count.
  */
-export async function addedText(entry: StagedEntry, policy: ResultPolicy): Promise<AddedPart | null> {
-  const { store, appends } = policy;
+export async function addedText(entry: StagedEntry, task: TaskFacts): Promise<AddedPart | null> {
+  const { store, appends } = task;
   if (entry.type !== 'file' || appends === undefined) return null;
-  const given = policy.given(entry.path);
-  const rule = entry.leftover === 'untouched' ? null : appendRuleFor(appends.files, entry.path);
+  const given = task.given(entry.path);
+  const rule = appendRuleOf(entry, appends);
   const hasGrown = given?.type === 'file' && given.bytes > 0 && entry.bytes > given.bytes;
   if (rule === null && !hasGrown) return null;
   // The result begins with lines that an earlier command has left in the workspace.
@@ -258,15 +244,15 @@ async function lacksOldLines(
   { entry, path }: LocatedResult,
   stat: PathStat,
   producer: FileFacts['producer'],
-  policy: ResultPolicy,
+  task: TaskFacts,
 ): Promise<boolean> {
   if (entry.type !== 'file') return false;
   if (stat.type === 'link') return true;
-  if (policy.given(entry.path) !== undefined || producer === 'this-task') return false;
+  if (task.given(entry.path) !== undefined || producer === 'this-task') return false;
   // The worker's workspace may have kept the user's lines from an earlier command.
   return (
     entry.leftover !== 'extended' ||
     stat.bytes > entry.bytes ||
-    !(await isSameFile(path, { ...entry, bytes: stat.bytes }, policy.store))
+    !(await isSameFile(path, { ...entry, bytes: stat.bytes }, task.store))
   );
 }

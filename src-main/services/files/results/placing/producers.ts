@@ -41,21 +41,12 @@ export class Producers {
 
     const producers = new Map<string, Producer>();
     for (const [path, result] of await this.#ledger.files.producersOf(stamps)) {
-      // A result that was an input once, and is now too large to send, may have grown from run to run. Running the
-      // command once more would not restore it.
-      const mayHaveGrown = task.job.record.resultsStayed === true && result.wasInput;
       producers.set(path, {
         name: english(formatProducer(result.run, result.task)),
         relation: await this.#relationOf(result, task),
-        isRepeatable: result.run.command === task.run.command && !mayHaveGrown,
       });
     }
     return producers;
-  }
-
-  /** Returns the paths to which any result has been delivered. */
-  async deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>> {
-    return new Set((await this.#ledger.files.resultsAt(paths)).keys());
   }
 
   /** How the task that made `result` relates to the task that is being delivered. */

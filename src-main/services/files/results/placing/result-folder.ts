@@ -10,18 +10,19 @@ import { filesOf } from '../../../../formats/staged-entries.ts';
 import type { KeyedMutex } from '../../../common/concurrency.ts';
 import { readPaths } from '../../history/read-paths.ts';
 import { areSameFiles } from '../../history/same-files.ts';
+import { isSameVersion } from '../../history/versions.ts';
 import { shortHash } from '../../ledger/runs.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
 import { withLinkFallback } from '../../manifests/symlink-fallback.ts';
 import { realFolder } from '../../paths/real-path.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
-import type { Outcome, Step } from '../../writer/steps.ts';
+import type { Step } from '../../writer/steps.ts';
 import { appendRuleFor } from './appended-results.ts';
 import { examine, type Findings } from './file-facts.ts';
 import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
 import { type Placement, type ResultFate, ResultSteps, type StepRules } from './result-steps.ts';
-import { throwIfFailed } from './task-changes.ts';
+import { noRoomToLog, throwIfFailed } from './task-changes.ts';
 
 /** Everything that `ResultFolder` needs to know about the task whose results it places. */
 export interface ResultSource extends StepRules {
@@ -96,7 +97,10 @@ export class ResultFolder {
         continue;
       }
       const result = await paths.locate(entry);
-      if (result === null) continue;
+      if (result === null) {
+        await this.#logSkippedLink(entry, paths.ownPathOf(entry));
+        continue;
+      }
       const isAtOwnPath = result.path === join(root, entry.path) && !result.isHomeSetting && !result.isNameTaken;
       if (isAtOwnPath && movable.has(entry.path)) this.postponed.add(entry.path);
       else located.push(result);
@@ -108,6 +112,16 @@ export class ResultFolder {
     );
     await this.#placeFiles(located, steps);
     await this.#finishFolders(folders, paths);
+  }
+
+  /** A link that leads out of the folder is created only by `skein apply`. */
+  async #logSkippedLink(link: StagedEntry, path: string): Promise<void> {
+    const { changes, policy, hasFailed, store } = this.#source;
+    if (!policy.isStrict || hasFailed) return;
+    const [found] = await readPaths(store.userFiles, [path]);
+    const given = found?.version ?? null;
+    if (!isSameVersion(given, changes.versionOf(link)))
+      await changes.report([changes.savedBeside(link, { path, beside: path, given, reason: 'link-outside' })]);
   }
 
   /**
@@ -151,8 +165,7 @@ export class ResultFolder {
       let pending: readonly Pending[] = results.map((result) => ({ result }));
       for (let tries = 1; pending.length > 0; tries++) {
         if (tries > 2 * triesMax) throw keepsChanging(pending);
-        const fallback: ResultFate | undefined =
-          tries > triesMax ? { action: 'beside', reason: 'existing' } : undefined;
+        const fallback: ResultFate | undefined = tries > triesMax ? { action: 'beside', reason: 'changed' } : undefined;
         const examined = await examine(
           pending.map(({ result }) => result),
           this.#source,
@@ -184,14 +197,12 @@ export class ResultFolder {
     const pending: Pending[] = [];
     for (const { findings, fate, steps: resultSteps, remarks } of placements) {
       const types = resultSteps.map((step) => outcomes.get(step)?.type);
+      if (types.includes('no-room') && fate.action === 'beside') throw noRoomToLog();
       if (types.includes('no-room')) pending.push({ result: findings, fate: { action: 'beside', reason: 'no-room' } });
       else if (types.some((type) => type !== 'done')) pending.push({ result: findings });
       else {
         this.remarks.push(...remarks);
         if (fate.action === 'append') this.appended.add(findings.entry);
-        const lacksCopy = resultSteps.some((step) => isDoneWithoutCopy(outcomes.get(step)));
-        if (lacksCopy)
-          this.remarks.push(msg('results.replacedWithoutCopy', { path: readableName(findings.localName) }));
         if (fate.action !== 'set-aside' && (await this.#hasNewOwner(findings)))
           this.remarks.push(msg('results.ownerChanged', { path: readableName(findings.localName) }));
       }
@@ -254,9 +265,6 @@ export class ResultFolder {
     await changes.runSteps(steps);
   }
 }
-
-const isDoneWithoutCopy = (outcome: Outcome | undefined): boolean =>
-  outcome?.type === 'done' && outcome.lacksCopy === true;
 
 const keepsChanging = ([first]: readonly Pending[]): Error =>
   failureError('precondition-failed', msg('results.keepsChanging', { path: readableName(first?.result.path ?? '') }));

@@ -13,6 +13,7 @@ import { conflictName } from '../../paths/name-suffix.ts';
 import { pathWithin } from '../../paths/path-matching.ts';
 import { access, constants, lstat, type Stats } from '../../paths/read-only-fs.ts';
 import { realPath } from '../../paths/real-path.ts';
+import type { DeliveryPolicy } from '../delivery-policy.ts';
 import type { TaskChanges } from './task-changes.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { defaultAclBitsIn } from './default-acl.ts';
@@ -33,8 +34,8 @@ export interface PathRules {
   readonly umask: number;
   /** The platform whose file name rules apply to the folder. */
   readonly platform: NodeJS.Platform;
-  /** Whether the task returns files that `--output` does not name. Such results never land in settings or hooks. */
-  readonly returnsCreatedFiles: boolean;
+  /** Results that `--output` does not name never land in settings or hooks. */
+  readonly policy: Pick<DeliveryPolicy, 'returnsCreatedFiles'>;
   /** For each folder that the task has renamed, the version of the user's original, by the new name. */
   readonly renamedFolders?: ReadonlyMap<string, Version> | undefined;
 }
@@ -50,6 +51,8 @@ export interface LocatedResult {
   readonly isHomeSetting: boolean;
   /** Whether one of its folders could not be used, so that `path` is in a folder beside that one. */
   readonly isDiverted: boolean;
+  /** Where it would be otherwise. */
+  readonly ownPath: string;
   /** The permission bits that the default ACL of the result's folder allows; undefined if it has none. */
   readonly defaultAclBits: number | undefined;
 }
@@ -76,7 +79,7 @@ export class ResultPaths {
   /** The instance adds a sentence to `remarks` for each result that does not go where the user would expect it. */
   static async in(root: string, rules: PathRules, remarks: Text[]): Promise<ResultPaths> {
     const paths = new ResultPaths((await realPath(root)) ?? root, rules, remarks);
-    if (rules.returnsCreatedFiles) paths.#home = await realPath(homedir());
+    if (rules.policy.returnsCreatedFiles) paths.#home = await realPath(homedir());
     return paths;
   }
 
@@ -104,16 +107,22 @@ export class ResultPaths {
     const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
     const isNameTaken = !this.#claimName(localName, entry.path);
     const defaultAclBits = await this.defaultAclBitsFor(path);
-    const isDiverted = path !== join(this.#root, localName);
+    const ownPath = this.ownPathOf(entry);
     return {
       entry,
       localName,
       path,
       isNameTaken,
-      isDiverted,
+      isDiverted: path !== ownPath,
+      ownPath,
       isHomeSetting: this.#isHomeSetting(path),
       defaultAclBits,
     };
+  }
+
+  /** The path of a result if nothing is in its way. */
+  ownPathOf({ path }: StagedFile | StagedLink): string {
+    return join(this.#root, sanitizePath(path, this.#rules.platform));
   }
 
   /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
@@ -163,7 +172,7 @@ export class ResultPaths {
     // A worker must not be able to add a git hook or an SSH key by itself.
     const isRepository =
       repositoryFolderName.test(basename(wanted)) && (parent === this.#root || !this.created.has(parent));
-    const isProtected = this.#rules.returnsCreatedFiles && (isRepository || this.#isHomeSetting(wanted));
+    const isProtected = this.#rules.policy.returnsCreatedFiles && (isRepository || this.#isHomeSetting(wanted));
     const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
     const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
     this.#folders.set(name, folder);

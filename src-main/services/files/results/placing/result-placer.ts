@@ -26,7 +26,7 @@ import { type ResultList, readDifference } from '../../manifests/manifest-codec.
 import type { ManifestStore } from '../../manifests/manifest-store.ts';
 import { sanitizePath } from '../../manifests/portable-paths.ts';
 import { withPosixModes } from '../../manifests/windows-modes.ts';
-import { realPath } from '../../paths/real-path.ts';
+import { realFolder, realPath } from '../../paths/real-path.ts';
 import { splitFileOf } from '../../pieces/file-format.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
 import { withAppendMarks } from './appended-results.ts';
@@ -36,12 +36,15 @@ import { ResultFolder, type ResultSource } from './result-folder.ts';
 import type { SubmissionHistory, SubmissionRecords } from '../records/submission-records.ts';
 import { InterruptedAppends } from './interrupted-appends.ts';
 import { JobChangeLog } from './job-change-log.ts';
+import { NewIgnoredResults } from './new-ignored-results.ts';
 import { Producers } from './producers.ts';
 import { TaskChanges } from './task-changes.ts';
 import { TaskDifference } from './task-difference.ts';
 import { GivenFiles } from './given-files.ts';
 import { spellingOf } from './result-spelling.ts';
 import type { ProjectLogs } from '../../projects/project-logs.ts';
+import { type DeliveryPolicy, deliveryPolicyOf } from '../delivery-policy.ts';
+import type { Appends } from './file-facts.ts';
 
 const nodeUmask = process.umask();
 /** The wall clock may fall this far behind the monotonic one before it counts as set back. */
@@ -66,6 +69,8 @@ export interface EndedTask {
   readonly failed: boolean;
   readonly list: ResultList;
   readonly isFromWindows: boolean;
+  /** Its worker has another system or processor than this machine. */
+  readonly isForeign?: boolean;
   /** The blobs that must stay in the store. Any other large blob may be moved into the folder instead of being copied. */
   readonly retainedBlobs?: () => Promise<RetainedBlobs>;
 }
@@ -73,11 +78,13 @@ export interface EndedTask {
 /** What is known about a task's results before any is placed. */
 interface PreparedDelivery {
   readonly entries: readonly StagedEntry[];
-  /** In a project, the paths that `--output` names; null for other jobs. */
-  readonly namedOutputs: ReadonlySet<string> | null;
+  readonly policy: DeliveryPolicy;
+  /** The results that `--output` names. */
+  readonly namedOutputs: ReadonlySet<string>;
   /** The subfolder for the task's results; null if they go directly into the job's folder. */
   readonly subfolder: string | null;
   readonly run: Run;
+  readonly manifest: JobManifest;
   readonly item: TaskItem;
   readonly given: GivenFiles;
   /** The result files as the ledger records them. */
@@ -121,6 +128,8 @@ export class ResultPlacer {
   readonly interruptedAppends: InterruptedAppends;
   readonly #undo: UndoStore;
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
+  readonly #policies = new WeakMap<SubmissionHistory, Promise<DeliveryPolicy>>();
+  readonly #newIgnored = new WeakMap<SubmissionHistory, NewIgnoredResults>();
   readonly #manifests: ManifestStore;
   readonly #records: SubmissionRecords;
   readonly #producers: Producers;
@@ -139,16 +148,26 @@ export class ResultPlacer {
     this.#producers = new Producers(ledger, records);
   }
 
+  policyOf(job: Pick<ResultsJob, 'record' | 'spec' | 'taskCount'>): Promise<DeliveryPolicy> {
+    const { record } = job;
+    const policy =
+      this.#policies.get(record) ?? realFolder(record.folder).then((folder) => deliveryPolicyOf(job, folder));
+    this.#policies.set(record, policy);
+    return policy;
+  }
+
   /** Throws on disk or store errors. */
   async place(job: ResultsJob, task: EndedTask): Promise<PlacedResults> {
-    const { record, spec } = job;
+    const { record } = job;
     const delivery = await this.#prepare(job, task);
-    const { entries, subfolder, difference, changes, source, results } = delivery;
-    await this.#recordProjectArrivals(job, delivery);
+    const { policy, entries, subfolder, difference, changes, source, results } = delivery;
     const folder = new ResultFolder(record.folder, source);
-    if (entries.length > 0 || subfolder === null) await folder.place(entries, subfolder, difference.movable);
+    const held = await this.#holdForeignResults(job, task, delivery);
+    const wanted = entries.filter(({ path }) => !held.has(path));
+    await this.#recordProjectArrivals(delivery, wanted);
+    if (wanted.length > 0 || subfolder === null) await folder.place(wanted, subfolder, difference.movable);
 
-    const isLogged = await changes.report(difference.lines(folder, { isProject: spec.workdir !== undefined }));
+    const isLogged = await changes.report(difference.lines(folder));
     if (folder.postponed.size > 0) {
       // Results can only wait for their moves if those are on record. Otherwise they are written now.
       const isRecorded = isLogged && (await succeeds(this.#records.recordPostponed(job.manifest, task.name)));
@@ -166,7 +185,7 @@ export class ResultPlacer {
     const deleted = difference.deleted.map(({ path }) => path);
     const unloggedDeletions =
       isLogged || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
-    const isPartial = task.failed && !record.isProject && entries.length > 0;
+    const isPartial = task.failed && !policy.placesFailedResults && entries.length > 0;
     const producer = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
     const inputBytes = splitFileOf(record.splits, task.index)?.source.bytes;
     return {
@@ -174,27 +193,53 @@ export class ResultPlacer {
       remarks: [
         ...(isPartial ? [msg('results.partialOutput', { task: producer, folder: subfolder ?? '' })] : []),
         ...folder.remarks,
-        ...(await this.#describeEditsElsewhere(job, task, delivery, folder.appended)),
+        ...(await this.#describeEditsElsewhere(task, delivery, folder.appended)),
         ...unloggedDeletions,
         ...(record.expectSmaller === true ? largerThanInput(entries, inputBytes ?? delivery.given.bytes) : []),
       ],
     };
   }
 
-  /** Writes results that `place` has postponed, because their inputs could not be moved after all. Throws like `place`. */
+  /** Records the results that wait for `skein apply`, and returns their paths. See `NewIgnoredResults`. */
+  async #holdForeignResults(
+    job: ResultsJob,
+    task: EndedTask,
+    delivery: PreparedDelivery,
+  ): Promise<ReadonlySet<string>> {
+    const { policy, entries, subfolder, run, manifest, given, namedOutputs, changes } = delivery;
+    const { workspace, shared } = manifest;
+    if (!policy.holdsForeignResults || task.isForeign !== true || subfolder !== null || workspace === undefined)
+      return new Set();
+    const newIgnored = this.#newIgnored.get(job.record) ?? new NewIgnoredResults(run.folder, workspace, shared);
+    this.#newIgnored.set(job.record, newIgnored);
+    const paths = entries
+      .filter((entry) => given.get(entry.path) === undefined && !namedOutputs.has(entry.path) && newIgnored.has(entry))
+      .map(({ path }) => path);
+    if (paths.length > 0) {
+      await changes.report([{ kind: 'held', task: task.index, attempt: task.name, paths }]);
+      await this.#records.recordPostponed(job.manifest, task.name);
+    }
+    return new Set(paths);
+  }
+
+  /** Writes results that `place` has held back, or has postponed for inputs that could not be moved after all. Throws like `place`. */
   async placePostponed(job: ResultsJob, task: EndedTask, paths: ReadonlySet<string>): Promise<readonly Text[]> {
-    const { entries, subfolder, source, difference, changes, run } = await this.#prepare(job, task);
+    const delivery = await this.#prepare(job, task);
+    const { entries, subfolder, source, difference, changes, run } = delivery;
     const origins = [...paths].flatMap((path) => difference.originOf(path)?.name ?? []);
     const stats = await this.#store.userFiles.inspect(origins.map((name) => join(run.folder, name)));
     const gone = origins.filter((name, index) => stats[index] === null && !changes.isWritten(join(run.folder, name)));
     const folder = new ResultFolder(job.record.folder, source);
-    await folder.place(resultsAt(entries, paths), subfolder);
+    const postponed = resultsAt(entries, paths);
+    await this.#recordProjectArrivals(delivery, postponed);
+    await folder.place(postponed, subfolder);
     return [...folder.remarks, ...gone.map((name) => msg('results.renamedButGone', { path: readableName(name) }))];
   }
 
   async #prepare(job: ResultsJob, task: EndedTask): Promise<PreparedDelivery> {
     const { record, spec } = job;
     const store = this.#store;
+    const policy = await this.policyOf(job);
     const sent = await this.#manifests.read(job.manifest);
     const item = sent === null ? undefined : taskItemAt(sent, task.index);
     if (sent === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
@@ -205,7 +250,7 @@ export class ResultPlacer {
     const spelling = spellingOf(job);
     const returned = await spelling.spellEntries(requested);
     const manifest = { ...sent, shared: await spelling.spellEntries(sent.shared) };
-    const present = presentEntries(returned).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
+    const present = presentEntries(returned).filter(({ path }) => !(policy.followsGit && isInGitFolder(path)));
     const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
 
     const subfolder = await this.taskSubfolder(job, task);
@@ -218,7 +263,7 @@ export class ResultPlacer {
       job: await this.#changeLogOf(job, run.folder),
       task: task.index,
       attempt: task.name,
-      apply: record.apply === true,
+      policy,
       linkedInputs: record.linkedInputs ?? [],
       hashed: new Map(filesOf(entries).map((file, index) => [file, results[index]?.entry ?? file])),
       sources: () => given.sources(),
@@ -228,8 +273,10 @@ export class ResultPlacer {
     const difference = await TaskDifference.of({
       store,
       job,
+      policy,
       task,
       subfolder,
+      nameOf: changes.nameOf,
       given,
       entries,
       folder: run.folder,
@@ -238,58 +285,67 @@ export class ResultPlacer {
       versionOf: (entry) => changes.versionOf(entry),
     });
 
-    let namedOutputs: ReadonlySet<string> | null = null;
-    if (spec.workdir !== undefined) {
-      const named = partitionRequestedOutputs(requested, spec.outputs, item).requested;
-      namedOutputs = new Set((await spelling.spellEntries(named)).map(({ path }) => path));
-    }
-    const parts = { namedOutputs, entries, subfolder, run, item, given, results, changes, difference };
+    const named = partitionRequestedOutputs(requested, spec.outputs, item).requested;
+    const namedOutputs = new Set((await spelling.spellEntries(named)).map(({ path }) => path));
+    const parts = {
+      policy,
+      namedOutputs,
+      entries,
+      subfolder,
+      run,
+      manifest,
+      item,
+      given,
+      results,
+      changes,
+      difference,
+    };
     return { ...parts, source: await this.#sourceOf(job, task, parts) };
   }
 
+  /** Gives `ResultFolder` the job's policy, the facts about the task, and the means to look up its inputs. */
   async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<PreparedDelivery, 'source'>): Promise<ResultSource> {
-    const { record, spec, taskCount } = job;
-    const { namedOutputs, subfolder, item, given, changes, difference } = delivery;
-    const apply = record.apply === true && !task.failed;
-    const isProject = namedOutputs !== null;
-    const isListOfTasks = taskCount > 1 || record.isSingle === false;
-    const mergesLines = (apply || isProject) && isListOfTasks;
-    const appends: ResultSource['appends'] = {
-      files: record.appended,
-      treatsGrowthAsAppend: (path) => mergesLines && !given.isTaskInput(path),
-      offsetOf: (name) => record.appendOffsets.of(task.index, name),
-      isWhole: (name) => record.appendOffsets.wholeAttemptOf(task.index, name) === task.name,
-      begin: (append, text) =>
-        this.#records.recordAppendBegun(job.manifest, { ...append, task: task.index, attempt: task.name }, text),
-      end: (name, isWhole) => this.#records.recordAppendEnded(job.manifest, { task: task.index, name, isWhole }),
-      recoverAt: (paths) => this.interruptedAppends.recoverAt(paths),
-    };
+    const { policy, namedOutputs, subfolder, run, item, given, changes, difference } = delivery;
+    const hasSubfolder = subfolder !== null;
     return {
       store: this.#store,
       mutex: this.locks,
-      producerName: english(formatProducer({ job: job.id, taskCount }, task.index)),
-      overwrite: record.overwrite === true,
-      apply,
-      returnsCreatedFiles: spec.createdFiles === true,
-      project: namedOutputs === null ? undefined : { namedOutputs, resultsStayed: record.resultsStayed === true },
-      wereInputsInFolder: subfolder === null && record.heldInputs === true && spec.state === undefined,
-      linkedInputs: new Map(record.linkedInputs),
-      state: taskCount === 1 ? spec.state : undefined,
-      submittedAt: this.#submissionTimeOf(job),
-      umask: record.umask ?? nodeUmask,
       platform: process.platform,
-      hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
-      // A retry would add the lines of a failed task again.
-      appends: task.failed && subfolder !== null ? undefined : appends,
       changes,
+
+      policy,
+      submittedAt: this.#submissionTimeOf(job),
+      umask: job.record.umask ?? nodeUmask,
+      linkedInputs: new Map(job.record.linkedInputs),
+
+      producerName: english(formatProducer({ job: job.id, taskCount: job.taskCount }, task.index)),
+      hasFailed: task.failed,
+      hasSubfolder,
+      namedOutputs,
+      // A retry would add the lines of a failed task again.
+      appends: task.failed && hasSubfolder ? undefined : this.#appendsOf(job, task, policy, given),
       inheritedModes: difference.inheritedModes,
       renamedFolders: await difference.renamedFolders(),
+
       originOf: (name) => difference.originOf(name),
       given: (name) => difference.given(name),
       givenVersion: (name) => difference.givenVersion(name),
-      isSentFrom: (name, path) => given.sourceOf(name) === path,
-      deliveredAmong: (paths) => this.#producers.deliveredAmong(paths),
-      producersOf: (files) => this.#producers.of(files, { job, run: delivery.run, item, index: task.index }),
+      sourceOf: (name) => given.sourceOf(name),
+      producersOf: (files) => this.#producers.of(files, { job, run, item, index: task.index }),
+    };
+  }
+
+  /** Keeps the journal of a task's appends in the job's record. */
+  #appendsOf({ record, manifest }: ResultsJob, task: EndedTask, policy: DeliveryPolicy, given: GivenFiles): Appends {
+    return {
+      files: record.appended,
+      treatsGrowthAsAppend: (path) => policy.mergesAddedLines && !given.isTaskInput(path),
+      offsetOf: (name) => record.appendOffsets.of(task.index, name),
+      isWhole: (name) => record.appendOffsets.wholeAttemptOf(task.index, name) === task.name,
+      begin: (append, text) =>
+        this.#records.recordAppendBegun(manifest, { ...append, task: task.index, attempt: task.name }, text),
+      end: (name, isWhole) => this.#records.recordAppendEnded(manifest, { task: task.index, name, isWhole }),
+      recoverAt: (paths) => this.interruptedAppends.recoverAt(paths),
     };
   }
 
@@ -304,9 +360,11 @@ export class ResultPlacer {
   }
 
   /** Records the folders that the results create in a project, so that no later job asks about what git ignores there. */
-  async #recordProjectArrivals({ spec, record }: ResultsJob, delivery: PreparedDelivery): Promise<void> {
-    const { entries, subfolder, run } = delivery;
-    if (spec.workdir === undefined || subfolder !== null || record.sentFrom?.folder !== run.folder) return;
+  async #recordProjectArrivals(
+    { policy, subfolder, run }: PreparedDelivery,
+    entries: readonly StagedEntry[],
+  ): Promise<void> {
+    if (!policy.followsGit || policy.isApartFromInputs || subfolder !== null) return;
     await this.#projectLogs
       .recordArriving(run.folder, entries)
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
@@ -317,18 +375,15 @@ export class ResultPlacer {
    * unchanged.
    */
   async #describeEditsElsewhere(
-    { record }: ResultsJob,
     task: EndedTask,
-    { entries, subfolder, run, given, changes, difference }: PreparedDelivery,
+    { policy, namedOutputs, entries, subfolder, run, given, changes, difference }: PreparedDelivery,
     appended: ReadonlySet<StagedEntry>,
   ): Promise<readonly Text[]> {
-    // The user of `--into` or `--split` expects the originals to stay.
-    const expectsOriginalsToStay =
-      record.splits !== undefined || (record.sentFrom?.folder !== run.folder && record.apply !== true);
-    if (task.failed || expectsOriginalsToStay) return [];
+    if (task.failed || policy.isApartFromInputs) return [];
     const remarks: Text[] = [];
     for (const file of filesOf(entries)) {
-      if (appended.has(file)) continue;
+      const reachesOriginal = policy.changesOriginals && subfolder === null && !namedOutputs.has(file.path);
+      if (appended.has(file) || reachesOriginal) continue;
       const input = difference.givenVersion(file.path);
       const source = given.sourceOf(file.path);
       const path = join(run.folder, subfolder ?? '', file.path);
@@ -344,6 +399,7 @@ export class ResultPlacer {
   /** Drops a job's cached change log. It is read from disk again if more results are delivered. */
   forget(record: SubmissionHistory): void {
     this.#changeLogs.delete(record);
+    this.#newIgnored.delete(record);
   }
 
   #changeLogOf({ id, manifest, record, spec }: ResultsJob, folder: string): Promise<JobChangeLog> {
@@ -356,18 +412,17 @@ export class ResultPlacer {
 
   /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
   async taskSubfolder(
-    { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec' | 'submittedAt'>,
+    job: Omit<ResultsJob, 'submittedAt'>,
     { index, failed }: { readonly index: number; readonly failed: boolean },
   ): Promise<string | null> {
+    const { id, taskCount, manifest, record } = job;
     let taskFolder: string | null = null;
     if (record.perTask && record.named === true)
       taskFolder = record.taskFolders?.[index] ?? (await this.#folderFor(manifest, index)) ?? String(index);
     else if (record.perTask) taskFolder = String(index);
 
     if (!failed) return taskFolder === null ? null : sanitizePath(taskFolder, process.platform);
-    // A project gets the results of a failed task directly: a formatter or a shell that exits with an error has still
-    // made its edits.
-    if (taskFolder === null && record.isProject === true) return null;
+    if (taskFolder === null && (await this.policyOf(job)).placesFailedResults) return null;
     const name = phrase`${taskFolder ?? formatProducer({ job: id, taskCount }, index)} (failed)`;
     return sanitizePath(english(name), process.platform);
   }

@@ -14,18 +14,18 @@ import { type PathState, readPaths, unreadable } from '../../history/read-paths.
 import { conflictName } from '../../paths/name-suffix.ts';
 import type { Content, Origin, Step } from '../../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
-import { addedText, type Findings, hasContentOf, type ResultPolicy } from './file-facts.ts';
+import { addedText, type Findings, hasContentOf, type TaskFacts } from './file-facts.ts';
 import { creationMode, resultMode } from './result-modes.ts';
 import type { PathRules } from './result-paths.ts';
 import { contentOf } from './task-changes.ts';
 
-export interface StepRules extends ResultPolicy, PathRules {
+export interface StepRules extends TaskFacts, Omit<PathRules, 'policy'> {
   /** The results that inherited their permissions from an input. The umask does not apply to them. */
   readonly inheritedModes?: ReadonlySet<string> | undefined;
   /** The user's file that the task has renamed to `name`, if there is one. */
   originOf(name: string): Origin | undefined;
-  /** Whether the input of this name was read from `path`. */
-  isSentFrom(name: string, path: string): boolean;
+  /** The path that the input of this name was read from. */
+  sourceOf(name: string): string | null;
 }
 
 /** How one result gets into the folder. */
@@ -44,9 +44,21 @@ const besideRemarks = {
   'old-lines': 'results.appendedBeside',
   sibling: 'results.existingFileKept',
   'in-use': 'results.databaseOpen',
-  edited: 'results.editedResultKept',
+  changed: 'results.existingFileKept',
   existing: 'results.existingFileKept',
   'no-room': 'results.noRoomToReplace',
+} as const;
+
+/** Why a result still waits when the job has ended. With `changed`, only `skein apply --force` gives it its name. */
+const waitReasons = {
+  setting: 'setting',
+  'input-gone': 'changed',
+  'old-lines': 'old-lines',
+  sibling: 'existing',
+  'in-use': 'in-use',
+  changed: 'changed',
+  existing: 'existing',
+  'no-room': 'no-room',
 } as const;
 
 /** After so many tries, the search for a free name gives up if the folder cannot be read. */
@@ -64,11 +76,12 @@ export class ResultSteps {
 
   async placementOf(findings: Findings, fate: ResultFate): Promise<Placement> {
     const { steps, remarks } = await this.#stepsFor(findings, fate);
-    const { facts, localName } = findings;
+    const { entry, facts, localName } = findings;
     const [first, ...others] = steps;
-    const isFromEarlierRun = facts.returned === 'cached' && facts.here === 'nothing';
+    const lines = [...this.#collisionLines(findings, fate), ...this.#displacedLines(findings, fate)];
+    const isFromEarlierRun = entry.type === 'file' && entry.leftover === 'untouched' && facts.here === 'nothing';
     return {
-      steps: first === undefined ? [] : [withLines(first, this.#collisionLines(findings, fate)), ...others],
+      steps: first === undefined ? [] : [this.#withLines(first, lines), ...others],
       remarks: isFromEarlierRun
         ? [...remarks, msg('results.fromEarlierRun', { path: readableName(localName) })]
         : remarks,
@@ -86,8 +99,6 @@ export class ResultSteps {
         return this.#beside(findings, fate.reason);
       case 'set-aside':
         return this.#setAside(findings);
-      case 'discard':
-        return { steps: [], remarks: [msg('results.leftoverIgnored', { path: readableName(findings.localName) })] };
       default:
         return { steps: [], remarks: [] };
     }
@@ -102,32 +113,41 @@ export class ResultSteps {
     return [this.#rules.changes.collided(path, isConflict)];
   }
 
+  /** The line for a result that is written where it cannot stay: in a diverted folder, or apart from the input that it is an edit of. */
+  #displacedLines(
+    { entry, facts, path, ownPath, isDiverted }: Findings,
+    { action }: ResultFate,
+  ): readonly ChangeLine[] {
+    const { policy, changes, hasFailed, hasSubfolder, namedOutputs } = this.#rules;
+    if (!policy.isStrict || hasFailed || (action !== 'write' && action !== 'replace')) return [];
+    if (isDiverted)
+      return [changes.savedBeside(entry, { path: ownPath, beside: path, given: null, reason: 'blocked' })];
+    const original = this.#rules.sourceOf(entry.path);
+    const given = this.#rules.givenVersion(entry.path);
+    if (facts.returned !== 'edited' || given?.type !== 'file' || original === null) return [];
+    const isElsewhere = changes.nameOf(original) !== changes.nameOf(path);
+    if (!isElsewhere || !policy.changesOriginals || hasSubfolder || namedOutputs.has(entry.path)) return [];
+    return [changes.savedBeside(entry, { path: original, beside: path, given })];
+  }
+
   async #write(findings: Findings, action: 'write' | 'replace'): Promise<Placement> {
     const { changes } = this.#rules;
     const { path, facts } = findings;
     if (facts.here === 'nothing') return { steps: [this.#creating(findings, path)], remarks: [] };
     const found = await this.#withVersion(findings);
     if (found.stat === undefined) return this.#beside(findings, 'existing');
-    const note = this.#replacementNote(findings, action);
+    const note = action === 'replace' && this.#isUnseen(findings) ? 'unseen' : undefined;
     return {
       steps: [changes.replacing(path, found, this.#versionOf(findings, found), this.#contentOf(findings), note)],
       remarks: [],
     };
   }
 
-  /**
-   * Classifies the replacement of a file that the task never saw. `rerun`: the same command would produce the old file
-   * again, so it needs no undo copy. `unseen`: the job's summary mentions the file.
-   */
-  #replacementNote(
-    { entry, path, producer, isGivenVersion }: Findings,
-    action: 'write' | 'replace',
-  ): 'rerun' | 'unseen' | undefined {
-    if (action === 'write' || isGivenVersion || this.#rules.changes.isWritten(path)) return undefined;
-    // The command may have meant to continue the earlier file, which the worker did not have.
-    const isRestarted = entry.type === 'file' && entry.lackedEarlier === true;
-    const isRerun = this.#rules.given(entry.path) === undefined && producer?.isRepeatable === true && !isRestarted;
-    return isRerun ? 'rerun' : 'unseen';
+  /** Whether the job's summary should say that the task never saw the file that it replaces. */
+  #isUnseen({ entry, path, producer, isGivenVersion }: Findings): boolean {
+    if (isGivenVersion || this.#rules.changes.isWritten(path)) return false;
+    // The command may have meant to continue the earlier result, which the worker did not have.
+    return producer === undefined || (entry.type === 'file' && entry.lackedEarlier === true);
   }
 
   /** Renames the earlier result that is at the path, and writes the new one in its place. */
@@ -148,7 +168,7 @@ export class ResultSteps {
   /** Leaves the existing file alone, and saves the result under another name. */
   async #beside(findings: Findings, reason: BesideReason | 'no-room'): Promise<Placement> {
     const { changes, producerName, store } = this.#rules;
-    const { entry, path, localName, facts } = findings;
+    const { entry, path, localName } = findings;
     const isSameResult = (candidate: string, found: PathState) =>
       hasContentOf(candidate, found, entry, changes.versionOf(entry), store);
     const beside = await this.#findFreeName(path, producerName, isSameResult);
@@ -156,17 +176,34 @@ export class ResultSteps {
     const created = this.#creating(findings, beside.path);
     const step: Step = beside.found.stat ? { ...created, type: 'replace', expected: beside.found } : created;
 
+    const lines = await this.#besideLines(findings, beside.path, reason);
+    const names = { path: readableName(localName), other: readableName(basename(beside.path)) };
+    return { steps: [this.#withLines(step, lines)], remarks: [msg(besideRemarks[reason], names)] };
+  }
+
+  /** The line with which `skein apply` can give the result its own name. */
+  async #besideLines(
+    findings: Findings,
+    beside: string,
+    reason: BesideReason | 'no-room',
+  ): Promise<readonly ChangeLine[]> {
+    const { changes, policy, hasFailed } = this.#rules;
+    const { entry, path, ownPath, isDiverted, facts } = findings;
     const given = this.#rules.givenVersion(entry.path);
-    const isEditOfInput =
-      facts.returned === 'edited' && reason !== 'setting' && this.#rules.isSentFrom(entry.path, path);
-    const lines: ChangeLine[] = [];
-    if (isEditOfInput && given !== undefined && given.type !== 'folder') {
+    const isEditOfInput = facts.returned === 'edited' && this.#rules.sourceOf(entry.path) === path;
+    if (isEditOfInput && reason !== 'setting' && given !== undefined && given.type !== 'folder') {
       const isAppend = (await addedText(entry, this.#rules)) !== null;
-      lines.push(changes.editSavedBeside(entry, { path, beside: beside.path, given, isAppend }));
+      return [changes.savedBeside(entry, { path, beside, given, isAppend })];
     }
 
-    const names = { path: readableName(localName), other: readableName(basename(beside.path)) };
-    return { steps: [withLines(step, lines)], remarks: [msg(besideRemarks[reason], names)] };
+    const isConflict = this.#collisionLines(findings, { action: 'beside', reason }).length > 0;
+    if (!policy.isStrict || hasFailed || isConflict) return [];
+    if (isDiverted) return [changes.savedBeside(entry, { path: ownPath, beside, given: null, reason: 'blocked' })];
+    const { version } = await this.#withVersion(findings);
+    const isAppend = reason === 'old-lines' && version?.type === 'file';
+    const isBlocked = version?.type === 'folder' || facts.isNameTaken === true;
+    const why = isBlocked ? 'blocked' : waitReasons[reason];
+    return [changes.savedBeside(entry, { path, beside, given: isBlocked ? null : version, isAppend, reason: why })];
   }
 
   /** Adds the task's new lines to the file that all tasks share, exactly once. */
@@ -211,6 +248,13 @@ export class ResultSteps {
     }
     const logged = isNew ? { offset: size, text: added.text, before } : undefined;
     return [...steps, changes.appending(path, { part, createMode, metadata }, logged)];
+  }
+
+  /** A strict job fails by such lines, so its step waits until they can be logged. */
+  #withLines(step: Step, lines: readonly ChangeLine[]): Step {
+    if (lines.length === 0) return step;
+    const isUndoOptional = step.isUndoOptional === true && !this.#rules.policy.isStrict;
+    return { ...step, lines: [...lines, ...step.lines], isUndoOptional };
   }
 
   #creating(findings: Findings, path: string) {
@@ -264,6 +308,3 @@ export class ResultSteps {
     }
   }
 }
-
-const withLines = (step: Step, lines: readonly ChangeLine[]): Step =>
-  lines.length === 0 ? step : { ...step, lines: [...lines, ...step.lines] };

@@ -1,6 +1,6 @@
 /** Builds the writer's steps for one task's results, each with its lines for the job's change log, and runs them. */
 import { sep } from 'node:path';
-import { FailureError } from '../../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
 import type { AddedText, ChangeLine, LineOf, Version } from '../../../../formats/change-log.ts';
 import type { PlacingOptions } from '../../../../ports/content-store.ts';
@@ -9,14 +9,15 @@ import type { PathState } from '../../history/read-paths.ts';
 import { entryVersion, isReadOnlyByJob, isSameVersion } from '../../history/versions.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../../writer/steps.ts';
+import type { DeliveryPolicy } from '../delivery-policy.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 
 interface TaskChangesOptions {
   readonly job: JobChangeLog;
   readonly task: number;
   readonly attempt: string;
-  /** Whether the job has `--apply`, so that nothing is replaced without a copy. */
-  readonly apply: boolean;
+  readonly policy: Pick<DeliveryPolicy, 'apply' | 'isStrict'>;
   readonly linkedInputs: readonly (readonly [string, string])[];
   /** Replaces each small result, which shares a blob with others, by an entry with the hash of its own content. */
   readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
@@ -27,12 +28,14 @@ interface TaskChangesOptions {
   readonly onNotable: () => Promise<void>;
 }
 
+type SavedBeside = Pick<LineOf<'edited'>, 'path' | 'beside' | 'given' | 'reason'> & { readonly isAppend?: boolean };
+
 export const contentOf = (entry: StagedEntry, origin?: Origin): Content =>
   entry.type === 'file' ? { type: 'blob', file: entry, origin } : { type: 'copy' };
 
 /**
- * Steps go ahead even if the home has no space to log them, because delivery is what frees space there. The exception
- * is a file that `--apply` replaces, which must be undoable.
+ * Steps go ahead even if the home has no space to log them, because delivery is what frees space there. The exceptions
+ * are a file that is replaced, which must be undoable, and the lines by which a strict job may fail.
  */
 export class TaskChanges {
   readonly #options: TaskChangesOptions;
@@ -88,19 +91,11 @@ export class TaskChanges {
     return { type: 'create', name: this.nameOf(path), to, content, lines, isUndoOptional: true };
   }
 
-  /**
-   * `note` is explained at the `placed` line in `formats/change-log.ts`. With `apply`, even a rerun keeps an undo copy.
-   */
-  replacing(path: string, expected: PathState, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
-    const { apply } = this.#options;
-    const isRepeatable = note === 'rerun' && !apply;
-    const line = {
-      ...this.#placedLine(path, expected.version, to),
-      note: note === 'rerun' && apply ? undefined : note,
-    };
-    const isUndoOptional = !apply || isSameVersion(expected.version, to);
-    const name = this.nameOf(path);
-    return { type: 'replace', name, expected, to, content, lines: [line], isRepeatable, isUndoOptional };
+  /** `note` is explained at the `placed` line in `formats/change-log.ts`. */
+  replacing(path: string, expected: PathState, to: Version, content: Content, note?: 'unseen'): ReplaceStep {
+    const lines = [{ ...this.#placedLine(path, expected.version, to), note }];
+    const isUndoOptional = isSameVersion(expected.version, to);
+    return { type: 'replace', name: this.nameOf(path), expected, to, content, lines, isUndoOptional };
   }
 
   /** Renames the earlier result at `path` to `aside`. */
@@ -137,14 +132,11 @@ export class TaskChanges {
     return { ...step, type: 'append', name, lines, isUndoOptional: true };
   }
 
-  /** The line that records that an edited input was saved `beside` the original, for a later `skein apply`. */
-  editSavedBeside(
-    entry: StagedEntry,
-    { path, beside, given, isAppend }: { path: string; beside: string; given: Version; isAppend: boolean },
-  ): LineOf<'edited'> {
+  /** The line that records that a result belongs at `path` but was saved `beside` it, for `skein apply`. */
+  savedBeside(entry: StagedEntry, { path, beside, isAppend = false, ...details }: SavedBeside): LineOf<'edited'> {
     const { task } = this.#options;
-    const after = this.versionOf(entry);
-    return { kind: 'edited', task, path: this.nameOf(path), given, after, beside: this.nameOf(beside), isAppend };
+    const names = { path: this.nameOf(path), beside: this.nameOf(beside) };
+    return { kind: 'edited', task, ...names, ...details, after: this.versionOf(entry), isAppend };
   }
 
   collided(path: string, isConflict: boolean): LineOf<'collided'> {
@@ -161,24 +153,32 @@ export class TaskChanges {
 
   /** Like `runSteps`, but returns the failures among the outcomes. */
   async trySteps(steps: readonly Step[]): Promise<Outcomes> {
-    const { job, retainedBlobs, onNotable } = this.#options;
+    const { job, retainedBlobs } = this.#options;
     if (steps.length === 0) return new Map();
-    if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line)))) await succeeds(onNotable());
-    // Keep a copy of each edit that is saved beside its input, so that `skein apply` works even if that file is gone.
+    if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line))))
+      await this.#log(this.#options.onNotable());
+    // Keep a copy of each result that is saved beside its path, so that `skein apply` works even if that file is gone.
     await job.writer.copies.keepResults(steps.flatMap(editsSavedBeside));
     return job.runSteps(steps, retainedBlobs);
   }
 
-  /** Logs which inputs the task deleted and which files it withheld. Returns whether the lines were written. */
-  async report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
+  /** Logs what the task did that delivery has not carried out. Returns whether the lines were written. */
+  async report(lines: readonly ChangeLine[]): Promise<boolean> {
     const { job, onNotable } = this.#options;
     if (lines.length === 0) return true;
     await job.begin();
-    return (await succeeds(onNotable())) && succeeds(job.log.add(lines, { sync: true }));
+    return (await this.#log(onNotable())) && this.#log(job.log.add(lines, { sync: true }));
+  }
+
+  /** Returns whether the write has succeeded. For a strict job it throws instead, so that the results are placed again later. */
+  async #log(write: Promise<void>): Promise<boolean> {
+    const isWritten = await succeeds(write);
+    if (!isWritten && this.#options.policy.isStrict) throw noRoomToLog();
+    return isWritten;
   }
 
   #isNotable(line: ChangeLine): boolean {
-    if (line.kind === 'placed') return line.note === 'unseen' || (this.#options.apply && line.before !== null);
+    if (line.kind === 'placed') return line.note === 'unseen' || (this.#options.policy.apply && line.before !== null);
     // Each task that starts from an empty file may write a header, which the summary warns about.
     if (line.kind === 'appended') return line.offset === 0;
     return line.kind === 'edited' || line.kind === 'collided';
@@ -198,6 +198,8 @@ export class TaskChanges {
     return paths.length === 0 ? [] : [{ kind: 'sources', ...(!isShared && { task }), paths: paths.map(this.nameOf) }];
   }
 }
+
+export const noRoomToLog = (): Error => failureError('precondition-failed', msg('results.noRoomToLog'));
 
 export function throwIfFailed(outcomes: Outcomes): void {
   for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);

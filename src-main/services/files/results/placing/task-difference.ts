@@ -11,6 +11,7 @@ import { readPaths } from '../../history/read-paths.ts';
 import { areSameFiles } from '../../history/same-files.ts';
 import { entryVersion, isSameVersion } from '../../history/versions.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
+import type { DeliveryPolicy } from '../delivery-policy.ts';
 import { findRenames, type Renames } from './find-moves.ts';
 import type { GivenFiles } from './given-files.ts';
 import { givenVersions } from './given-versions.ts';
@@ -21,6 +22,7 @@ import { parentsOf } from '../../paths/relative-paths.ts';
 interface DifferenceOptions {
   readonly store: ContentStore;
   readonly job: { readonly taskCount: number; readonly record: SubmissionHistory };
+  readonly policy: DeliveryPolicy;
   readonly task: {
     readonly index: number;
     readonly name: string;
@@ -31,6 +33,8 @@ interface DifferenceOptions {
   readonly folder: string;
   /** The subfolder for the task's results; null if they go directly into `folder`. */
   readonly subfolder: string | null;
+  /** The name under which the change log knows a path. */
+  readonly nameOf: (path: string) => string;
   /** A file that has changed after this time may differ from the input that was read from it. */
   readonly submittedAt: number;
   readonly given: GivenFiles;
@@ -104,14 +108,10 @@ export class TaskDifference {
     return this.#renames.inheritedModes;
   }
 
-  /**
-   * The results that `--apply` may produce by moving an input when the job has ended. There are none with `resultsTo`,
-   * because the reader of a task's message expects its results to be in place.
-   */
+  /** The results that may be produced by moving an input when the job has ended. */
   get movable(): ReadonlySet<string> {
-    const { job, task } = this.#options;
-    const mayMove = job.record.apply === true && job.record.resultsTo === undefined && !task.failed;
-    const moves = mayMove ? this.#renames.moves : [];
+    const { policy, task } = this.#options;
+    const moves = policy.movesInputs && !task.failed ? this.#renames.moves : [];
     return new Set(
       moves.filter(({ from, to }) => this.#isFromHere(from) && !this.#respelled.has(to)).map(({ to }) => to),
     );
@@ -140,19 +140,22 @@ export class TaskDifference {
   }
 
   /** The lines for the change log, once delivery has `appended` some results and `postponed` others. */
-  lines(
-    { appended, postponed }: { readonly appended: ReadonlySet<StagedEntry>; readonly postponed: ReadonlySet<string> },
-    { isProject }: { readonly isProject: boolean },
-  ): readonly LineOf<'deleted' | 'withheld'>[] {
-    const { job, task, given, absent, entries, versionOf } = this.#options;
-    if (task.failed && job.record.isProject !== true) return [];
+  lines({
+    appended,
+    postponed,
+  }: {
+    readonly appended: ReadonlySet<StagedEntry>;
+    readonly postponed: ReadonlySet<string>;
+  }): readonly LineOf<'deleted' | 'withheld'>[] {
+    const { policy, task, given, absent, entries, versionOf } = this.#options;
+    if (task.failed && !policy.placesFailedResults) return [];
 
     const withheld = absent.flatMap(({ type, path }) => (type === 'withheld' ? path : []));
     const outputs = absent.flatMap(({ type, path, isCache }) => (type === 'withheld' && isCache !== true ? path : []));
     // The summary mentions withheld files other than caches. Outside a project, it mentions only withheld inputs.
-    const mentioned = isProject ? outputs : outputs.filter((path) => given.get(path) !== undefined);
+    const mentioned = policy.followsGit ? outputs : outputs.filter((path) => given.get(path) !== undefined);
     const lines: LineOf<'deleted' | 'withheld'>[] =
-      mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: isProject }];
+      mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: policy.followsGit }];
 
     const moves: Move[] = this.#renames.moves
       .filter(({ to }) => postponed.has(to))
@@ -168,7 +171,8 @@ export class TaskDifference {
       task: task.index,
       files: this.#deletedFiles(),
       results: [...results, ...this.#unchangedAliases(), ...this.#survivingTwins],
-      withheld,
+      // A cache, such as Python's compiled files, is no reason to fail a job.
+      withheld: policy.isStrict ? outputs : withheld,
       hasFailed: task.failed,
       ...(moves.length > 0 && { moves, attempt: task.name }),
     });
@@ -182,14 +186,23 @@ export class TaskDifference {
     return this.deleted.map((entry) => {
       const given = this.#versions.get(entry.path) ?? entryVersion(entry);
       return {
-        path: entry.path,
+        ...this.#originalOf(entry.path),
         given,
-        isFromHere: this.#isFromHere(entry.path),
         isShared: this.#isShared(entry.path),
         renamedTo: newNames.get(entry.path),
         ...(given.type === 'file' && !hasSuccessor(entry.path, given.hash) && { outsideFolder }),
       };
     });
+  }
+
+  /** Which of the user's files a deleted input stands for. */
+  #originalOf(name: string): Pick<LineOf<'deleted'>['files'][number], 'path' | 'isFromHere' | 'isElsewhere'> {
+    const { policy, given, nameOf } = this.#options;
+    const source = given.sourceOf(name);
+    const isFromHere = this.#isFromHere(name);
+    return isFromHere || source === null || !policy.changesOriginals
+      ? { path: name, isFromHere }
+      : { path: nameOf(source), isFromHere, isElsewhere: true };
   }
 
   /**

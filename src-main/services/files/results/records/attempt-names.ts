@@ -18,11 +18,12 @@ export const storedAttemptNumber = (tasks: Pick<TaskTableView, 'task'>, key: Att
   findAttemptByKey(tasks.task(key.job, key.index), key)?.number ?? key.attempt;
 
 /** The final states in which a task may have results. */
-export const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
+export const deliveredStates = ['succeeded', 'failed', 'timed-out', 'cancelled'] as const;
 
 /** False also for a task that has failed although its last attempt succeeded: its results were rejected. */
 export function mayHaveResults({ state, attempts }: Task): boolean {
   if (state === 'failed') return attempts.at(-1)?.state !== 'succeeded';
+  if (state === 'cancelled') return attempts.at(-1)?.state === 'cancelled';
   return deliveredStates.some((deliveredState) => deliveredState === state);
 }
 

@@ -135,14 +135,14 @@ export class JobResults {
 
   async #attemptResults(name: string): Promise<AttemptResults> {
     const { index, number } = parseAttemptName(name);
-    const { id, taskCount, manifest } = this.#job;
+    const { id } = this.#job;
     const task = this.#dependencies.replica.state().tasks.task(id, index);
     // An attempt whose results were rejected has still succeeded, so its files are not in a "(failed)" subfolder.
     const failed =
       task === null ||
       decidingNumber(task) !== number ||
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
-    const job = { id, taskCount, manifest, record: this.#history };
+    const job = { ...this.#job, record: this.#history };
     const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed });
     return { name, index, folder: join(this.folder, subfolder ?? '') };
   }

@@ -43,8 +43,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** Attempts that are received and not delivered. */
   readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /**
-   * Delivered attempts with results that have not been written yet, because they are renamed inputs. When the job has
-   * ended, the inputs are moved, and the results are written only if that fails.
+   * Delivered attempts with results that have not been written yet, because they wait for `skein apply` or are renamed
+   * inputs. When the job has ended, the inputs are moved, and the results are written only if that fails.
    */
   readonly postponed: ReadonlySet<string>;
   /** The result lists that are stored as blobs. */

@@ -89,7 +89,8 @@ export class RecordedResults {
     const { store, submissions, delivery } = this.#peer;
     const { job, record } = this;
     const name = decidingAttemptName(task);
-    const failed = task.state !== 'succeeded';
+    // A task whose results were rejected has placed them as a success.
+    const failed = task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded';
     // The log does not say which tasks of a long job have results, so each of them sends a list.
     const isExpected = isLongJob(job) ? returnsFiles(job.spec) : (task.outputs?.fileCount ?? 0) > 0;
     if (!record.delivered.has(name)) return isExpected || delivery.isPending(job.id, name) ? 'pending' : [];

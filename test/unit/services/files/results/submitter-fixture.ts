@@ -64,6 +64,7 @@ const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery 
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },
+    requestDeferred: async () => true,
     hasSpaceFor: async () => true,
     ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
     manifests: new ManifestStore(store),

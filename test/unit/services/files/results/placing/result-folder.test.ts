@@ -13,7 +13,9 @@ import { ResultFolder } from '../../../../../../src-main/services/files/results/
 import { stagedFile } from '../../../../../../src-main/formats/staged-entries.ts';
 import { JobChangeLog } from '../../../../../../src-main/services/files/results/placing/job-change-log.ts';
 import { TaskChanges } from '../../../../../../src-main/services/files/results/placing/task-changes.ts';
-import { undoStoreIn } from '../../../fakes.ts';
+import type { SubmissionRecord } from '../../../../../../src-main/formats/job-records.ts';
+import { deliveryPolicyOf } from '../../../../../../src-main/services/files/results/delivery-policy.ts';
+import { plainJob, undoStoreIn } from '../../../fakes.ts';
 
 describe('results', () => {
   let root: string;
@@ -34,14 +36,25 @@ describe('results', () => {
 
   const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
 
+  const policyOf = (record: Partial<SubmissionRecord>, createdFiles = false) =>
+    deliveryPolicyOf(
+      {
+        record: { folder, perTask: false, ...record },
+        spec: { ...plainJob, ...(createdFiles && { createdFiles }) },
+        taskCount: 1,
+      },
+      folder,
+    );
+
   const firstResults = async () => ({
-    returnsCreatedFiles: false,
+    hasFailed: false,
+    hasSubfolder: false,
+    namedOutputs: new Set<string>(),
     submittedAt: Infinity,
     umask: 0o022,
     given: () => undefined,
     originOf: () => undefined,
-    deliveredAmong: async () => new Set<string>(),
-    isSentFrom: () => false,
+    sourceOf: () => null,
     givenVersion: () => undefined,
     producersOf: async () => new Map(),
     changes: new TaskChanges({
@@ -49,7 +62,7 @@ describe('results', () => {
         undoStoreIn(root, store).logOf(jobId(7), contentHash('7'.repeat(64)), folder),
         store,
       ),
-      apply: false,
+      policy: policyOf({}),
       task: 0,
       attempt: '0#1',
       linkedInputs: [],
@@ -65,10 +78,9 @@ describe('results', () => {
       store,
       mutex: new KeyedMutex(),
       producerName: 'job 7',
-      overwrite: true,
+      policy: policyOf({ overwrite: true }, true),
       platform: 'linux',
       ...(await firstResults()),
-      returnsCreatedFiles: true,
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
     await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
@@ -87,7 +99,7 @@ describe('results', () => {
       store,
       mutex: new KeyedMutex(),
       producerName: 'job 7',
-      overwrite: false,
+      policy: policyOf({}),
       platform: 'linux',
       ...(await firstResults()),
     });
@@ -114,7 +126,7 @@ describe('results', () => {
           store,
           mutex: new KeyedMutex(),
           producerName,
-          overwrite: false,
+          policy: policyOf({}),
           platform: 'linux',
           ...(await firstResults()),
         });
@@ -142,7 +154,7 @@ describe('results', () => {
         store,
         mutex: new KeyedMutex(),
         producerName: 'job 7',
-        overwrite: true,
+        policy: policyOf({ overwrite: true }),
         platform: 'win32',
         ...(await firstResults()),
       });

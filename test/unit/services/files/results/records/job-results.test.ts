@@ -47,12 +47,17 @@ describe('results', () => {
   it('count as pending once the job shows as ended, although the log’s events still wait for the journal', async () => {
     await delivery.stop();
     const subscribe = replica.onJobEvent.bind(replica);
+    const heldBack: (() => void)[] = [];
     replica.onJobEvent = (listener) =>
       subscribe((event) =>
-        event.type === 'applied' && event.request?.command.type === 'attempts-finished' ? undefined : listener(event),
+        event.type === 'applied' && event.request?.command.type === 'attempts-finished'
+          ? void heldBack.push(() => listener(event))
+          : listener(event),
       );
     restart();
     const job = await deliver([[await file('a', 'text')]], { delivered: 0 });
+    expect(delivery.stateOf(job)?.pending).toBe(1);
+    for (const release of heldBack) release();
     await until(() => delivery.stateOf(job)?.pending === 0);
     expect(await readResult('a')).toBe('text');
   });

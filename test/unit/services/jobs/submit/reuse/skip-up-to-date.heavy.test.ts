@@ -44,6 +44,7 @@ beforeEach(async () => {
   ledger = openLedger({ clock: systemClock, home, store, logger: silentLogger });
   delivery = new ResultDelivery({
     projectLogs: { recordArriving: async () => undefined },
+    requestDeferred: async () => true,
     undo: undoStoreIn(home, store),
     ledger,
     pieces: {

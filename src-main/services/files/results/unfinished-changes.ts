@@ -1,0 +1,65 @@
+/** Finds what a strict job has not carried out although the user wanted it, and which command finishes it. */
+import { compareText } from '../../../../shared/domain/ids.ts';
+import type { LeftReason, Unfinished } from '../../../formats/change-log.ts';
+import type { ChangeRun } from '../changes/change-run.ts';
+import { hasRepeatedHeader, namesMax } from '../changes/summarize-changes.ts';
+import type { FolderHistory } from '../history/folder-history.ts';
+import type { DeliveryPolicy } from './delivery-policy.ts';
+
+export interface UnfinishedChanges extends Unfinished {
+  /** The indices of the tasks that made these changes. */
+  readonly tasks: readonly number[];
+}
+
+interface OpenChange {
+  readonly name: string;
+  readonly task: number;
+  readonly reason: LeftReason;
+}
+
+const reasonsForForce: ReadonlySet<LeftReason> = new Set(['changed', 'not-empty', 'results-missing']);
+
+/** Call after `applyChanges`, or a preview of it. Returns undefined if nothing is open. */
+export function findUnfinished({ history, report }: ChangeRun, policy: DeliveryPolicy): UnfinishedChanges | undefined {
+  const wanted = wantedChanges(history, policy);
+  const open: OpenChange[] = report.left.flatMap(({ name, reason }) => {
+    const task = wanted.get(name);
+    return task === undefined ? [] : { name, task, reason };
+  });
+  for (const [name, path] of history.paths)
+    if (hasRepeatedHeader(path)) open.push({ name, task: path.task, reason: 'conflict' });
+  if (open.length === 0) return undefined;
+
+  // `skein apply` places the results that wait, and the deletions that depend on them then go ahead.
+  const waitsForResults = history.held.size > 0 || open.some(({ name }) => history.edits.has(name));
+  const needsForce = ({ reason }: OpenChange): boolean =>
+    reasonsForForce.has(reason) && !(reason === 'results-missing' && waitsForResults);
+  const conflicts = open.filter(({ reason }) => reason === 'conflict');
+  if (conflicts.length > 0) return unfinished('undo', conflicts);
+  return unfinished(open.some(needsForce) ? 'force' : 'apply', open);
+}
+
+export function unfinished(
+  remedy: Unfinished['remedy'],
+  changes: readonly Pick<OpenChange, 'name' | 'task'>[],
+): UnfinishedChanges {
+  const names = [...new Set(changes.map(({ name }) => name))].sort(compareText);
+  const tasks = [...new Set(changes.map(({ task }) => task))];
+  return { remedy, names: names.slice(0, namesMax), count: names.length, tasks };
+}
+
+/** The paths that the tasks changed, each with such a task, except for those that `--no-apply` or `--into` keep as they are. */
+function wantedChanges({ edits, deletions, held }: FolderHistory, policy: DeliveryPolicy): ReadonlyMap<string, number> {
+  const tasks = new Map<string, number>();
+  if (!policy.keepsExistingFiles)
+    for (const [name, byTask] of edits) for (const task of byTask.keys()) tasks.set(name, task);
+  for (const { task, paths } of held.values()) for (const path of paths) tasks.set(path, task);
+  for (const { task, files, moves = [] } of deletions.values()) {
+    for (const { to } of moves) tasks.set(to, task);
+    if (!policy.changesOriginals) continue;
+    // Any other input, such as one that a browser has uploaded, is no file of the user's.
+    for (const { path, isFromHere, isElsewhere } of files)
+      if (isFromHere || isElsewhere === true) tasks.set(path, task);
+  }
+  return tasks;
+}

@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { remove } from '../../../../folder-model/generated-jobs.ts';
+import type { SubmittedJob } from '../../../../folder-model/submitter.ts';
+import {
+  append,
+  change,
+  files,
+  finish,
+  restart,
+  run,
+  save,
+  submit,
+  submitter,
+  useFolder,
+  write,
+} from './folder-fixture.ts';
+
+useFolder();
+
+describe('a strict job', () => {
+  const strict = { apply: true, isStrict: true };
+  const unsent = { ...strict, sharedInputs: [] };
+  const outcomeOf = async (job: SubmittedJob) => {
+    const { isSuccess, unfinished } = await submitter.summaryOf(job);
+    return isSuccess ? 'success' : `${unfinished?.remedy} ${unfinished?.names.join()}`;
+  };
+  const force = async (job: SubmittedJob) => (await submitter.change(job, 'apply', false, true))?.left;
+
+  it('replaces an earlier result that nobody has edited, and undo brings that back', async () => {
+    await run([[write('out', 'first\n')]], unsent);
+    const job = await run([[write('out', 'second\n')]], unsent);
+    expect([await outcomeOf(job), files()]).toEqual(['success', { out: 'second\n' }]);
+    expect([await change(job, 'undo'), files()]).toEqual([[], { out: 'first\n' }]);
+  });
+
+  it('fails rather than replace a result without a copy', async () => {
+    await run([[write('out', 'first\n')]], unsent);
+    submitter.roomBytes = 0;
+    const job = await run([[write('out', 'second\n')]], unsent);
+    expect([await outcomeOf(job), files()['out']]).toEqual(['apply out', 'first\n']);
+    submitter.roomBytes = Infinity;
+    expect([await change(job, 'apply'), files()]).toEqual([[], { out: 'second\n' }]);
+  });
+
+  it('fails for a file that it was not given, and apply replaces that and carries out the deletions', async () => {
+    await save({ in: 'input\n', out: 'mine\n' });
+    const job = await run([[write('out', 'new\n'), remove('in')]], { ...strict, sharedInputs: ['in'] });
+    expect(await outcomeOf(job)).toBe('apply in,out');
+    expect(files()).toEqual({ in: 'input\n', out: 'mine\n', 'out (from job 1)': 'new\n' });
+    expect([await change(job, 'apply'), files()]).toEqual([[], { out: 'new\n' }]);
+    expect([await change(job, 'undo'), files()]).toEqual([[], { in: 'input\n', out: 'mine\n' }]);
+  });
+
+  it('does not fail for the files that --no-apply keeps', async () => {
+    await save({ in: 'input\n', out: 'mine\n' });
+    const job = await run([[write('out', 'new\n'), remove('in')]], { isStrict: true, sharedInputs: ['in'] });
+    expect([await outcomeOf(job), files()['out']]).toEqual(['success', 'mine\n']);
+  });
+
+  it('fails for lines that belong to a file that it was not given, and apply adds them once', async () => {
+    await save({ log: 'old\n' });
+    const job = await run([[append('log', 'new\n')]], { ...unsent, appendsTo: ['log'] });
+    expect(await outcomeOf(job)).toBe('apply log');
+    expect([await change(job, 'apply'), await change(job, 'apply'), files()]).toEqual([[], [], { log: 'old\nnew\n' }]);
+  });
+
+  it('replaces and deletes what the user has saved meanwhile only by force', async () => {
+    await save({ text: 'old\n', 'scratch/a': 'a\n' });
+    const job = await submit([[write('text', 'job\n'), remove('scratch')]], strict);
+    await save({ text: 'user\n', 'scratch/sub/b': 'b\n' });
+    expect(await outcomeOf(await finish(job))).toMatch(/^force .*text/);
+    await change(job, 'apply');
+    expect(files()).toMatchObject({ text: 'user\n', 'scratch/sub/b': 'b\n' });
+    expect([await force(job), files()]).toEqual([[], { text: 'job\n' }]);
+    await change(job, 'undo');
+    expect(files()).toEqual({ text: 'user\n', 'scratch/a': 'a\n', 'scratch/sub/b': 'b\n' });
+  });
+
+  it('fails if its tasks change one file, or each begin a new table with its header', async () => {
+    await save({ total: '0\n' });
+    expect(await outcomeOf(await run([[write('total', '1\n')], [write('total', '2\n')]], strict))).toBe('undo total');
+    const rows = [[append('table', 'seed\n1\n')], [append('table', 'seed\n2\n')]];
+    expect(await outcomeOf(await run(rows, { ...unsent, appendsTo: ['table'] }))).toBe('undo table');
+  });
+
+  it('holds back new ignored results from another kind of machine until apply, and later ones no more', async () => {
+    submitter.hasForeignWorkers = true;
+    await save({ '.gitignore': '*.o\n' });
+    const project = { ...strict, form: 'project' } as const;
+    const job = await run([[write('a.o', 'a\n'), write('notes', 'n\n')]], project);
+    expect([await outcomeOf(job), Object.keys(files())]).toEqual(['apply a.o', ['.gitignore', 'notes']]);
+    await restart();
+    expect([await change(job, 'apply'), files()['a.o']]).toEqual([[], 'a\n']);
+    expect([await outcomeOf(await run([[write('b.o', 'b\n')]], project)), files()['b.o']]).toEqual(['success', 'b\n']);
+  });
+});

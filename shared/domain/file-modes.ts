@@ -9,17 +9,42 @@ export interface FileMode {
   readonly sendsFolder: boolean;
   /** A worker keeps a folder for the job's successors. */
   readonly keepsWorkspace: boolean;
+  /** The command runs in that workspace, where ignore rules apply, and not in a new folder. */
+  readonly runsInWorkspace: boolean;
+  /** A task fails if an output pattern matches nothing. Otherwise the user is only told. */
+  readonly needsEveryOutput: boolean;
+  /** An output may be a link to a file elsewhere on the worker, which is then returned in its place. */
+  readonly followsOutputLinks: boolean;
+  /** A wildcard in an output pattern also selects files that earlier commands have left in the workspace. */
+  readonly selectsLeftovers: boolean;
+  /** The edits and deletions of a task that has failed count, as they would locally. It does not run again for a full disk. */
+  readonly keepsChangesOfFailure: boolean;
 }
+
+const inNewFolder = {
+  runsInWorkspace: false,
+  needsEveryOutput: true,
+  followsOutputLinks: true,
+  selectsLeftovers: false,
+  keepsChangesOfFailure: false,
+} as const;
+const inWorkspace = { runsInWorkspace: true, followsOutputLinks: false, keepsChangesOfFailure: true } as const;
 
 export const fileModes = {
   /** Each task gets the named files in a new folder. */
-  files: { sendsFolder: false, keepsWorkspace: false },
+  files: { ...inNewFolder, sendsFolder: false, keepsWorkspace: false },
   /** The same, beside what a set-up has installed. */
-  filesWithSetup: { sendsFolder: false, keepsWorkspace: true },
+  filesWithSetup: { ...inNewFolder, sendsFolder: false, keepsWorkspace: true },
   /** One command in a mirror of the folder. */
-  project: { sendsFolder: true, keepsWorkspace: true },
+  project: { ...inWorkspace, needsEveryOutput: false, selectsLeftovers: true, sendsFolder: true, keepsWorkspace: true },
   /** A list of tasks in mirrors of the folder. */
-  projectList: { sendsFolder: true, keepsWorkspace: true },
+  projectList: {
+    ...inWorkspace,
+    needsEveryOutput: true,
+    selectsLeftovers: false,
+    sendsFolder: true,
+    keepsWorkspace: true,
+  },
 } as const satisfies Record<string, FileMode>;
 
 /** Decodes the fields in which a job's specification and manifest store its mode. */
@@ -30,3 +55,6 @@ export function fileModeOf(
   if (workdir === undefined) return workspace === undefined ? fileModes.files : fileModes.filesWithSetup;
   return isProjectList === true ? fileModes.projectList : fileModes.project;
 }
+
+/** Whether a task must return all its changes at once, or fail. The submitters of releases up to 0.8 do not expect that. */
+export const expectsEveryChange = ({ roots }: Pick<JobManifest, 'roots'>): boolean => roots !== undefined;

@@ -4,10 +4,14 @@ import type { StagedEntry, StagedFile, AbsentEntry, ResultEntry } from '../../sh
 import type { StoredBlob, StoredFile } from '../ports/content-store.ts';
 import { parsedBy } from './fields.ts';
 
-/** The most files that one task may return. */
+/** The most files in a checkpoint. */
 export const outputFilesMax = 100_000;
+/** The most entries in the list of one task's results, with the inputs that it has deleted. */
+export const resultEntriesMax = 300_000;
 /** The limit for a list of outputs, as a blob or in a message. One of 100,000 files takes about 25 MB. */
 export const outputListBytesMax = 64 * 1_024 * 1_024;
+/** A file's entry takes less than this in a list, besides its path. */
+const entryBytesMax = 210;
 
 const plainMode = 0o644;
 const executableMode = 0o755;
@@ -44,12 +48,17 @@ export const parseStagedEntries = (value: unknown, entriesMax: number): readonly
 
 /** The same for a task's results. It may also have deleted each of its inputs. */
 export const parseResultEntries = (value: unknown): readonly ResultEntry[] | null =>
-  parseList(value, 3 * outputFilesMax, (entry) => {
+  parseList(value, resultEntriesMax, (entry) => {
     const { type, path, isCache } = entry;
     if (type !== 'deleted' && type !== 'withheld') return parseEntry(entry);
     if (typeof path !== 'string' || !isSafeRelativePath(path)) return null;
     return isCache === true ? { type, path, isCache } : { type, path };
   });
+
+/** Whether results with these paths fit into one list. */
+export const fitsInResultList = (entries: readonly { readonly path: string }[]): boolean =>
+  entries.length <= resultEntriesMax &&
+  entries.reduce((sum, { path }) => sum + entryBytesMax + Buffer.byteLength(path), 0) <= outputListBytesMax;
 
 function parseList<Entry>(
   value: unknown,

@@ -9,7 +9,9 @@ import { openContentStore } from '../../src-main/adapters/disk/file-content-stor
 import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore } from '../../src-main/ports/content-store.ts';
 import { removeTree, makeTemporaryFolder } from '../../src-main/os/own-folders.ts';
-import { attemptFolder, storeOutputs } from '../../src-main/services/files/task-folders/attempt-folder.ts';
+import { attemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
+import { changesInNewFolder } from '../../src-main/services/files/task-folders/new-folder-changes.ts';
+import { storeResults } from '../../src-main/services/files/task-folders/store-results.ts';
 import { ResultDownloader } from '../../src-main/services/files/results/transport/result-downloader.ts';
 import { TailStore } from '../../src-main/services/files/results/transport/tail-store.ts';
 import { BlobExchange } from '../../src-main/services/files/transfer/blob-exchange.ts';
@@ -155,9 +157,10 @@ async function roundTrip(cwd: string): Promise<void> {
   await folders.prepare(folder, { submitter: replica.self, shared: inputs, own: [] });
   await rename(join(folder.work, 'in'), join(folder.work, 'out'));
   const hold = theirs.hold();
-  const outputs = unwrapResult(
-    await storeOutputs(folder, ['out'], { store: theirs, hold, inputs, needsEveryPattern: true }),
-  );
+  const request = { patterns: ['out'], ifUnmatched: 'fail', followsLinksOutside: true } as const;
+  const changes = await changesInNewFolder(folder.work, { inputs, outputs: request, startedAt: 0, store: theirs });
+  const rules = { alsoReturns: 'nothing', listsAbsent: false, mayMove: true } as const;
+  const outputs = await storeResults(changes, rules, { store: theirs, hold });
   const work = { key, session, submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
   const brought = await uploader.deliver(work, outputs, hold, never);
   const result = { ...key, outcome: { type: 'exited', exitCode: 0 } as const, outputs: brought };

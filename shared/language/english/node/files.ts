@@ -50,12 +50,9 @@ export const files = {
   'files.linkCopied': '{path} is a copy, because links cannot be created here.',
   'files.linkSkipped': '{path} was left out, because links cannot be created here.',
   'files.outputMissing': 'The program succeeded but an output is missing. {message}',
-  'files.tooManyResults': 'The program produced {count} result files; the limit is {limit} per task.',
-  'files.packResults': 'Pack them into an archive, for example with tar.',
+  'files.tooManyResults':
+    'The task made {count} files, which is more than one task can return. Pack them into an archive, for example with tar, or split the work.',
   'files.folderUnreadable': 'The folder {path} could not be read.',
-  'files.tooManyCreatedFiles':
-    'A task created more than {max} files, and none came back. Name those you need with --output.',
-  'files.notReturned': 'The files of a task did not come back: {message}',
   'files.ownedByOtherUser': '{path} belongs to another user and could not be read.',
   'files.noProvider': 'No reachable member has the files of the task.',
   'files.fetchCancelled': 'Fetching files was cancelled.',

@@ -145,8 +145,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.waitOrStartOver': 'Wait for them, or give them up.',
   'transfer.seeInbox': 'The Send page shows what has arrived.',
   'files.excludeSome': 'Choose fewer files, or divide them among several jobs.',
-  'files.tooManyCreatedFiles':
-    'A task created more than {max} files, and none came back. Name the results that you need.',
   'packages.couldDownload': 'A recipe’s card can get {name} (about {size} MB) for the machines that lack it.',
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; duplicate the job and set its memory to {next}',
@@ -230,8 +228,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.becauseNoRoom': 'There is no room for a copy. Free disk space, or raise the limit in Settings.',
   'changes.waitOrCancel': 'Wait for it, or cancel it.',
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
-  'results.ignoredMissing': 'The command ran without these ignored files, which other runs have returned: {names}.',
-  'results.ignoredDeleted': 'The command deleted ignored files on the other machine, and yours stay: {names}.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'question.folderFlags': 'Choose whether to send the whole folder, or only the files that the command names.',

@@ -68,7 +68,10 @@ export const results = {
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, run: skein retry {job}',
   'results.recoveredInto': 'This machine has lost its record of where the results should go, so they are in {folder}.',
   'results.largerThanInput': '{path} ({size}) is larger than its original ({original}).',
-  'results.gitChangesStay': 'The command made a commit or changed a branch. Changes in .git do not come back.',
+  'results.gitChangesStay':
+    'The command changed the git repository, and changes in .git do not come back. Run that step on your own machine.',
+  'results.newRepositoryStays':
+    'The command created the git repository {path}, which does not come back. Run that step on your own machine.',
   'results.rescued': 'Files that an interrupted run had written are in the folder “{folder}”.',
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} files ({names}): {notice}',
@@ -153,10 +156,6 @@ export const results = {
   'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}. For their own dates, add --fresh.',
-  'results.ignoredMissing':
-    'The command ran without these ignored files, which other runs have returned: {names}. If it reads them, name them with --input.',
-  'results.ignoredDeleted':
-    'The command deleted ignored files on the other machine, and yours stay: {names}. To have them deleted here, send them with --input and add --apply.',
   'results.ignoredUnchecked':
     'Ignored folders that are too large to check for changes stayed on the other machine: {names}.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',

@@ -21,6 +21,7 @@ export const run = {
   'run.useInputFlag': 'to send your own file, add --input {program}',
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',
+  'run.changesNotReturned': 'not all changes could be returned. {reason}',
   'run.diskFilledUp': 'the disk filled up while the task ran, so its files may be incomplete',
   'run.keepsFillingDisk': 'the disk filled up in {count} runs; the task seems to need more space than there is',
   'run.workerDiskFull': 'the disk of its machine is full',

@@ -58,12 +58,8 @@ export const files: Record<keyof typeof english, string> = {
   'files.linkSkipped': '{path} wurde weggelassen, weil sich hier keine Links anlegen lassen.',
   'files.outputMissing': 'Das Programm endete gut, aber ein Ergebnis fehlt. <t>{message}</t>',
   'files.tooManyResults':
-    'Das Programm hat {count} Dateien als Ergebnis hinterlassen; zurückkommen können {limit} je Aufgabe.',
-  'files.packResults': 'Lass es sie in eine packen, zum Beispiel mit tar.',
+    'Die Aufgabe hat {count} Dateien erzeugt; so viele kann eine Aufgabe nicht zurückgeben. Packe sie in ein Archiv, zum Beispiel mit tar, oder teile die Arbeit auf.',
   'files.folderUnreadable': 'Der Ordner {path} konnte nicht gelesen werden.',
-  'files.tooManyCreatedFiles':
-    'Eine Aufgabe hat mehr als {max} Dateien erzeugt, und keine kam zurück. Benenne die Ergebnisse, die du brauchst.',
-  'files.notReturned': 'Die Dateien einer Aufgabe kamen nicht zurück: <t>{message}</t>',
   'files.ownedByOtherUser': '{path} gehört einem anderen Benutzer und konnte nicht gelesen werden.',
   'files.noProvider': 'Kein erreichbares Mitglied hat die Dateien der Aufgabe.',
   'files.fetchCancelled': 'Das Holen der Dateien wurde abgebrochen.',

@@ -73,7 +73,9 @@ export const results: Record<keyof typeof english, string> = {
     'Dieser Rechner weiß nicht mehr, wohin die Ergebnisse sollten, daher liegen sie in {folder}.',
   'results.largerThanInput': '{path} ({size}) ist größer als das Original ({original}).',
   'results.gitChangesStay':
-    'Der Befehl hat einen Commit erstellt oder einen Branch geändert. Änderungen in .git kommen nicht zurück.',
+    'Der Befehl hat das Git-Repository geändert, und Änderungen in .git kommen nicht zurück. Führe diesen Schritt auf deinem eigenen Rechner aus.',
+  'results.newRepositoryStays':
+    'Der Befehl hat das Git-Repository {path} angelegt, das nicht zurückkommt. Führe diesen Schritt auf deinem eigenen Rechner aus.',
   'results.rescued': 'Dateien eines unterbrochenen Laufs liegen im Ordner „{folder}“.',
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} Dateien ({names}): {notice}',
@@ -161,10 +163,6 @@ export const results: Record<keyof typeof english, string> = {
   'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',
   'results.redated':
     'Diese Dateien hatten auf dem anderen Rechner die aktuelle Zeit, damit Builds ihre Änderung bemerken: {names}.',
-  'results.ignoredMissing':
-    'Der Befehl lief ohne diese ignorierten Dateien, die andere Läufe geliefert haben: {names}.',
-  'results.ignoredDeleted':
-    'Der Befehl hat auf dem anderen Rechner ignorierte Dateien gelöscht, deine bleiben: {names}.',
   'results.ignoredUnchecked':
     'Ignorierte Ordner, die für eine Prüfung auf Änderungen zu groß sind, blieben auf dem anderen Rechner: {names}.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',

@@ -24,6 +24,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
+  'run.changesNotReturned': 'nicht alle Änderungen konnten zurückgegeben werden. {reason}',
   'run.diskFilledUp': 'die Platte lief während der Aufgabe voll, ihre Dateien sind vielleicht unvollständig',
   'run.keepsFillingDisk': 'die Platte lief bei {count} Läufen voll; die Aufgabe braucht wohl mehr Platz, als frei ist',
   'run.workerDiskFull': 'die Platte ihres Rechners ist voll',

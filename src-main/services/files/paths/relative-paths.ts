@@ -15,3 +15,6 @@ export function parentsOf(paths: Iterable<string>): Set<string> {
 }
 
 export const isInGitFolder = (path: string): boolean => /(^|\/)\.git(\/|$)/i.test(path);
+
+/** Whether a path is in Python's bytecode cache, which Python writes beside every imported module and recreates when needed. */
+export const isBytecode = (path: string): boolean => /(^|\/)__pycache__(\/|$)/.test(path);

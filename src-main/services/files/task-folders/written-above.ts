@@ -1,56 +1,56 @@
+/** Finds the files that a task has written above its folder, in `..`. They are not returned. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptEntry, attemptMarker } from '../../../os/own-layout.ts';
-import type { FileStatReader } from '../../../ports/file-stats.ts';
+import type { TreeReader } from '../../../ports/file-stats.ts';
 import { nullIfNotFound } from '../../common/file-failure.ts';
-import type { StoredOutputs } from './attempt-folder.ts';
-import { walkStats } from './unselected-changes.ts';
-
-/** File times come from a clock that may lag by a tick. */
-const clockTickMs = 20;
+import { scanTree } from '../workspaces/scan-tree.ts';
+import type { AttemptFolder } from './attempt-folder.ts';
+import { clockTickMs } from './change-set.ts';
+import type { TaskResults } from './store-results.ts';
 
 interface Options {
   /** The folder with the task's files. */
   readonly folder: string;
-  readonly isProject: boolean;
+  readonly attempt: AttemptFolder;
   readonly startedAt: number;
-  readonly statReader: FileStatReader;
+  /** Whether the user expects every file that the task has created. */
+  readonly returnsCreated: boolean;
+  readonly statReader: TreeReader;
 }
 
-/**
- * Adds a remark to a task's outputs that names the files which it wrote above its folder, in `..`. Those are not
- * returned. One of them may be the only copy of an input that the task has moved, so the task's deletions are then
- * reported but not applied.
- */
-export async function withWrittenAbove(outputs: StoredOutputs, options: Options): Promise<StoredOutputs> {
+/** One such file may be the only copy of an input that the task has moved, so its deletions are then not passed on. */
+export async function withWrittenAbove(results: TaskResults, options: Options): Promise<TaskResults> {
   // Any other error must fail the task, or its deletions would be applied unchecked.
   const names = (await writtenAbove(options).catch(nullIfNotFound(dirname(options.folder)))) ?? [];
-  if (names.length === 0) return outputs;
-  const deleted = outputs.entries.filter(({ type }) => type === 'deleted').map(({ path }) => path);
+  if (names.length === 0) return results;
+  const deleted = results.entries.filter(({ type }) => type === 'deleted').map(({ path }) => path);
+  const above = msg('results.writtenAbove', { names: formatNameList(names.map((name) => `../${readableName(name)}`)) });
+  if (deleted.length === 0 && !options.returnsCreated) return { ...results, remarks: [above, ...results.remarks] };
+  const kept = deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
   return {
-    entries: outputs.entries.filter(({ type }) => type !== 'deleted'),
-    remarks: [
-      msg('results.writtenAbove', { names: formatNameList(names.map((name) => `../${readableName(name)}`)) }),
-      ...(deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })]),
-      ...outputs.remarks,
-    ],
+    entries: results.entries.filter(({ type }) => type !== 'deleted'),
+    remarks: [...kept, ...results.remarks],
+    unreturnable: [above, ...results.unreturnable],
   };
 }
 
-async function writtenAbove({ folder, isProject, startedAt, statReader }: Options): Promise<string[]> {
+async function writtenAbove({ folder, attempt, startedAt, statReader }: Options): Promise<string[]> {
   const parent = dirname(folder);
   const isCreatedBySkein = (name: string): boolean =>
-    isProject ? name === basename(folder) : attemptEntry.test(name) || name === attemptMarker;
+    parent === attempt.root ? attemptEntry.test(name) || name === attemptMarker : name === basename(folder);
+  const everything = { statReader, ignore: { exclude: [], git: [] }, override: () => true, entriesMax: Infinity };
   const written: string[] = [];
-  // Synchronous, because the folder has few entries and the task keeps its slot while this runs.
+  // Synchronous, because the folder has few entries.
   for (const entry of readdirSync(parent, { withFileTypes: true })) {
     if (isCreatedBySkein(entry.name)) continue;
+    const path = join(parent, entry.name);
+    const inside = entry.isDirectory() ? (await scanTree(path, everything)).found.values() : [];
     // Times are compared, because a workspace still has the files that earlier commands wrote above it.
-    const stats = [...(await statReader.stat([join(parent, entry.name)]))];
-    if (entry.isDirectory()) for await (const [, stat] of walkStats(parent, entry.name, statReader)) stats.push(stat);
+    const stats = [...(await statReader.stat([path])), ...inside];
     if (stats.some((stat) => stat !== null && stat.changedMs > startedAt - clockTickMs)) written.push(entry.name);
   }
   return written;

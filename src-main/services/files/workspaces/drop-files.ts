@@ -1,7 +1,6 @@
 /**
- * Removes stale ignored files from a worker's workspace. Ignored files are not sent with a project, so the submitter
- * lists those that were returned to the user and have since been changed, deleted or returned by another workspace.
- * Each item of that list is a `Drop`; see `projects/followed-files.ts`.
+ * Removes stale ignored files from a worker's workspace. A submitter of release 0.8 sends no ignored files with a project, and lists
+ * those that were returned to the user and have since changed. Each item of that list is a `Drop`.
  */
 import { dirname, join } from 'node:path';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
@@ -36,15 +35,6 @@ export async function findStalePaths(
     withVersion.filter(({ version = null }, index) => found[index] && hasVersion(found[index], version)),
   );
   return present.filter((drop) => !upToDate.has(drop)).map(({ path }) => path);
-}
-
-/** Returns the files that this workspace lacks, although another workspace has returned them to the user. */
-export async function findMissingPaths(root: string, drops: readonly Drop[], files: UserFiles): Promise<string[]> {
-  const paths = drops
-    .filter(({ path, version }) => version !== undefined && isAllowedOnThisPlatform(path))
-    .map(({ path }) => path);
-  const stats = await files.inspect(paths.map((path) => join(root, path)));
-  return paths.filter((_, index) => stats[index] === null);
 }
 
 export async function dropPaths(root: string, paths: readonly string[]): Promise<void> {

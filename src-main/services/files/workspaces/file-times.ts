@@ -10,8 +10,10 @@ import type { StagedFile } from '../../../../shared/domain/task.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
+import type { Verdict } from '../inputs/ignore-rules.ts';
 import { isSameContent } from '../manifests/compare-files.ts';
 import type { Mirrored, MirroredEntry } from './mirrored.ts';
+import type { TreeIndex } from './tree-index.ts';
 
 /** If a file is older than this, neither a running build nor a wrong clock explains its date. */
 const recentMs = 3_600_000;
@@ -19,6 +21,7 @@ const recentMs = 3_600_000;
 export interface TimeOptions {
   readonly store: ContentStore;
   readonly clock: Clock;
+  readonly index: TreeIndex;
   /** The workspace's entries after its previous update. */
   readonly before: Mirrored;
   /** When a command last ran in the folder. */
@@ -29,13 +32,13 @@ export interface TimeOptions {
 
 /**
  * Returns the modification time for `entry`, or null for the current time. `found` is the stat of the file that it
- * replaces. `hasLeftovers` says whether the workspace has ignored files, such as the products of a build.
+ * replaces. `hasLeftovers` says whether the workspace has files that stay, and that may be the products of a build.
  */
 export async function timeFor(
   entry: StagedFile,
   found: FileStat | undefined,
   hasLeftovers: boolean,
-  { before, usedAt, store, clock, onRedated }: TimeOptions,
+  { before, usedAt, store, clock, index, onRedated }: TimeOptions,
 ): Promise<number | null> {
   const originalMs = entry.modifiedMs;
   const foundMs = found?.modifiedMs ?? 0;
@@ -49,11 +52,19 @@ export async function timeFor(
   }
 
   const isOld = Math.min(usedAt, clock.wall()) - originalMs > recentMs;
-  if (found === undefined || (isOld && !hasLeftovers)) return originalMs;
+  if (found === undefined) return originalMs;
+  // With the current time, an older product of a build, as after `undo`, would seem up to date.
+  const isAsMirrored = previous?.entry.type === 'file' && previous.stamp.modifiedMs === foundMs;
+  const isEarlierVersion = originalMs < ((isAsMirrored ? previous.entry.modifiedMs : null) ?? foundMs);
+  if (!hasLeftovers && (isOld || isEarlierVersion)) return originalMs;
+  if (isEarlierVersion && isTravellingProduct(index.verdictOn(entry.path))) return originalMs;
   if (isOld) onRedated?.(entry.path);
   // Setuptools gives its copy the time of the source, which may lie in the future, and compares whole seconds.
   return foundMs > clock.wall() ? foundMs + 1_000 : null;
 }
+
+const isTravellingProduct = (verdict: Verdict | undefined): boolean =>
+  verdict?.excludedBy === null && verdict.pattern !== undefined;
 
 /** Whether `entry` differs from the version that is in the workspace, or that the previous update wrote there. */
 async function isOtherVersion(

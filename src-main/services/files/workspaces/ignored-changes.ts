@@ -7,10 +7,8 @@ import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { FileStat, TreeReader } from '../../../ports/file-stats.ts';
-import { isBytecode } from '../task-folders/unselected-changes.ts';
-import { isPackageFolder } from './installed-files.ts';
 import type { Mirrored } from './mirrored.ts';
-import { isInGitFolder } from '../paths/relative-paths.ts';
+import { isBytecode } from '../paths/relative-paths.ts';
 import type { TreeScan } from './tree-index.ts';
 
 /** Unless its depth is `all`, a search examines at most this many entries in one ignored folder, and in total. */
@@ -26,7 +24,7 @@ export interface IgnoredChangeOptions {
   readonly isMoved: (file: SizeAndTime) => boolean;
   readonly isReturned: (path: string) => boolean;
   /**
-   * How hard to look. `all` misses nothing. `outputs` skips packages, caches and git's own files, and gives up on large folders. `quick`
+   * How hard to look. `all` misses nothing. `outputs` skips caches, and gives up on large folders. `quick`
    * also skips the folders whose list of entries is unchanged.
    */
   readonly depth: 'all' | 'outputs' | 'quick';
@@ -60,7 +58,7 @@ export async function findIgnoredChanges(
   for (const [path, stat] of ignored) {
     const parent = posix.dirname(path);
     const reportedPath = isSelfIgnored(parent, ignored) ? parent : path;
-    if (isCacheByWrittenPath.has(reportedPath) || isBytecode(path)) continue;
+    if (isCacheByWrittenPath.has(reportedPath)) continue;
     if (stat.type !== 'folder') {
       if (search.isWritten(path, stat))
         isCacheByWrittenPath.set(reportedPath, reportedPath !== path && isCache(reportedPath));
@@ -68,8 +66,7 @@ export async function findIgnoredChanges(
     }
 
     if (depth === 'quick' && stat.changedMs < since) continue;
-    if (depth !== 'all' && (isInGitFolder(path) || isPackageFolder(root, reportedPath) || isCache(reportedPath)))
-      continue;
+    if (depth !== 'all' && isCache(reportedPath)) continue;
     const outcome = await search.searchFolder(path, stat).catch(() => 'written');
     if (outcome === 'written') isCacheByWrittenPath.set(reportedPath, isCache(reportedPath));
     else if (outcome === 'unknown') unchecked.add(reportedPath);

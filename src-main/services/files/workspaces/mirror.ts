@@ -1,26 +1,26 @@
 /**
  * Keeps a workspace's folder a mirror of the user's project. Before a command runs, `updateMirror` writes the files
- * that differ, like rsync. Afterwards, `changesIn` finds the files that the command has changed or deleted.
+ * that differ, like rsync.
  */
 import { chmod } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
-import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
+import { hasSameStat, isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { IgnorePatterns, StagedEntry, StagedFolder } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
+import { machineFileKindOf } from '../inputs/machine-files.ts';
+import { isSameFile } from '../manifests/compare-files.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
-import { isBytecode } from '../task-folders/unselected-changes.ts';
 import { timeFor, type TimeOptions } from './file-times.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { settleOldFolders } from './old-folders.ts';
-import { parentsOf } from '../paths/relative-paths.ts';
+import { isInGitFolder, parentsOf } from '../paths/relative-paths.ts';
 import { scanTree } from './scan-tree.ts';
-import type { TreeIndex, TreeScan } from './tree-index.ts';
+import type { ScanOptions, TreeIndex, TreeScan } from './tree-index.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -43,7 +43,7 @@ interface UpdateOptions extends MirrorOptions, TimeOptions {
 }
 
 /**
- * Makes a folder equal to `entries`, apart from its ignored files, and writes only the entries that differ. No process
+ * Makes a folder equal to `entries`, apart from the files that stay, and writes only the entries that differ. No process
  * may be using the folder. An earlier command may have left symlinks anywhere, so only paths that the scan has found
  * are touched.
  */
@@ -81,8 +81,14 @@ export async function updateMirror(
 
 const affectsIgnoreRules = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
 
-/** The previous task in a workspace: its changes as `changesIn` found them, and its inputs. */
-export interface LastUse extends Changes {
+/** The scan of a workspace after a task. */
+export interface LastChanges extends Pick<TreeScan, 'found' | 'ignored'> {
+  /** The paths that the task may have changed or deleted. */
+  readonly touched: readonly string[];
+}
+
+/** The previous task in a workspace: its changes and its inputs. */
+export interface LastUse extends LastChanges {
   /** The inputs that all tasks of the job get. */
   readonly shared: readonly StagedEntry[];
   /** The inputs of this task alone. */
@@ -156,8 +162,10 @@ async function reconcile(
     } else surplus.push([path, stamp]);
   }
 
+  for (const [path, kept] of await findReturnedResults(root, surplus, wanted, options)) mirrored.set(path, kept);
+  const removed = surplus.filter(([path]) => !mirrored.has(path));
   // In reverse order, a folder comes after its contents.
-  for (const [path, { type }] of surplus.reverse()) {
+  for (const [path, { type }] of removed.reverse()) {
     // A folder that still holds ignored files stays, as with git.
     if (type === 'folder' && !wanted.has(path)) await removeIfEmpty(join(root, path));
     else if (!(await removeTree(join(root, path))))
@@ -165,7 +173,9 @@ async function reconcile(
   }
 
   const missing = [...wanted.values()].filter(({ path }) => !mirrored.has(path));
-  const hasLeftovers = [...ignored.keys()].some((path) => !isBytecode(path));
+  const hasLeftovers = [...ignored].some(
+    ([path, { type }]) => !isInGitFolder(path) && machineFileKindOf(join(root, path), type === 'folder') === null,
+  );
   const written: StagedEntry[] = [];
   for (const entry of await fetch(missing)) {
     if (entry.type === 'file') {
@@ -176,7 +186,7 @@ async function reconcile(
   }
 
   // Writing or removing a file changes the time of its folder. Unpacking the folder's entry again restores that time.
-  const changedPaths = [...surplus.map(([path]) => path), ...missing.map(({ path }) => path)];
+  const changedPaths = [...removed.map(([path]) => path), ...missing.map(({ path }) => path)];
   const changedFolders = new Set(changedPaths.map(posix.dirname));
   for (const { entry, stamp } of keptFolders) {
     if (entry.modifiedMs === null) continue;
@@ -189,27 +199,33 @@ async function reconcile(
   return mirrored;
 }
 
-/** The changes that commands have made to a folder since it was mirrored, apart from ignored files. */
-export interface Changes extends Pick<TreeScan, 'found' | 'ignored'> {
-  readonly changed: readonly SelectedEntry[];
-  readonly deleted: readonly string[];
-  /** The paths of the `changed` and `deleted` entries. */
-  readonly touched: readonly string[];
-}
-
-export async function changesIn(root: string, mirrored: Mirrored, options: MirrorOptions): Promise<Changes> {
-  const { found, ignored } = await scan(options, (path) => mirrored.has(path));
-  const changed: [string, FileStat][] = [];
-  let mirroredFoundCount = 0;
+/**
+ * Finds the files that an earlier command has written here, and that the submitter now sends back unchanged. They are left in place:
+ * Ninja compares times to the nanosecond, and Cargo relies on hard links, neither of which a copy keeps.
+ */
+async function findReturnedResults(
+  root: string,
+  found: readonly (readonly [string, FileStat])[],
+  wanted: ReadonlyMap<string, StagedEntry>,
+  { store, fetch }: UpdateOptions,
+): Promise<Mirrored> {
+  const candidates = new Map<string, MirroredEntry>();
   for (const [path, stamp] of found) {
-    const before = mirrored.get(path);
-    if (before !== undefined) mirroredFoundCount++;
-    if (before === undefined || !isCurrent(before.entry, stamp, before)) changed.push([path, stamp]);
+    const entry = wanted.get(path);
+    if (entry?.type === 'file' && stamp.type === 'file' && isAsWritten(stamp, entry))
+      candidates.set(path, { entry, stamp });
   }
+  if (candidates.size === 0) return candidates;
 
-  const deleted = mirroredFoundCount === mirrored.size ? [] : [...mirrored.keys()].filter((path) => !found.has(path));
-  const touched = [...changed.map(([path]) => path), ...deleted];
-  return { changed: await toEntries(root, changed), deleted, touched, found, ignored };
+  for (const entry of await fetch([...candidates.values()].map((candidate) => candidate.entry))) {
+    const hasSameMode = entry.type === 'file' && candidates.get(entry.path)?.stamp.mode === entry.mode;
+    const isSame =
+      entry.type === 'file' &&
+      (hasSameMode || process.platform === 'win32') &&
+      (await isSameFile(join(root, entry.path), entry, store));
+    if (!isSame) candidates.delete(entry.path);
+  }
+  return candidates;
 }
 
 /**
@@ -239,24 +255,23 @@ export async function scanInstalled(
   return new Map([...found].filter(([path]) => !mirrored.has(path) && !parents.has(path)));
 }
 
-/**
- * Scans the folder. Paths that pass `isMirrorPath` are included even if ignored, and other installed paths are left
- * out.
- */
-const scan = (
-  { index, ignore, installed }: MirrorOptions,
+/** Paths that pass `isMirrorPath` are included even if they would stay, and other installed paths are left out. */
+export const scanOptionsOf = (
+  { ignore, installed }: MirrorOptions,
   isMirrorPath: (path: string) => boolean,
-): Promise<TreeScan> =>
-  index.scan({
-    ignore,
-    override: (path) => {
-      if (isMirrorPath(path)) return true;
-      return isInstalled(installed, path) ? false : undefined;
-    },
-  });
+): ScanOptions => ({
+  ignore,
+  override: (path) => {
+    if (isMirrorPath(path)) return true;
+    return isInstalled(installed, path) ? false : undefined;
+  },
+});
+
+const scan = (options: MirrorOptions, isMirrorPath: (path: string) => boolean): Promise<TreeScan> =>
+  options.index.scan({ ...scanOptionsOf(options, isMirrorPath), entriesMax: Infinity });
 
 /** Returns the entries by path, with an entry added for each parent folder that has none. */
-function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {
+export function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {
   const all = new Map(entries.map((entry) => [entry.path, entry]));
   for (const path of parentsOf(all.keys()))
     if (all.get(path)?.type !== 'folder') all.set(path, { type: 'folder', path, mode: 0o755, modifiedMs: null });

@@ -34,7 +34,9 @@ export async function settleOldFolders(root: string, { wanted, found, before, in
     if (type === 'folder' && !found.has(path)) newFoldersByFoldedPath.set(foldName(path), path);
   // An ignored folder was sent only for the files that `--input` named in it, so its absence does not mean that it was
   // deleted.
-  const deleted = new Set(oldFolders.filter((path) => before.has(path) && !index.isIgnored(path)));
+  const deleted = new Set(
+    oldFolders.filter((path) => before.has(path) && (index.verdictOn(path)?.excludedBy ?? null) === null),
+  );
 
   let hasChanged = false;
   for (const path of oldFolders) {

@@ -83,11 +83,17 @@ export class TreeIndex {
     }
   }
 
-  /** Whether `path` is an ignored folder that the last scan has entered because of its `override`. */
-  isIgnored(path: string): boolean {
+  /** What the rules say about a path that the last scan has seen, even if its `override` has decided otherwise. */
+  verdictOn(path: string): Verdict | undefined {
     let folder: IndexFolder | undefined = this.#rootFolder;
-    for (const name of path.split('/')) folder = folder?.entries.find((entry) => entry.name === name)?.folder;
-    return folder !== undefined && folder.parent !== null && this.#rules.excludes(folder.parent, folder.entry);
+    let verdict: Verdict | undefined;
+    for (const name of path.split('/')) {
+      const entry: IndexEntry | undefined = folder?.entries.find((each) => each.name === name);
+      if (folder === undefined || entry === undefined) return undefined;
+      verdict = this.#rules.verdictOn(folder, entry);
+      folder = entry.folder;
+    }
+    return verdict;
   }
 
   #reset(): IndexFolder {

@@ -17,8 +17,8 @@ import { removeFile } from '../../../os/single-files.ts';
 import { removeTree } from '../../../os/own-folders.ts';
 
 /**
- * Rescues the files that a command wrote in a workspace but never returned, for example after a crash or a
- * cancellation. The next update would overwrite them, so they are copied aside, and the next job returns them in a
+ * Rescues the files that a command wrote in a workspace but never returned, for example after a crash.
+ * The next update would overwrite them, so they are copied aside, and the next job returns them in a
  * separate folder.
  */
 export class UnreturnedFiles {

@@ -213,7 +213,7 @@ export class Workspace {
   }
 
   /**
-   * Treats these paths as the project's, although they lie in installed folders, so that the next update replaces or
+   * Treats these paths as the project's, although a scan leaves them out, so that the next update replaces or
    * removes them.
    */
   adopt(found: readonly (readonly [string, FileStamp])[]): void {

@@ -5,9 +5,9 @@ import { broken } from './attempt/attempt-outcomes.ts';
 import { runProcess, type ExecuteContext } from './execute/run-process.ts';
 import { endAfterError, endSurplusTask, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
+import type { TaskFolder } from './folder/task-folder.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
 import { prepareTask } from './prepare/prepare-task.ts';
-import type { TaskWorkspace } from './prepare/task-workspace.ts';
 import { withSlot, withSpaceAndLock, type ResourceContext } from './resources/claim-resources.ts';
 
 export interface PhaseContexts {
@@ -30,13 +30,13 @@ export async function runAttempt(
   // `pin` keeps the task's inputs in the store, and `hold` its results and any other blobs that it needs on the way.
   const hold = store.hold();
   const pin = store.hold('task-input');
-  let workspace: TaskWorkspace | undefined;
+  let folder: TaskFolder | undefined;
   let times = { startedAt: 0, startedAtMonotonic: clock.now() };
   try {
     const task = await prepareTask(work, pin, prepare, signal);
     if (task === 'surplus') return await endSurplusTask(work, hold, finish, signal);
     if ('outcome' in task) return task;
-    workspace = task.workspace;
+    folder = task.folder;
     const exit = await withSlot(resources, (variables) =>
       task.complete((launcher) =>
         withSpaceAndLock(resources, (lock) => {
@@ -45,13 +45,12 @@ export async function runAttempt(
         }),
       ),
     );
-    workspace?.leaveSlot();
     return await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
   } catch (error) {
     if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);
     return await endAfterError(work, error, times.startedAtMonotonic, finish);
   } finally {
-    workspace?.release();
+    folder?.release();
     hold.release();
     pin.release();
   }

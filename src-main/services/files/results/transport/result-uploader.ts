@@ -72,7 +72,7 @@ export class ResultUploader {
     if (work.submitter === this.#options.self) return recordReceivedResults(this.#options, work, outputs, hold);
     const { whileSubmitterOffline, defer } = this.#options;
     // The log has no sizes of a long job's results, so its submitter would not know that there is something to fetch.
-    if (isDeferred(work.spec, summarizeEntries(outputs.entries)) && !isLongJob(work)) {
+    if (outputs.isAwaited !== true && isDeferred(work.spec, summarizeEntries(outputs.entries)) && !isLongJob(work)) {
       const deferred = (await defer?.(work, outputs, hold)) ?? null;
       if (deferred !== null) return deferred;
     }

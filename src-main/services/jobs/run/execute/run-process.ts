@@ -2,9 +2,8 @@
  * The execute phase of an attempt, which is one try at running a task on this machine. It starts the task's command,
  * connects its streams, and watches it until it ends. The inputs are in place before, and the results are returned after.
  *
- * The phase ends with the process's exit, or with an `AttemptEnd` if something else decides the outcome. A "workspace" is
- * the prepared folder of a project or environment. A "checkpoint" is a saved copy of the task's state folder, from which a
- * later attempt can continue.
+ * The phase ends with the process's exit, or with an `AttemptEnd` if something else decides the outcome. A "checkpoint" is a
+ * saved copy of the task's state folder, from which a later attempt can continue.
  */
 import { join } from 'node:path';
 import { saveStateMs } from '../../../../../shared/domain/task.ts';
@@ -19,7 +18,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import { probedFor } from '../../../files/pieces/file-format.ts';
-import { claimStrayFiles, recordDroppedOutput } from '../../../files/task-folders/attempt-folder.ts';
+import { recordDroppedOutput } from '../../../files/task-folders/attempt-folder.ts';
 import { moveStdoutTo } from '../../../files/task-folders/paths-inside.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttachedTasks, Attachment } from '../../attach/attached-tasks.ts';
@@ -75,7 +74,7 @@ export async function runProcess(
   attemptStopped: AbortSignal,
 ): Promise<VerifiedExit | AttemptEnd> {
   const { spec } = work;
-  const { manifest, item, lock, variables, hold: blobPin, files, workspace, launcher } = task;
+  const { manifest, item, lock, variables, hold: blobPin, own, folder, launcher } = task;
   const stoppedOrLockLost = lock === null ? attemptStopped : AbortSignal.any([attemptStopped, lock.lost]);
   stoppedOrLockLost.throwIfAborted();
   const refusal = await context.admission.refuseBeforeStart(work, manifest, item);
@@ -103,11 +102,11 @@ export async function runProcess(
     outlivesLease: !context.isLeased,
     yields: hasIdlePriority,
   };
-  const request = (await workspace?.enter(files, baseRequest, blobPin, stoppedOrLockLost)) ?? baseRequest;
+  const request = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
 
   // These matter for a task that converts a piece of a split file. `isWhole` says that it got the whole file after all.
   // `probed` is what the submitter found out about the piece's format when it cut the file.
-  const isWhole = filesOf(files.own).some((file) => file.isWhole);
+  const isWhole = filesOf(own).some((file) => file.isWhole);
   const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
   // `runVerified` runs the command through the callback. To check a conversion, it may run further commands.
   return runVerified(
@@ -147,13 +146,12 @@ async function supervise(
   context: ExecuteContext,
   { attemptStopped, stoppedOrLockLost }: StopSignals,
 ): Promise<ProcessExit | AttemptEnd> {
-  const { manifest, item, lock, hold: blobPin, workspace, launcher } = task;
+  const { manifest, item, lock, hold: blobPin, folder, launcher } = task;
   const { spec } = work;
   const { argv } = request;
   const { state: stateFolder, stdoutTo, interactive } = spec;
   const stdinSource = new StdinSource((reading) => context.stdin.of(work, reading));
-  // `context.folder` has the paths of the attempt's own folder. With a workspace, the task's files are in that instead.
-  const taskPaths = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
+  const taskPaths = { ...context.folder, work: folder.path };
   const scriptFailure = await windowsScriptFailure(argv, request.cwd);
   if (scriptFailure !== null) return notStarted(scriptFailure, work, item);
   const scratch = join(taskPaths.root, 'checkpoint');
@@ -208,10 +206,7 @@ async function supervise(
   const wasInterrupted = client?.interrupt.signal.aborted === true && !stoppedOrLockLost.aborted;
   if (interactive !== undefined) await client?.stream.closeWrite();
   client?.close();
-  // The links to the workspace's installed files must not be mistaken for results.
-  await workspace?.removeLinks();
-  // If the task wrote beside its working folder, as in `../out`, mark those files as Skein's so that clean-up deletes them.
-  claimStrayFiles(context.folder);
+  await folder.commandEnded();
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   stopListening();
   await checkpointing;
@@ -231,7 +226,7 @@ async function supervise(
   if (lock?.lost.aborted === true) return retryableFailure(msg('run.lockRevoked', { lock: spec.lock ?? '' }));
   if (exit.type === 'killed' && !attemptStopped.aborted && stdinSource.failure !== null)
     return finalFailure(stdinSource.failure.message);
-  // A task that its client interrupted counts as ended by SIGINT. Unlike a cancelled one, it still sends its results back.
+  // A task that its client interrupted counts as ended by SIGINT.
   return wasInterrupted && exit.type === 'killed' ? { ...exit, type: 'signalled', signal: 'SIGINT' } : exit;
 }
 

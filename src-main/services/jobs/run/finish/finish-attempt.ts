@@ -13,6 +13,7 @@ import { isInLeftoverSample, recordLeftoverFiles } from '../../../files/task-fol
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken, lostOutputOf, mayWorkElsewhere, missingRequirement } from '../attempt/attempt-outcomes.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
+import type { TaskFolder } from '../folder/task-folder.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { SetupError } from '../prepare/run-setup.ts';
 import { GpusFilledError } from '../resources/gpu-allocator.ts';
@@ -36,33 +37,37 @@ export async function finishAttempt(
   context: FinishContext,
   signal: AbortSignal,
 ): Promise<AttemptEnd> {
-  const { manifest, item, files, workspace, exit, hold, startedAt, startedAtMonotonic } = task;
-  const inputs = [...files.shared, ...files.own];
+  const { manifest, folder, exit, startedAtMonotonic } = task;
   if ('outcome' in exit) {
     if (await context.disk.wasFullSince(startedAtMonotonic)) await context.disk.reportNoSpace();
     return exit;
   }
 
-  // A command in a project is not checked for a full disk, because its edits are returned in any case.
-  const wasDiskFull = work.spec.workdir === undefined && (await ranOutOfSpace(exit, startedAtMonotonic, context));
+  const wasDiskFull = !folder.mode.keepsChangesOfFailure && (await ranOutOfSpace(exit, startedAtMonotonic, context));
 
   // If a job returns no files, its first tasks record the files that they wrote, so that the user can be told.
   const hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
-  const discardsFiles = !returnsFiles(work.spec) && work.spec.handOn === undefined && workspace?.runsInPlace !== true;
+  const discardsFiles = !returnsFiles(work.spec) && work.spec.handOn === undefined && !folder.mode.runsInWorkspace;
   const recordsLeftovers = hasSucceeded && discardsFiles && isInLeftoverSample(work.key.index, context.succeeded());
-  const hasLeftovers = recordsLeftovers && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
+  const hasLeftovers = recordsLeftovers && (await noteDiscardedFiles(folder, context));
 
   const lostOutput = lostOutputOf(exit, manifest.isFollowed === true);
   const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
   // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
-  const end = await returnOutputs(
-    work,
-    { manifest, item, inputs, exit, lostOutput, wasDiskFull, hold, startedAt, workspace },
-    context,
-    signal,
-  );
+  const end = await returnOutputs(work, { ...task, exit, lostOutput, wasDiskFull }, context, signal);
   return { ...end, isQuiet: exit.isSilent === true && !hasLeftovers && work.spec.setup === undefined };
+}
+
+/** Returns whether the task has written any files. An error only costs the user a hint. */
+async function noteDiscardedFiles(folder: TaskFolder, context: FinishContext): Promise<boolean> {
+  try {
+    const changes = await folder.diff({ patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false });
+    return await recordLeftoverFiles(context.folder, changes);
+  } catch (error) {
+    context.logger.debug('could not record the files that a task created', { reason: String(error) });
+    return false;
+  }
 }
 
 /** The outcome of an attempt in which any phase has thrown. Rethrows an unexpected error. */

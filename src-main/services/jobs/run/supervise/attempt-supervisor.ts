@@ -13,6 +13,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { noTimeoutMs } from '../../../replica/replica.ts';
 import type { JobStore, JobStores, StoreEvent } from '../../log/job-store.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
+import { Cancellation } from '../attempt/cancellation.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 
@@ -44,6 +45,9 @@ interface RunningAttempt {
   state: AttemptProgress['state'];
 }
 
+/** How long the attempt of a cancelled task may take to return its files. */
+const cancelledUploadMs = 3_600_000;
+
 // Reasons for stopping an attempt through no fault of its task. `refineOutcome` recognises them by identity.
 const callerAway = msg('run.attachedCommandUnreachable');
 const leaseLost = msg('run.disconnectedTooLong');
@@ -64,6 +68,7 @@ export class AttemptSupervisor {
   /** The running attempts of services, which are kept running and never finish by themselves. */
   readonly #services = new Set<RunningAttempt>();
   readonly #unfinished = new Set<Promise<void>>();
+  readonly #stopping = new AbortController();
   #unsubscribe: (() => void) | null = null;
 
   constructor(options: AttemptSupervisorOptions) {
@@ -102,6 +107,7 @@ export class AttemptSupervisor {
       reporter.flush();
       reporter.stop();
     }
+    this.#stopping.abort('this machine is stopping');
     this.moveTasks(msg('run.shuttingDown'));
     for (const { stop } of this.#running.values()) stop.abort('this machine is stopping');
     await Promise.all(this.#unfinished);
@@ -125,8 +131,16 @@ export class AttemptSupervisor {
       if (change.type === 'attempt-assigned') this.#adopt(store, change.key);
       if (change.type !== 'attempt-ended') continue;
       this.#ended.delete(attemptId(change.key));
-      this.#running.get(attemptId(change.key))?.stop.abort(`it is ${change.state} in the log`);
+      this.#running
+        .get(attemptId(change.key))
+        ?.stop.abort(this.#endReason(store, change.key, `it is ${change.state} in the log`));
     }
+  }
+
+  /** Why an attempt that has ended in its log must stop. */
+  #endReason({ state }: JobStore, { job, index }: AttemptKey, otherwise: string): Cancellation | string {
+    if (state.tasks.task(job, index)?.state !== 'cancelled') return otherwise;
+    return new Cancellation(AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(cancelledUploadMs)]));
   }
 
   /** Compares all attempts here with one log: stops those that must not go on, and starts or reports the others. */
@@ -134,7 +148,8 @@ export class AttemptSupervisor {
     const { self } = this.#options;
     for (const { work, stop, ...running } of this.#running.values()) {
       if (running.store !== store) continue;
-      if (!isAttemptOpen(store, work.key)) stop.abort('it is no longer assigned to this machine');
+      if (!isAttemptOpen(store, work.key))
+        stop.abort(this.#endReason(store, work.key, 'it is no longer assigned to this machine'));
       else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
       else if (isSurplusReplica(store, work)) stop.abort(replaced);
       else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);

@@ -12,8 +12,9 @@ import {
   readLeftoverFiles,
   recordLeftoverFiles,
 } from '../../../../../src-main/services/files/task-folders/leftover-files.ts';
+import { changesInNewFolder } from '../../../../../src-main/services/files/task-folders/new-folder-changes.ts';
 import { storeEntries } from '../../../../../src-main/services/files/manifests/store-entries.ts';
-import { testFileStats, silentLogger } from '../../fakes.ts';
+import { testFileStats } from '../../fakes.ts';
 
 let root: string;
 
@@ -39,7 +40,9 @@ it('lists the files that a task created or changed, ignoring inputs whose modifi
   await utimes(join(folder.work, 'rewritten'), later, later);
   await write('longer', 'as longer was, and more');
   await write('made', '');
-  expect(await recordLeftoverFiles(folder, { inputs, store, logger: silentLogger })).toBe(true);
+  const outputs = { patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false } as const;
+  const changes = await changesInNewFolder(folder.work, { inputs, outputs, startedAt: 0, store });
+  expect(await recordLeftoverFiles(folder, changes)).toBe(true);
   hold.release();
   expect(await readLeftoverFiles(folder)).toEqual(['longer', 'made', 'rewritten']);
 });

@@ -1,0 +1,49 @@
+/** Turns the changes of a task whose command has ended into stored results. */
+import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { elementsOf, expandPattern } from '../../../common/placeholders.ts';
+import { storeResults, type ResultRules, type TaskResults } from '../../../files/task-folders/store-results.ts';
+import { withWrittenAbove } from '../../../files/task-folders/written-above.ts';
+import type { VerifiedExit } from '../execute/verified-run.ts';
+import type { TaskFolder } from '../folder/task-folder.ts';
+import type { FinishContext } from './finish-context.ts';
+
+export interface EndedCommand {
+  readonly manifest: JobManifest;
+  readonly item: TaskItem;
+  readonly folder: TaskFolder;
+  readonly exit: VerifiedExit;
+  readonly hold: BlobPin;
+  /** When the command started, by the wall clock. */
+  readonly startedAt: number;
+}
+
+/** Throws a FailureError. */
+export async function collectResults(
+  { spec }: AttemptWork,
+  { manifest, item, folder, exit, hold, startedAt }: EndedCommand,
+  { store, isConfined, folder: attempt }: FinishContext,
+  { hasSucceeded }: { readonly hasSucceeded: boolean },
+): Promise<TaskResults> {
+  if (exit.hasNoResult === true) return { entries: [], remarks: [], unreturnable: [] };
+  const { mode } = folder;
+  const ifUnmatched = mode.needsEveryOutput ? 'fail' : 'remark';
+  const changes = await folder.diff({
+    patterns: elementsOf(item).flatMap((element) => spec.outputs.map((pattern) => expandPattern(pattern, element))),
+    ifUnmatched: hasSucceeded ? ifUnmatched : 'ignore',
+    followsLinksOutside: mode.followsOutputLinks && !isConfined,
+  });
+
+  const isCarriedOut = hasSucceeded || mode.keepsChangesOfFailure;
+  const returnsCreated = spec.createdFiles === true;
+  const besidesCreated = manifest.returnsEdits === true && isCarriedOut ? 'edits' : 'nothing';
+  const rules: ResultRules = {
+    alsoReturns: returnsCreated ? 'everything' : besidesCreated,
+    listsAbsent: isCarriedOut,
+    mayMove: !mode.runsInWorkspace,
+  };
+  const results = await storeResults(changes, rules, { store, hold });
+  const { statReader } = store;
+  return withWrittenAbove(results, { folder: folder.path, attempt, startedAt, returnsCreated, statReader });
+}

@@ -1,0 +1,30 @@
+import type { FileMode } from '../../../../../shared/domain/file-modes.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { ProcessRequest } from '../../../../ports/process-runner.ts';
+import type { ChangeSet } from '../../../files/task-folders/change-set.ts';
+import type { OutputRequest } from '../../../files/task-folders/output-patterns.ts';
+import type { AttemptEnvironment, EnteredEnvironment } from '../prepare/attempt-environment.ts';
+
+/**
+ * The folder in which one attempt runs: a `NewFolder` with only its inputs, or a `MirroredFolder` that the worker keeps. The methods
+ * are listed in the order of their use, and throw a FailureError.
+ */
+export interface TaskFolder {
+  readonly mode: FileMode;
+  /** Known once the folder is prepared. */
+  readonly path: string;
+  /** Does what can be done before the task has a slot. `pin` keeps the inputs in the store. */
+  prefetch(pin: BlobPin, signal: AbortSignal): Promise<void>;
+  /** Enters the job's package environment until the result is disposed of. */
+  enter(environment: AttemptEnvironment, signal: AbortSignal): Promise<EnteredEnvironment>;
+  /** Puts the inputs in place and runs the set-up. Returns `request`, which describes the task's process, adapted to the folder. */
+  prepare(request: ProcessRequest, hold: BlobPin, signal: AbortSignal): Promise<ProcessRequest>;
+  /** Call whenever a process of the task's command has ended. */
+  commandEnded(): Promise<void>;
+  diff(outputs: OutputRequest): Promise<ChangeSet>;
+  /** Call when the results are in the store. The job's next task may then get the folder while they are being delivered. */
+  resultsStored(): Promise<void>;
+  /** Call once the changes are safe elsewhere, or are not wanted. */
+  markReturned(): Promise<void>;
+  release(): void;
+}

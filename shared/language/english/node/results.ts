@@ -111,7 +111,6 @@ export const results = {
   'changes.superseded':
     'The lines that these tasks had added in an earlier run were replaced by their new ones: {names}. To take the job back: skein undo {job}',
   'changes.undone': 'This job was undone. To have its changes again: skein apply {job}',
-  'changes.taskConflicts': 'another task changed the same file: {names}',
   'changes.unfinished':
     'the command succeeded, but these changes are not made here: {names}. To finish: skein apply {job}',
   'changes.unfinishedNeedsForce':

@@ -113,7 +113,6 @@ export const results: Record<keyof typeof english, string> = {
   'changes.superseded':
     'Die Zeilen, die diese Aufgaben früher angehängt hatten, wurden durch ihre neuen ersetzt: {names}.',
   'changes.undone': 'Dieser Auftrag wurde rückgängig gemacht.',
-  'changes.taskConflicts': 'eine andere Aufgabe hat dieselbe Datei geändert: {names}',
   'changes.unfinished':
     'der Befehl war erfolgreich, aber diese Änderungen fehlen hier: {names}. „Übernehmen“ holt sie nach',
   'changes.unfinishedNeedsForce':

@@ -1,6 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { listedMessagesMax } from '../domain/queue-limits.ts';
 
 const nameSchema = z
   .string()
@@ -83,7 +84,7 @@ export const queues = {
   watch: procedure.output(eventIterator(viewOf(queuesViewSchema))),
   /** Lists a queue's messages, oldest first, up to `limit` per state. */
   show: procedure
-    .input(z.object({ queue: nameSchema, limit: z._default(z.int().check(z.gte(1), z.lte(1_000)), 100) }))
+    .input(z.object({ queue: nameSchema, limit: z._default(z.int().check(z.gte(1), z.lte(listedMessagesMax)), 100) }))
     .output(z.object({ queue: queueSchema, messages: z.array(messageSchema) })),
   /** Enqueues the messages atomically and in order. Returns how many were new; a message with a known key is skipped. */
   put: procedure

@@ -60,7 +60,7 @@ it('consumers on two machines share the messages from a third, and a failed mess
   ).toBe(0);
   const work = ['take', 'letters', '--until-empty', '--', process.execPath, '-e', workSource];
   const results = await Promise.all([runQueueCommand(nodeAt(1), '', ...work), runQueueCommand(nodeAt(2), '', ...work)]);
-  expect(results.map(([code]) => code)).toEqual([0, 0]);
+  expect(results.map(([code]) => code).toSorted()).toEqual([0, 10]);
   const done = results.flatMap(([, out]) => out.split('\n').filter((line) => line !== ''));
   expect(done.toSorted()).toEqual(lines.toSorted());
   expect(await countsOf(nodeAt(0), 'letters')).toMatchObject({ done: 12, failed: 1, ready: 0 });
@@ -70,7 +70,7 @@ it('consumers on two machines share the messages from a third, and a failed mess
   expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters'))[1]).toBe('bad\n');
   const slow = ['--timeout', '500ms', '--until-empty', '--', process.execPath, '-e', 'setInterval(() => 0, 1_000)'];
   await nodeAt(0).api.queues.put({ queue: 'letters', messages: [{ body: 'endless', retries: 0 }] });
-  expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters', ...slow))[0]).toBe(0);
+  expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters', ...slow))[0]).toBe(10);
   expect((await runQueueCommand(nodeAt(0), '', 'show', 'letters'))[1]).toMatch(/failed +endless .*took over 500 ms/);
   expect((await runQueueCommand(nodeAt(0), '', 'purge', 'letters'))[0]).toBe(0);
   // The list is a local read, and this node may not have applied the purge yet.

@@ -140,7 +140,7 @@ it.each(['', '--no-copy'])('the pieces of a large text have every line once %s',
 it('runs no command for a task that the cut leaves without a piece', async () => {
   const { sh } = await folder();
   await sh(`for line in 1 2 3; do head -c 3M /dev/zero | tr '\\0' $line; echo; done >in.txt
-    skein submit --wait --each-file in.txt --split 2M --stdout out.txt -- wc -l`);
+    skein submit --wait --each-file in.txt --split 2M --stdout out.txt -- sh -c 'tr -cd "\\n" | sed s/^/1/'`);
   expect([(await tasksOf('last')).length, await sh('xargs <out.txt')]).toEqual([5, '1 1 1']);
 });
 

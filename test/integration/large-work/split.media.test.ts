@@ -156,7 +156,7 @@ describe('text', () => {
       skein split in.csv --by 10lines --to out.csv -- tr a-z A-Z; cmp local.csv out.csv
       skein split --pipe --header --by 10lines -- tr a-z A-Z < in.csv | cmp local.csv
       skein split in.csv --by 10lines --to counts.txt -- wc -l`);
-    expect(await sh('xargs < counts.txt; ls')).toBe('21 21 11\ncounts.txt\nin.csv\nlocal.csv\nout.csv');
+    expect(await sh('xargs < counts.txt; ls')).toBe('51\ncounts.txt\nin.csv\nlocal.csv\nout.csv');
   });
 
   it('leaves no partial result when a piece fails, and is joined after a retry', async () => {
@@ -168,7 +168,8 @@ describe('text', () => {
 
   it('is given up at the first result that cannot be joined', async () => {
     const { sh } = await folder({ 'in.txt': '0\n99\n' });
-    const split = "skein split in.txt --by 1lines --to out.model -- sh -c 'read n; sleep $n; head -c 9 /dev/zero'";
+    const split =
+      "skein split in.txt --by 1lines --to out.model -- sh -c 'read n; sleep $n; dd if=/dev/zero bs=9 count=1'";
     expect(await sh(`${split} 2>&1 || echo $?; ls`)).toMatch(/cannot be joined.*\n11\nin.txt$/s);
   });
 

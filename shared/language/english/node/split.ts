@@ -65,7 +65,8 @@ export const split = {
   'split.wrongFramesInPiece': 'The result of a piece has {frames} frames instead of {expected}, and was discarded.',
   'split.wrongTimes': 'The joined video has frames at wrong times from second {seconds} on, and was discarded.',
   'split.runWhole': 'Run the command on the whole file, with skein run.',
-  'split.seesOnePiece': '{program} sees one piece at a time, so its result may differ from that for the whole input.',
+  'split.needsWholeInput': '{program} needs all of its input at once.',
+  'split.runInOnePiece': 'Run it in one piece: skein run -- COMMAND',
   'split.noMatchFails':
     'A piece with no match will fail. To allow that, follow the search with || true in a shell script.',
   'split.pieceDiscarded': 'its file is processed whole',

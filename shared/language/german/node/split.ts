@@ -71,8 +71,8 @@ export const split: Record<keyof typeof english, string> = {
   'split.wrongTimes':
     'Das zusammengefügte Video hat ab Sekunde {seconds} Bilder zu falschen Zeiten und wurde verworfen.',
   'split.runWhole': 'Führe den Befehl aus, ohne die Datei zu teilen.',
-  'split.seesOnePiece':
-    '{program} sieht jeweils nur ein Stück, daher kann das Ergebnis von dem für die ganze Eingabe abweichen.',
+  'split.needsWholeInput': '{program} braucht seine ganze Eingabe auf einmal.',
+  'split.runInOnePiece': 'Führe es in einem Stück aus: skein run -- BEFEHL',
   'split.noMatchFails':
     'Ein Stück ohne Treffer schlägt fehl. Um das zu erlauben, setze in einem Shell-Skript || true hinter die Suche.',
   'split.pieceDiscarded': 'ihre Datei wird im Ganzen verarbeitet',

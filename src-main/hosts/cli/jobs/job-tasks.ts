@@ -1,4 +1,5 @@
-import type { Task } from '../../../../shared/contract/job-views.ts';
+import type { Frame } from '../../../../shared/contract/common-schemas.ts';
+import type { JobDetail, Task } from '../../../../shared/contract/job-views.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from '../cli-context.ts';
 import { selectsOneTask } from './job-outcome.ts';
@@ -18,6 +19,20 @@ export async function* listTasks(
     for (const task of tasks) yield { task, isOnlyOne };
     if (isOnlyOne || offset + tasks.length >= tasksTotal || tasks.length === 0) return;
   }
+}
+
+/** A job's details with up to `limit` of its tasks, fetched page by page. */
+export async function showTasks(
+  context: CliContext,
+  { selector, offset, limit }: { readonly selector: string; readonly offset: number; readonly limit: number },
+): Promise<Frame<JobDetail>> {
+  const { client } = await context.node();
+  const pageAt = (at: number) =>
+    client.tasks.show({ selector, offset: offset + at, limit: Math.min(tasksPerPage, limit - at) });
+  const frame = await pageAt(0);
+  const count = selectsOneTask(selector) ? 1 : Math.min(limit, frame.view.tasksTotal - offset);
+  for (let at = tasksPerPage; at < count; at += tasksPerPage) frame.view.tasks.push(...(await pageAt(at)).view.tasks);
+  return frame;
 }
 
 /** Copies the output of a finished task's last attempt to the same streams here. Returns whether all of it was there. */

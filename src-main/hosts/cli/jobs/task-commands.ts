@@ -26,8 +26,8 @@ import { offerDownload } from '../submit/offer-download.ts';
 import { parseSizeArgument } from '../arguments/option-values.ts';
 import { reportSubmission, waitsForJob, type WaitFlags } from '../submit/report-submission.ts';
 import { resolveRequestedJobs } from '../submit/requested-jobs.ts';
-import { withInputFile } from '../task-streams/standard-input.ts';
-import { addTaskFlags, passesInput, type SubmissionFlags } from '../submit/submission-flags.ts';
+import { withInputFile } from '../submit/submit-input.ts';
+import { addTaskFlags, type SubmissionFlags } from '../submit/submission-flags.ts';
 import { warnOnce, submitNew } from '../submit/submit-job.ts';
 import { submitWorkflow } from '../submit/submit-workflow.ts';
 import { outputRetentionHelp } from '../task-streams/task-output-reader.ts';
@@ -36,6 +36,11 @@ import { reportJobOutcome, resultRemarks, waitForJob } from './wait-for-job.ts';
 import { waitForPlans } from '../plans/wait-for-plans.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from '../plans/plan-commands.ts';
+import { showTasks } from './job-tasks.ts';
+import { defaultLimit } from '../terminal/list-limit.ts';
+
+/** The whole view is held in memory. `--csv` streams any number of tasks. */
+const tasksShownMax = 10_000;
 
 interface ShowFlags {
   readonly offset?: string;
@@ -51,7 +56,8 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
     .description(
       'start a job in the background and print its id. A job runs a command once, or as many tasks that are spread over the machines. Files that the tasks create are copied back',
     )
-    .summary('start a job, such as one task per file, on all machines');
+    .summary('start a job, such as one task per file, on all machines')
+    .option('--stdin', 'read piped input to the end, and give it to every task as its standard input');
   addPlanFlags(addEachFlags(addTaskFlags(submitCommand)))
     .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .option(
@@ -61,7 +67,7 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
     .option('-k, --keep-order', 'wait for the job, and print each task’s output in task order, without interleaving')
     .option(
       '--joblog <file>',
-      'wait for the job, and write a CSV table of each task’s parameters, exit code, duration and machine; overwrites the file',
+      'wait for the job, and write a CSV table of each task’s parameters, exit code, duration and machine; an existing file is kept as FILE.~1~',
     )
     .option('--saved <name>', 'run a saved job (see skein saved)')
     .option('-y, --yes', 'run a job saved by another machine without asking for confirmation')
@@ -69,7 +75,7 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
     .usage('[options] -- COMMAND…')
     .addHelpText(
       'after',
-      `\nPiped input is read to the end and given to every task as its standard input.\n${outputRetentionHelp}`,
+      `\nA redirected file (“< list”) becomes the standard input of every task. Piped\ninput needs --stdin, or -n to leave it alone, as in a “while read” loop.\n${outputRetentionHelp}`,
     )
     .action(run((context, flags: SubmissionFlags & WaitFlags, words: string[]) => submit(context, flags, words)));
   groupJobFlags(submitCommand);
@@ -79,7 +85,7 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
     .argument('<id>', 'job or task id, such as 81, 81.3 or last')
     .description('show a job’s tasks and attempts')
     .option('--offset <n>', 'skip this many tasks')
-    .option('--limit <n>', 'number of tasks to show')
+    .option('--limit <n>', 'number of tasks (100 on a terminal, otherwise 10,000)')
     .option('--csv', 'print a table of each task’s parameters, exit code, duration and machine')
     .option('--as-file', 'print the job as a job file for skein submit -f')
     .action(run((context, flags: ShowFlags, id: string) => show(context, flags, id)));
@@ -150,11 +156,9 @@ async function submit(
     for (const step of [requested.first, ...requested.others]) step.submission.mayReadInPlace = true;
   if (flags.keepOrder === true && submission.split !== undefined) submission.cutFirst = true;
   if (isFollowing) return submitWorkflow(context, requested, flags);
-  const submitted = await (passesInput(flags)
-    ? withInputFile(context, (stdin) =>
-        submitNew(context, { ...submission, ...(stdin === undefined ? {} : { stdin }) }),
-      )
-    : submitNew(context, submission));
+  const submitted = await withInputFile(context, flags, (stdin) =>
+    submitNew(context, { ...submission, ...(stdin && { stdin }) }),
+  );
   if (submission.port !== undefined) context.note(`To reach it from any machine: skein forward ${submission.name}`);
   return reportSubmission(context, submitted, flags);
 }
@@ -241,17 +245,19 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
     return exitCodes.done;
   }
   const offset = parseIntegerOption('--offset', flags.offset, 0, 1_000_000_000) ?? 0;
-  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000) ?? 100;
-  const frame = await client.tasks.show({ selector, offset, limit });
-  if (outViewJson(context, 'Task', frame, frame.view)) return exitCodes.done;
+  const limit =
+    parseIntegerOption('--limit', flags.limit, 1, tasksShownMax) ?? defaultLimit(context, 100, tasksShownMax);
+  const frame = await showTasks(context, { selector, offset, limit: context.format === 'name' ? 1 : limit });
   if (context.format === 'name') {
     context.out(String(frame.view.job.id));
     return exitCodes.done;
   }
-  warnIfStale(context, frame);
-  await printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
+  if (!outViewJson(context, 'Task', frame, frame.view)) {
+    warnIfStale(context, frame);
+    await printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
+  }
   const { tasks, tasksTotal } = frame.view;
-  if (tasks.length < tasksTotal && !selectsOneTask(selector)) {
+  if (offset + tasks.length < tasksTotal && !selectsOneTask(selector)) {
     context.note(
       `Tasks ${offset} to ${offset + tasks.length - 1} of ${tasksTotal}. Others: skein show ${selector} --offset ${offset + tasks.length}`,
     );

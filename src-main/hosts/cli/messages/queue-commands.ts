@@ -15,6 +15,8 @@ import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../terminal/format.ts';
 import { takeFromQueue } from './queue-take-command.ts';
 import { rulerFor } from '../terminal/text-width.ts';
+import { defaultLimit } from '../terminal/list-limit.ts';
+import { listedMessagesMax } from '../../../../shared/domain/queue-limits.ts';
 
 /** The limits on what the node accepts in one call. */
 const lineLimits = { lineBytesMax: 1_024 * 1_024, batchLinesMax: 64, batchBytesMax: 512 * 1_024 };
@@ -59,7 +61,7 @@ export function addQueueCommands(program: Command, run: ActionFactory): void {
     .summary('process messages and delete them from the queue')
     .usage('NAME [options] [-- COMMAND…]')
     .option('--jobs <n>', 'number of messages to process at the same time', '1')
-    .option('--until-empty', 'exit when the queue is empty')
+    .option('--until-empty', 'exit when the queue is empty; code 10 if one failed')
     .option('--timeout <duration>', 'stop a command that takes longer than this, and fail its message')
     .addHelpText('after', takeHelp)
     .action(run(takeFromQueue));
@@ -67,7 +69,7 @@ export function addQueueCommands(program: Command, run: ActionFactory): void {
     .command('show')
     .argument('<name>', 'queue name')
     .description('list a queue’s messages, failed ones first')
-    .option('--limit <n>', 'maximum number of messages per state', '20')
+    .option('--limit <n>', 'messages per state (20 on a terminal, otherwise all)')
     .action(run(show));
   queue
     .command('peek')
@@ -146,7 +148,10 @@ function reportAdded(context: CliContext, name: string, count: number, submitted
 
 async function show(context: CliContext, { limit }: { readonly limit?: string }, name: string): Promise<number> {
   const { client } = await context.node();
-  const shown = await client.queues.show({ queue: name, limit: parseIntegerOption('--limit', limit, 1, 1_000) ?? 20 });
+  const shown = await client.queues.show({
+    queue: name,
+    limit: parseIntegerOption('--limit', limit, 1, listedMessagesMax) ?? defaultLimit(context, 20, listedMessagesMax),
+  });
   if (context.outJson('Queue', shown)) return exitCodes.done;
   const rank = ['failed', 'taken', 'ready', 'resting'];
   const messages = shown.messages.toSorted((left, right) => rank.indexOf(left.state) - rank.indexOf(right.state));
@@ -154,6 +159,9 @@ async function show(context: CliContext, { limit }: { readonly limit?: string },
   const rows = await Promise.all(messages.map((message) => rowOf(context, message)));
   const { columns = null } = context.world.stdout;
   await context.table(['ID', 'STATE', 'MESSAGE', 'TRIES', 'ADDED', 'WHY'], rows, columns);
+  const { ready, taken, resting, failed } = shown.queue;
+  const total = ready + taken + resting + failed;
+  if (messages.length < total) context.note(`${messages.length} of ${total} messages; more with --limit ${total}.`);
   return exitCodes.done;
 }
 
@@ -182,7 +190,7 @@ async function previewBody({ body, bytes }: QueueMessage): Promise<string> {
 
 async function peek(context: CliContext, _flags: object, name: string): Promise<number> {
   const { client } = await context.node();
-  const { messages } = await client.queues.show({ queue: name, limit: 1_000 });
+  const { messages } = await client.queues.show({ queue: name, limit: listedMessagesMax });
   const next = messages
     .filter(({ state }) => state === 'ready')
     .toSorted((left, right) => right.priority - left.priority || left.id - right.id)[0];

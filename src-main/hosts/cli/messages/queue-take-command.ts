@@ -13,6 +13,9 @@ import { runForMessage } from '../child-processes/message-handler-process.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { ReadWriteLock } from '../submit/read-write-lock.ts';
 import { withWaitNotice } from '../terminal/wait-notice.ts';
+import type { SkeinClient } from '../../../../shared/contract/client.ts';
+import { listedMessagesMax } from '../../../../shared/domain/queue-limits.ts';
+import { formatCountOf } from '../terminal/format.ts';
 
 const jobsMax = 64;
 
@@ -80,12 +83,16 @@ async function runAll(
   const ending = new AbortController();
   const consumer = { ...outer, signal: AbortSignal.any([outer.signal, ending.signal]) };
   const gate = new ReadWriteLock();
+  const failedIds = new Set<number>();
+  const onFailure = (id: number): void => {
+    if (endsWhenEmpty) failedIds.add(id);
+  };
   const work = async (isFirst: boolean): Promise<undefined> => {
     for await (const delivery of receiveMessages(consumer, isFirst))
-      await gate.run(delivery.message.alone === true, () => runOne(consumer, delivery, timeoutMs));
+      await gate.run(delivery.message.alone === true, () => runOne(consumer, delivery, timeoutMs, onFailure));
   };
   const parts: Promise<number | undefined>[] = Array.from({ length: jobs }, (_, at) => work(at === 0));
-  if (endsWhenEmpty) parts.push(untilEmpty(consumer));
+  if (endsWhenEmpty) parts.push(untilEmpty(consumer, failedIds));
   try {
     return await Promise.race(parts);
   } finally {
@@ -94,7 +101,12 @@ async function runAll(
   }
 }
 
-async function runOne(consumer: Consumer, delivery: Delivery, timeoutMs: number | undefined): Promise<void> {
+async function runOne(
+  consumer: Consumer,
+  delivery: Delivery,
+  timeoutMs: number | undefined,
+  onFailure: (id: number) => void,
+): Promise<void> {
   const { context, queue, output } = consumer;
   const { message } = delivery;
   const { id, tries, mark } = message;
@@ -108,6 +120,7 @@ async function runOne(consumer: Consumer, delivery: Delivery, timeoutMs: number 
     variables: { SKEIN_QUEUE: queue, SKEIN_MESSAGE: String(id), SKEIN_TRY: String(tries) },
     guard: mark === undefined ? undefined : { mark, watch: (pid) => delivery.begin({ pid }) },
   });
+  if (outcome.type === 'failed') onFailure(id);
   const loss = await delivery.settle(outcome);
   if (loss !== null) context.note(english(loss.message));
   else if (outcome.type === 'failed') context.note(`Message ${id} of “${queue}”: ${outcome.reason}`);
@@ -119,7 +132,8 @@ function receiveMessages({ context, queue, signal }: Consumer, showsWaitNotice: 
 }
 
 /** Waits until the queue is empty. Messages held by other consumers count, since they may be returned. */
-function untilEmpty({ context, queue, signal }: Consumer): Promise<number> {
+function untilEmpty(consumer: Consumer, failedIds: ReadonlySet<number>): Promise<number> {
+  const { context, queue, signal } = consumer;
   const isEmpty = (queues: readonly Queue[]): boolean =>
     queues.every(({ name, ready, taken, resting }) => name !== queue || ready + taken + resting === 0);
   return reconnectorOf(context).run(signal, async ({ client }, progress) => {
@@ -128,9 +142,24 @@ function untilEmpty({ context, queue, signal }: Consumer): Promise<number> {
       if (!isEmpty(view.queues)) continue;
       // The view of a machine that has just started or woken up may be old.
       await catchUp(client, signal);
-      if (isEmpty((await client.queues.list(undefined, { signal })).view.queues)) return exitCodes.done;
-      break;
+      const { queues } = (await client.queues.list(undefined, { signal })).view;
+      if (!isEmpty(queues)) break;
+      const hasFailures = failedIds.size > 0 && queues.some(({ name, failed }) => name === queue && failed > 0);
+      return hasFailures ? reportGivenUp(consumer, client, failedIds) : exitCodes.done;
     }
     return undefined;
   });
+}
+
+/** A message that has failed here counts only if no later try, here or elsewhere, has succeeded. */
+async function reportGivenUp(
+  { context, queue, signal }: Consumer,
+  client: Pick<SkeinClient, 'queues'>,
+  failedIds: ReadonlySet<number>,
+): Promise<number> {
+  const { messages } = await client.queues.show({ queue, limit: listedMessagesMax }, { signal });
+  const count = messages.filter(({ id, state }) => state === 'failed' && failedIds.has(id)).length;
+  if (count === 0) return exitCodes.done;
+  context.note(`${formatCountOf(count, 'message')} of “${queue}” failed. To try again: skein queue retry ${queue}`);
+  return exitCodes.taskFailed;
 }

@@ -14,8 +14,8 @@ import { formatFields } from '../terminal/format-table.ts';
 import { formatCountOf, formatLocalTime } from '../terminal/format.ts';
 import { followJob, type WaitFlags } from '../submit/report-submission.ts';
 import type { RequestedJobs } from '../submit/requested-jobs.ts';
-import { withInputFile } from '../task-streams/standard-input.ts';
-import { passesInput, type SubmissionFlags } from '../submit/submission-flags.ts';
+import { withInputFile } from '../submit/submit-input.ts';
+import type { SubmissionFlags } from '../submit/submission-flags.ts';
 import { printSteps, waitForSteps } from '../submit/submit-workflow.ts';
 import type { Paint } from '../terminal/terminal-colours.ts';
 import { stepsToSend, warnOnce, withCallerEnv } from '../submit/submit-job.ts';
@@ -64,14 +64,13 @@ export async function scheduleJob(
   { when, missed, overlap }: JobSchedule,
   flags: SubmissionFlags,
 ): Promise<number> {
-  if (passesInput(flags))
-    await withInputFile(context, async (stdin) => {
-      if (stdin !== undefined)
-        throw usage(
-          'a scheduled job cannot read this standard input',
-          'Send a file instead: skein submit --input FILE --every … -- sh -c "COMMAND < FILE"',
-        );
-    });
+  await withInputFile(context, flags, async (stdin) => {
+    if (stdin !== undefined)
+      throw usage(
+        'a scheduled job cannot read this standard input',
+        'Send a file instead: skein submit --input FILE --every … -- sh -c "COMMAND < FILE"',
+      );
+  });
   const failure = timeZoneFailure(context.world.env);
   if (failure !== null) throw new FailureError(failure);
   const timeZone = localTimeZone(context.world.env);

@@ -1,5 +1,3 @@
-import { writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -7,11 +5,10 @@ import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { isOver, outcomeExitCode } from '../jobs/job-outcome.ts';
-import { jobTable } from '../jobs/job-table.ts';
+import { writeJobTable } from '../jobs/job-table.ts';
 import { listTasks, printTaskOutput } from '../jobs/job-tasks.ts';
 import { errorWhileFollowing, reportHandover, warnOnce, type Submitted } from './submit-job.ts';
 import { reportJobOutcome, waitForJob } from '../jobs/wait-for-job.ts';
-import { usage } from '../cli-context.ts';
 
 export interface WaitFlags {
   readonly wait?: boolean;
@@ -57,13 +54,7 @@ export async function followJob(
   const isWhole = !keepOrder || (await printInOrder(context, job));
   const detail = await waitForJob(context, job, null);
   await reportJobOutcome(context, detail);
-  if (joblog !== undefined)
-    await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {
-      throw usage(
-        `cannot write ${joblog}: ${english(english(context.failureOf(error).message))}`,
-        `Print the table: skein show ${job} --csv`,
-      );
-    });
+  if (joblog !== undefined) await writeJobTable(context, job, joblog);
   if (!context.outJson('Job', detail.job) && !keepOrder) context.out(job);
   return outcomeExitCode(detail, false) || (isWhole ? exitCodes.done : exitCodes.error);
 }

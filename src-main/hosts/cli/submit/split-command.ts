@@ -73,7 +73,8 @@ async function split(
         '--pipe reads standard input and writes standard output',
         'Use: skein split --pipe -- COMMAND < IN > OUT',
       );
-    if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
+    if (flags.dryRun === true)
+      return dryRun(context, [{ name: '', submission: { ...submission, isPiece: true }, after: [] }]);
     return runPipe(context, submission, parsePieceSize(by ?? defaultBlockSize), header === true);
   }
   if (file === undefined || by === undefined || to === undefined)

@@ -30,7 +30,7 @@ export interface SubmissionFlags extends EachOptions, ScheduleOptions {
   /** Skips the confirmation for a job saved by another machine. */
   readonly yes?: boolean;
   readonly dryRun?: boolean;
-  /** False if `-n` is given. */
+  /** False if `-n` is given. For `submit`, true only if `--stdin` is. */
   readonly stdin?: boolean;
 }
 

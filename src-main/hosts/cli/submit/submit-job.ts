@@ -35,7 +35,7 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
 export const withCallerEnv = ({ world }: CliContext, submission: Submission): Submission => ({
   ...submission,
   callerEnv: definedVariables(world.env),
-  isOnTerminal: submission.isFollowed === true && world.stdout.isTTY === true,
+  ...(submission.isFollowed === true && world.stdout.isTTY === true && { isOnTerminal: true }),
 });
 
 export const stepsToSend = (context: CliContext, steps: readonly RequestedStep[]) =>

@@ -8,8 +8,8 @@ import { usage, type CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { withAnswers } from './ask-questions.ts';
 import type { RequestedJobs } from './requested-jobs.ts';
-import { withInputFile } from '../task-streams/standard-input.ts';
-import { passesInput, type SubmissionFlags } from './submission-flags.ts';
+import { withInputFile } from './submit-input.ts';
+import type { SubmissionFlags } from './submission-flags.ts';
 import { followPlans, nameOf } from '../plans/wait-for-plans.ts';
 import { stepsToSend } from './submit-job.ts';
 
@@ -19,14 +19,13 @@ export async function submitWorkflow(
   { name, first, others }: RequestedJobs,
   flags: SubmissionFlags & { readonly wait?: boolean },
 ): Promise<number> {
-  if (passesInput(flags))
-    await withInputFile(context, async (stdin) => {
-      if (stdin !== undefined)
-        throw usage(
-          'a job that depends on other jobs cannot read this standard input',
-          'Send a file instead: --input FILE',
-        );
-    });
+  await withInputFile(context, flags, async (stdin) => {
+    if (stdin !== undefined)
+      throw usage(
+        'a job that depends on other jobs cannot read this standard input',
+        'Send a file instead: --input FILE',
+      );
+  });
   const { client } = await context.node();
   const steps = stepsToSend(context, [first, ...others]);
   const named = namingPlan(name || first.name || first.submission.argv.join(' '), (error) => context.failureOf(error));

@@ -2,24 +2,18 @@ import { isUtf8 } from 'node:buffer';
 import { execFileSync } from 'node:child_process';
 import { createReadStream, createWriteStream, readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import type { Submission } from '../../../../shared/contract/submission.ts';
 import { transferTextCharsMax } from '../../../../shared/domain/user-transfer.ts';
 import { usage, type CliContext, type CliEnvironment } from '../cli-context.ts';
 import { readingStdin } from '../submit/unfinished-files.ts';
-import { isStdinFromNode, windowsStdinOffset } from '../../../windows/stdin-handle.ts';
+import { windowsStdinOffset } from '../../../windows/stdin-handle.ts';
 import { makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
 
 /** The most input bytes sent to the node in one message. */
 const partBytesMax = 1_048_576;
-/** After this long the command says that it is reading standard input, in case the user did not expect that. */
-const readingNoticeAfterMs = 1_000;
-/** Windows reads a pipe on another thread, which may take a while to be scheduled. */
-const firstByteTimeoutMs = process.platform === 'win32' ? 1_000 : 100;
 
 /** Reads all of standard input. Throws `bad-input`, mentioning `what`, if it exceeds `bytesMax`. */
 export const readStdinBytes = (context: CliContext, what: string, bytesMax: number): Promise<Buffer> =>
@@ -110,46 +104,6 @@ async function feedAll(context: CliContext, job: number, signal: AbortSignal): P
     rest = rest.subarray(part.length);
     await client.tasks.feed({ job, offset, base64: part.toString('base64') }, { signal });
     offset += part.length;
-  }
-}
-
-/**
- * Whether input arrives promptly. A Node.js parent gives every child a stdin that stays open even when unused; if it is
- * used, the first bytes are already there.
- */
-async function hasData(input: Readable): Promise<boolean> {
-  const begun = await Promise.race([
-    once(input, 'readable').then(() => true),
-    new Promise<false>((resolve) => setTimeout(() => resolve(false), firstByteTimeoutMs)),
-  ]);
-  if (!begun) input.destroy();
-  return begun;
-}
-
-/**
- * Runs `work` with all of standard input saved to a temporary file that the node can read, or with undefined if there
- * is no input.
- */
-export async function withInputFile<Value>(
-  context: CliContext,
-  work: (stdin: Submission['stdin']) => Promise<Value>,
-): Promise<Value> {
-  const input = forwardableStdin(context.world);
-  const isFromNode = context.world.stdinKind === 'socket' || (input !== null && isStdinFromNode());
-  if (input === null || (isFromNode && !(await hasData(input)))) return work(undefined);
-  const folder = await makeTemporaryFolder('stdin');
-  const timer = setTimeout(
-    () => context.note('Reading standard input, which every task will get. To skip this: skein submit -n'),
-    readingNoticeAfterMs,
-  );
-  try {
-    const path = join(folder, 'stdin');
-    await readingStdin(context, () => pipeline(input, createWriteStream(path, { mode: 0o600 })));
-    clearTimeout(timer);
-    return await work((await stat(path)).size === 0 ? undefined : { type: 'file', path });
-  } finally {
-    clearTimeout(timer);
-    await removeTree(folder);
   }
 }
 

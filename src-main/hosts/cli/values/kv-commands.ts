@@ -12,6 +12,7 @@ import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../terminal/format.ts';
 import { watchKeys } from './kv-watch-command.ts';
 import { rulerFor } from '../terminal/text-width.ts';
+import { defaultLimit } from '../terminal/list-limit.ts';
 
 const revisionMax = Number.MAX_SAFE_INTEGER;
 const keysPerPage = 500;
@@ -56,7 +57,7 @@ export function addKvCommands(program: Command, run: ActionFactory): void {
     .description('list keys in order')
     .option('--from <key>', 'first key of the range')
     .option('--to <key>', 'end of the range (exclusive)')
-    .option('--limit <n>', 'maximum number of keys', '100')
+    .option('--limit <n>', 'number of keys (100 on a terminal, otherwise all)')
     .option('--keys-only', 'omit the values')
     .option(...stale)
     .action(run(range));
@@ -131,13 +132,13 @@ async function remove(context: CliContext, flags: { readonly revision?: string }
 interface RangeFlags {
   readonly from?: string;
   readonly to?: string;
-  readonly limit: string;
+  readonly limit?: string;
   readonly keysOnly?: boolean;
   readonly staleOk?: boolean;
 }
 
 async function range(context: CliContext, flags: RangeFlags, prefix: string | undefined): Promise<number> {
-  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000_000) ?? 100;
+  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000_000) ?? defaultLimit(context, 100);
   if (prefix !== undefined && (flags.from !== undefined || flags.to !== undefined))
     throw usage('a prefix cannot be used with --from or --to', 'Give one or the other.');
   const { client } = await context.node();
@@ -171,7 +172,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
       String(entry.version),
       formatTimeAgo(entry.at, now),
       entry.endsWith === null ? entry.by.name : `${entry.endsWith.name} (with its session)`,
-      ...(flags.keysOnly === true ? [] : [ruler.truncate(oneLine(entry.value), valueColumns)]),
+      ...(flags.keysOnly === true ? [] : [ruler.truncate(oneLine(entry.value), defaultLimit(context, valueColumns))]),
     ]),
     names: entries.map(({ key }) => key),
     empty: 'No such keys. Store a value: skein kv put KEY VALUE',

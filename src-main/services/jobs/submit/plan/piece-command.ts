@@ -5,6 +5,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { programName } from '../../../common/shell-scripts.ts';
 import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 
 /** Search programs, which exit with 1 if nothing matches. For a single piece, that is not a failure. */
 const searchPrograms = /^((z|bz|xz|pdf|pcre2?|u)?[ef]?grep|rg|ag|ack|findstr)$/;
@@ -26,19 +27,22 @@ interface SimpleCommand {
   readonly args: string[];
 }
 
-/** Adapts a plan whose tasks each get a piece of one input, and warns if the command is known to need all of it. */
+/** Why the command must get its input in one piece; null if nothing is known against pieces. */
+export function whyNeedsWholeInput(argv: readonly string[]): Text | null {
+  const program = simpleCommandsOf(argv).find(needsWholeInput)?.program;
+  return program === undefined ? null : msg('split.needsWholeInput', { program });
+}
+
+/** Adapts a plan whose tasks each get a piece of one input. */
 export function forPieces(plan: SubmissionPlan): SubmissionPlan {
   const commands = simpleCommandsOf(plan.spec.argv);
-  const program = commands.find(needsWholeInput)?.program;
-  const remarks = program === undefined ? plan.remarks : [...plan.remarks, msg('split.seesOnePiece', { program })];
-
   const endsWithSearch = searchPrograms.test(commands.at(-1)?.program ?? '');
-  if (!endsWithSearch) return { ...plan, remarks };
+  if (!endsWithSearch) return plan;
   // In a longer script, exit code 1 may come from another program.
   const isAmbiguous =
     commands.length > 2 && plan.spec.argv.some((word) => /&&|\b(set|exit|pipefail)\b|^-c?ec?$/.test(word));
-  if (isAmbiguous) return { ...plan, remarks: [...remarks, msg('split.noMatchFails')] };
-  return { ...plan, remarks, spec: { ...plan.spec, isSearch: true } };
+  if (isAmbiguous) return { ...plan, remarks: [...plan.remarks, msg('split.noMatchFails')] };
+  return { ...plan, spec: { ...plan.spec, isSearch: true } };
 }
 
 /** The programs that a command runs, including those in a shell script, each with its arguments. */

@@ -24,6 +24,7 @@ import { asStdinFile } from '../../inputs/task-stdin.ts';
 import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import { bytesOfItem } from './planned-files.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { whyNeedsWholeInput } from './piece-command.ts';
 
 /** With several pieces per slot, fast machines take more of them, and less work is lost when a machine goes offline. */
 const piecesPerSlot = 3;
@@ -40,7 +41,19 @@ const noticeBytesMin = 32 * 1_024 ** 2;
 const noHeaderSuffix = /[ ,]*no-header$/;
 
 /** Throws `bad-input` if a submission cannot be split as it asks. */
-export function checkSplit({ split, each, outputs, batch, matrix, stdin, workflow }: CheckedSubmission): void {
+export function checkSplit({
+  split,
+  each,
+  outputs,
+  batch,
+  matrix,
+  stdin,
+  workflow,
+  isPiece,
+  argv,
+}: CheckedSubmission): void {
+  const needsWhole = isPiece === true ? whyNeedsWholeInput(argv) : null;
+  if (needsWhole !== null) throw usageError(needsWhole, msg('split.runInOnePiece'));
   if (split === undefined || split === 'auto') return;
   parsePieceSize(split.replace(noHeaderSuffix, ''));
   if (each.type !== 'files' || outputs.length === 0)
@@ -96,7 +109,8 @@ export async function withPieces(
 ): Promise<SplitPlan> {
   const isAuto = split === 'auto';
   const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
-  const reason = isAuto ? whyNotWorthSplitting(pieces, plan, machines.length, slots) : null;
+  const needsWhole = whyNeedsWholeInput(plan.spec.argv);
+  const reason = isAuto ? (needsWhole ?? whyNotWorthSplitting(pieces, plan, machines.length, slots)) : null;
   if (reason !== null) return withoutPieces(pieces, plan, reason);
 
   const namesFile = placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
@@ -115,6 +129,12 @@ export async function withPieces(
     const { file } = item;
     if (file === null || file.stored !== undefined || (isAuto && !pieces.isWorthSplitting(file.path))) {
       items.push(item);
+      continue;
+    }
+    if (needsWhole !== null) {
+      remarks.push(msg('split.usedWhole', { name: readableName(file.path), reason: needsWhole }));
+      for (const piece of await asOnePiece(file, isInPlace ? null : store, operation))
+        items.push(withPiece({ ...item, file }, piece, readsStdin));
       continue;
     }
     // Only the last file gets piece sizes that match the machines' speeds, because its pieces decide when the job ends.

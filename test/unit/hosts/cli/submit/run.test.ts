@@ -319,7 +319,7 @@ describe('skein submit', () => {
         },
       },
     });
-    expect((await cli.skein(['submit', '--array', '1-2', '--', 'cat'], 'hello\n')).out).toBe('81\n');
+    expect((await cli.skein(['submit', '--stdin', '--array', '1-2', '--', 'cat'], 'hello\n')).out).toBe('81\n');
     expect(found).toBe('hello\n');
   });
 });

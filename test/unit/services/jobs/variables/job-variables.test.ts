@@ -1,0 +1,95 @@
+import { describe, expect, it } from 'vitest';
+import { nodeId, type NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
+import { createIdentity, type Identity } from '../../../../../src-main/adapters/libp2p/identity.ts';
+import type { AttemptWork } from '../../../../../src-main/services/common/attempt-work.ts';
+import { identityOf } from '../../../../../src-main/services/files/ledger/runs.ts';
+import { timeZoneVariable } from '../../../../../src-main/services/jobs/run/attempt/time-zone-variable.ts';
+import { inheritedVariables } from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
+import { JobVariables } from '../../../../../src-main/services/jobs/variables/job-variables.ts';
+import { level39, level40 } from '../../../../released-levels.ts';
+
+type Options = ConstructorParameters<typeof JobVariables>[0];
+type Handler = (request: object, caller: { readonly peer: NodeId }) => Promise<object>;
+
+const [ada, bob, cy] = await Promise.all([createIdentity(), createIdentity(), createIdentity()]);
+const { signal } = new AbortController();
+
+/** A job of Ada's for Bob, and the three machines' views of it. Only `workers` have attempts. */
+function submitted(level: number, workers: readonly Identity[] = []) {
+  const planned = { name: '', argv: ['a'], outputs: [], env: { TOKEN: 'secret' }, on: bob.id } as unknown as JobSpec;
+  const handlers = new Map<NodeId, Handler>();
+  const job = { submitter: ada.id, where: new Set(workers.map(({ id }) => id)) };
+  const on = (identity: Identity): JobVariables =>
+    new JobVariables({
+      identity,
+      membership: { members: () => [] },
+      replica: { state: () => ({ levels: { level }, tasks: { job: () => job } }) },
+      manifests: { read: async () => manifest },
+      connected: () => [...handlers.keys()],
+      rpc: {
+        serve: (_type: unknown, handler: Handler) => handlers.set(identity.id, handler),
+        retry: (_type: unknown, _signal: unknown, attempt: () => unknown) => attempt(),
+        askAll: async (_type: unknown, [node = nodeId('')]: NodeId[], request: object) =>
+          new Map([[node, await handlers.get(node)?.(request, { peer: identity.id })]]),
+      },
+    } as unknown as Options);
+  const submitter = on(ada);
+  const manifest = submitter.forManifest(planned, undefined) as JobManifest;
+  const spec = submitter.forLog(planned);
+  const work = { spec, submitter: ada.id, key: { job: 1 } } as AttemptWork;
+  const envOn = async (identity: Identity, given = work) =>
+    (await on(identity).forAttempt(given, manifest, signal)).env;
+  return { planned, spec, manifest, work, envOn, leave: () => handlers.delete(ada.id) };
+}
+
+describe('the values of a job’s variables', () => {
+  it('are neither in the log nor readable in the manifest, and the job stays the same work', () => {
+    const { planned, spec, manifest } = submitted(level40);
+    expect(JSON.stringify([spec, manifest])).not.toContain('secret');
+    expect(identityOf(spec)).toEqual(identityOf(planned));
+  });
+
+  it('stay in the log while a member has 0.8', () => {
+    expect(submitted(level39).spec.env).toEqual({ TOKEN: 'secret' });
+  });
+
+  it('reach a machine that they were not encrypted for only if it has an attempt', async () => {
+    await expect(submitted(level40).envOn(cy)).rejects.toThrow('could not be fetched');
+    expect(await submitted(level40, [cy]).envOn(cy)).toEqual({ TOKEN: 'secret' });
+  });
+
+  it('come from another worker while the submitter is away', async () => {
+    const { envOn, leave } = submitted(level40, [cy]);
+    leave();
+    expect([await envOn(bob), await envOn(cy)]).toEqual([{ TOKEN: 'secret' }, { TOKEN: 'secret' }]);
+  });
+
+  it('add nothing to what the log names', async () => {
+    const { envOn, work, spec } = submitted(level40);
+    expect(await envOn(bob, { ...work, spec: { ...spec, env: {} } })).toEqual({});
+  });
+});
+
+it('a job inherits what differs from the login environment, and what the node has too only as optional', async () => {
+  const login: Record<string, string> = { THEME: 'dark', MODE: 'debug' };
+  const node = { SEED: '7', LC_TIME: 'de_DE.UTF-8', NPM_TOKEN: 'abcdefgh' };
+  const set = { MODE: 'release', LC_ALL: 'C', OS: 'linux', COLOR: 'red' };
+  const ofMachine = {
+    PATH: '/bin',
+    TERM_SESSION_ID: '1',
+    SSH_AUTH_SOCK: '/s',
+    CUDA_VISIBLE_DEVICES: '1',
+    Path: 'C:\\',
+  };
+  const caller = { ...login, ...node, ...set, ...ofMachine, API_TOKEN: 'abcdefgh' };
+  expect(await inheritedVariables(caller, node, { read: async () => (name) => login[name] })).toEqual({
+    env: set,
+    optionalEnv: { SEED: '7' },
+    secrets: ['API_TOKEN'],
+  });
+});
+
+it('a worker takes a time zone, but no path, from a manifest', () => {
+  expect([timeZoneVariable('JST-9', 0), timeZoneVariable('/etc/passwd', 0)]).toEqual([{ TZ: 'JST-9' }, {}]);
+});

@@ -2,6 +2,8 @@
 import * as z from 'zod/mini';
 import { count, hashField, validElements } from './fields.ts';
 
+const patternsSchema = z.array(z.object({ folder: z.string(), line: z.string() }));
+
 const ownerSchema = z.object({ uid: count, gid: count });
 
 /** The optional fields are known of what was found in the folder, and not of results. */
@@ -76,6 +78,7 @@ export const leftReasons = [
   'blocked',
   'link-outside',
   'foreign',
+  'large',
 ] as const;
 export type LeftReason = (typeof leftReasons)[number];
 
@@ -155,7 +158,15 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     hasFailed: z.boolean(),
   }),
   /** These results wait in the store for `skein apply`. A later line without paths says that they have been written. */
-  z.object({ kind: z.literal('held'), task: count, attempt: z.string(), paths: z.array(z.string()) }),
+  z.object({
+    kind: z.literal('held'),
+    task: count,
+    attempt: z.string(),
+    paths: z.array(z.string()),
+    reason: z.enum(['foreign', 'large']),
+    /** The patterns by which git ignores them. */
+    patterns: patternsSchema,
+  }),
   /** The task wrote a file that another had written. It is no conflict if both created the same content. */
   z.object({ kind: z.literal('collided'), ...ofTask, attempt: z.string(), isConflict: z.boolean() }),
   z.object({ kind: z.literal('withheld'), paths: z.array(z.string()), isIgnored: z.boolean() }),
@@ -218,7 +229,13 @@ export const changeNoticeSchema = z.object({
 export type ChangeNotice = z.infer<typeof changeNoticeSchema>;
 
 /** What a job has failed for, and the command that settles it: `apply`, `apply --force`, or `undo` if tasks conflict. */
-const unfinishedSchema = z.object({ remedy: z.enum(['apply', 'force', 'undo']), names: z.array(z.string()), count });
+const unfinishedSchema = z.object({
+  remedy: z.enum(['apply', 'force', 'undo']),
+  names: z.array(z.string()),
+  count,
+  /** Present if nothing is open but held results, whose patterns these are. */
+  heldPatterns: z.optional(patternsSchema),
+});
 export type Unfinished = z.infer<typeof unfinishedSchema>;
 
 /** How a job's changes stood when it had made this `progress`. */

@@ -67,6 +67,8 @@ export const submissionRecordSchema = z.object({
   apply: optionalFlag,
   /** Whether the job fails if one of its changes cannot be carried out. Absent in the records of releases up to 0.8. */
   isStrict: optionalFlag,
+  /** Whether a terminal follows the job, and can ask about its results. */
+  isOnTerminal: optionalFlag,
   /** A folder that the command names, outside the one that was sent. */
   outsideFolder: ifValid(z.string()),
   /** Whether earlier results were too large to be sent with the project. */

@@ -122,7 +122,8 @@ export const results = {
   'changes.becauseSetting': 'It is among the settings in your home folder.',
   'changes.becauseForeign':
     'Git ignores them, and they were made on another system or processor, so they may not work here. With --gitignore, such files stay on their machine.',
-  'changes.becauseBlocked': 'A file, a link, or a folder that may not be written is in its way. Move that away first.',
+  'changes.becauseLarge': 'Git ignores them and they are large. Once they are here, they travel with each job.',
+  'changes.becauseBlocked': 'A link, a file or a protected folder is in its way.',
   'changes.becauseLinkOutside': 'It is a link that leads out of the folder.',
   'changes.becauseChanged': 'The file here has changed since.',
   'changes.becauseConflict': 'Several tasks changed it in different ways.',

@@ -125,8 +125,9 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseSetting': 'Sie gehört zu den Einstellungen in deinem Benutzerordner.',
   'changes.becauseForeign':
     'Git ignoriert sie, und sie stammen von einem anderen System oder Prozessor, laufen hier also vielleicht nicht.',
-  'changes.becauseBlocked':
-    'Eine Datei, ein Link oder ein Ordner, in den nicht geschrieben werden darf, ist im Weg. Verschiebe das zuerst.',
+  'changes.becauseLarge':
+    'Git ignoriert sie, und sie sind groß. Sobald sie hier sind, werden sie jedes Mal mitgesendet.',
+  'changes.becauseBlocked': 'Ein Link, eine Datei oder ein geschützter Ordner ist im Weg.',
   'changes.becauseLinkOutside': 'Es ist ein Link, der aus dem Ordner hinausführt.',
   'changes.becauseChanged': 'Die Datei hier hat sich inzwischen geändert.',
   'changes.becauseConflict': 'Mehrere Aufgaben haben sie verschieden geändert.',

@@ -7,6 +7,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { offerHeldResults } from '../jobs/offer-held-results.ts';
 import { isDelivering, isOver } from '../jobs/job-outcome.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
 import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
@@ -37,7 +38,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const cancel = (reason: string): Promise<unknown> =>
     reconnectorOf(context).retry(detach.signal, (current) => current.client.tasks.cancel({ selector: id, reason }));
   const attachment = () => import('./task-attachment.ts');
-  // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
+  // A cancelled task returns its files only after the job has ended, too late for the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
   const interrupt = async (reason: string): Promise<unknown> =>
     (project === undefined
@@ -111,7 +112,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       await terminal;
       const whole = await printer.drain();
       detach.signal.throwIfAborted();
-      const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
+      const code = await finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
       for (const notice of asList(detail.notices)) context.note(notice);
       return whole || code !== exitCodes.done
@@ -140,7 +141,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
   }
 }
 
-function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, expectedFolder: string): number {
+async function finish(
+  context: CliContext,
+  detail: JobDetail,
+  cancelledHere: boolean,
+  expectedFolder: string,
+): Promise<number> {
   const { job, tasks } = detail;
   const attempt = tasks[0]?.attempts.at(-1);
   if (job.delivery !== null && job.delivery.delivered > 0 && job.delivery.folder !== expectedFolder)
@@ -148,6 +154,7 @@ function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, 
   for (const remark of resultRemarks(job)) context.note(remark);
   if (job.delivery !== null && job.delivery.error !== '') {
     context.note(`skein: outputs of job ${job.id} are not all in ${job.delivery.folder}: ${job.delivery.error}`);
+    if (attempt?.state === 'succeeded' && (await offerHeldResults(context, job))) return exitCodes.done;
     return exitCodes.runBroken;
   }
   if (job.state === 'succeeded') return exitCodes.done;

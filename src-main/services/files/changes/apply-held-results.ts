@@ -21,7 +21,7 @@ export async function writeHeldResults(
   for (const line of lines) {
     const names = topPathsOf(line);
     if (!isRequested || write === undefined) {
-      for (const name of names) run.report.leave(name, isRequested ? 'expired' : 'foreign');
+      for (const name of names) run.report.leave(name, isRequested ? 'expired' : line.reason);
     } else if (run.isPreview || (await succeeds(write(line, new Set(line.paths))))) {
       for (const name of names) run.report.done.push({ name, action: 'create', isFolder: false });
       if (!run.isPreview) await succeeds(run.log.add([{ ...line, paths: [] }]));

@@ -30,6 +30,7 @@ const reasonMessages = {
   'old-lines': 'changes.becauseOldLines',
   setting: 'changes.becauseSetting',
   foreign: 'changes.becauseForeign',
+  large: 'changes.becauseLarge',
   blocked: 'changes.becauseBlocked',
   'link-outside': 'changes.becauseLinkOutside',
 } as const;

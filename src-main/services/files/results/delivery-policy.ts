@@ -22,7 +22,9 @@ export interface DeliveryPolicy {
   /** Tasks leave out the files that git ignores, and what they do to a repository stays on the worker. */
   readonly followsGit: boolean;
   /** New ignored results from another system or processor wait for `skein apply`. */
-  readonly holdsForeignResults: boolean;
+  readonly holdsIgnoredResults: boolean;
+  /** So do those of a task that together exceed this size. There is a limit only if a terminal can ask about them. */
+  readonly ignoredBytesMax: number;
   /** An edited input replaces the user's file even without `apply`. */
   readonly editsInputs: boolean;
   /** The folder of `--state`, in which that holds too. */
@@ -45,6 +47,8 @@ export interface DeliveryPolicy {
   /** A renamed input is moved when the job has ended. The reader of a `resultsTo` message expects the result sooner. */
   readonly movesInputs: boolean;
 }
+
+const largeResultBytes = 1_024 ** 3;
 
 interface SubmittedJob {
   readonly record: SubmissionRecord;
@@ -69,7 +73,8 @@ export function deliveryPolicyOf({ record, spec, taskCount }: SubmittedJob, fold
     isApartFromInputs,
     returnsCreatedFiles,
     followsGit: sendsFolder,
-    holdsForeignResults: isStrict && sendsFolder && !isApartFromInputs,
+    holdsIgnoredResults: isStrict && sendsFolder && !isApartFromInputs,
+    ignoredBytesMax: record.isOnTerminal === true ? largeResultBytes : Infinity,
     editsInputs: sendsFolder || !returnsCreatedFiles,
     stateFolder: taskCount === 1 ? spec.state : undefined,
     replacesNamedOutputs: sendsFolder,

@@ -1,6 +1,7 @@
 /** Turns the delivery state of a job into what its status shows: counts of results, the current error, and remarks. */
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { IgnorePattern } from '../../../../shared/domain/task.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -19,6 +20,8 @@ export interface ResultDeliveryState {
   readonly error: Text;
   /** Sentences for the user about where results were placed. */
   readonly remarks: Text[];
+  /** If the job has failed only because new ignored results wait for `skein apply`: the patterns that ignore them. */
+  readonly heldPatterns?: IgnorePattern[];
   /** Large results that wait on their workers until they are fetched. */
   readonly deferred?: {
     readonly tasks: number;
@@ -90,6 +93,7 @@ export function describeDelivery(
   const pending = countPending(job, loggedJob, tasks);
   const delivered = record?.delivered.size ?? 0;
   const error = deliveryError(job, loggedJob);
+  const heldPatterns = record?.settlement?.unfinished?.heldPatterns;
   if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
   return {
     delivered,
@@ -100,6 +104,7 @@ export function describeDelivery(
       ...firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.notices.shown ?? [])]),
       ...describeChanges(id, record?.settlement),
     ],
+    ...(heldPatterns && { heldPatterns }),
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };
 }

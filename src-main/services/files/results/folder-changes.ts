@@ -143,9 +143,11 @@ export class FolderChanges {
       // The changes of a job that has failed anyway are looked at again after its retry.
       const isSuccess = replica.state().tasks.job(id)?.state === 'succeeded';
       if (isSuccess && settled.unfinished !== undefined) await fail(settled.unfinished);
-      const { notices, unfinished: open } = settled;
-      const summary = open && { remedy: open.remedy, names: open.names, count: open.count };
-      await records.recordSettled(manifest, { progress, notices: [...notices], unfinished: summary });
+      await records.recordSettled(manifest, {
+        progress,
+        notices: [...settled.notices],
+        unfinished: settled.unfinished?.summary,
+      });
     });
   }
 
@@ -326,7 +328,7 @@ export class FolderChanges {
       .filter(({ state }) => state === 'succeeded')
       // One command in the job log can name only this many tasks.
       .slice(0, tasksPerJobMax);
-    const reason = describeUnfinished(id, changes);
+    const reason = describeUnfinished(id, changes.summary);
     return tasks.length > 0 && succeeds(rejectResults(replica, id, tasks, reason, { timeoutMs: noTimeoutMs }));
   }
 }

@@ -6,7 +6,8 @@ import { hasRepeatedHeader, namesMax } from '../changes/summarize-changes.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
 import type { DeliveryPolicy } from './delivery-policy.ts';
 
-export interface UnfinishedChanges extends Unfinished {
+export interface UnfinishedChanges {
+  readonly summary: Unfinished;
   /** The indices of the tasks that made these changes. */
   readonly tasks: readonly number[];
 }
@@ -36,7 +37,11 @@ export function findUnfinished({ history, report }: ChangeRun, policy: DeliveryP
     reasonsForForce.has(reason) && !(reason === 'results-missing' && waitsForResults);
   const conflicts = open.filter(({ reason }) => reason === 'conflict');
   if (conflicts.length > 0) return unfinished('undo', conflicts);
-  return unfinished(open.some(needsForce) ? 'force' : 'apply', open);
+  const changes = unfinished(open.some(needsForce) ? 'force' : 'apply', open);
+  if (!open.every(({ reason }) => reason === 'foreign' || reason === 'large')) return changes;
+  const patterns = [...history.held.values()].flatMap((line) => line.patterns);
+  const heldPatterns = [...new Map(patterns.map((pattern) => [JSON.stringify(pattern), pattern])).values()];
+  return { ...changes, summary: { ...changes.summary, heldPatterns } };
 }
 
 export function unfinished(
@@ -45,7 +50,7 @@ export function unfinished(
 ): UnfinishedChanges {
   const names = [...new Set(changes.map(({ name }) => name))].sort(compareText);
   const tasks = [...new Set(changes.map(({ task }) => task))];
-  return { remedy, names: names.slice(0, namesMax), count: names.length, tasks };
+  return { summary: { remedy, names: names.slice(0, namesMax), count: names.length }, tasks };
 }
 
 /** The paths that the tasks changed, each with such a task, except for those that `--no-apply` or `--into` keep as they are. */

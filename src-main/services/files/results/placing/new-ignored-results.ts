@@ -1,6 +1,6 @@
 /**
  * Finds the results that git ignores, under a pattern of which the project has sent no file. They are often built programs, which
- * are of no use here if another kind of machine has built them.
+ * are of no use here if another kind of machine has built them. Once they are here, they travel with every job.
  */
 import { join, posix } from 'node:path';
 import type { IgnorePattern, JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
@@ -13,22 +13,30 @@ export class NewIgnoredResults {
   readonly #root: string;
   readonly #rulesByFolder = new Map<string, IgnoreRules>();
   readonly #topRules: IgnoreRules;
-  readonly #sentPatterns: ReadonlySet<string | undefined>;
+  readonly #sentPatterns: ReadonlySet<string>;
 
   constructor(root: string, { ignore }: NonNullable<JobManifest['workspace']>, sent: readonly StagedEntry[]) {
     this.#root = root;
     this.#topRules = IgnoreRules.ofProject(root, ignore);
-    this.#sentPatterns = new Set(sent.filter(({ type }) => type !== 'folder').map((entry) => this.#patternOf(entry)));
+    const files = sent.filter(({ type }) => type !== 'folder');
+    this.#sentPatterns = new Set(files.flatMap((file) => this.#patternOf(file) ?? []).map(keyOf));
   }
 
-  has(result: StagedEntry): boolean {
-    const pattern = this.#patternOf(result);
-    return pattern !== undefined && !this.#sentPatterns.has(pattern);
+  /** The new ignored ones among these results, and the patterns that ignore them. */
+  among(results: readonly StagedEntry[]): { readonly entries: StagedEntry[]; readonly patterns: IgnorePattern[] } {
+    const entries: StagedEntry[] = [];
+    const patterns = new Map<string, IgnorePattern>();
+    for (const result of results) {
+      const pattern = this.#patternOf(result);
+      if (pattern === undefined || this.#sentPatterns.has(keyOf(pattern))) continue;
+      entries.push(result);
+      patterns.set(keyOf(pattern), pattern);
+    }
+    return { entries, patterns: [...patterns.values()] };
   }
 
-  #patternOf({ path, type }: StagedEntry): string | undefined {
-    const { pattern } = this.#rulesIn(posix.dirname(path)).verdictOn(posix.basename(path), type === 'folder');
-    return pattern && keyOf(pattern);
+  #patternOf({ path, type }: StagedEntry): IgnorePattern | undefined {
+    return this.#rulesIn(posix.dirname(path)).verdictOn(posix.basename(path), type === 'folder').pattern;
   }
 
   #rulesIn(folder: string): IgnoreRules {

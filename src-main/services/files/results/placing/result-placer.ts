@@ -10,7 +10,7 @@ import { english, phrase, type Text } from '../../../../../shared/language/messa
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Instant } from '../../../../core/machine/time.ts';
 import type { Run } from '../../../../formats/ledger.ts';
-import { filesOf, isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
+import { filesOf, isAbsent, presentEntries, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore, RetainedBlobs } from '../../../../ports/content-store.ts';
 import type { Logger } from '../../../../ports/logger.ts';
@@ -162,7 +162,7 @@ export class ResultPlacer {
     const delivery = await this.#prepare(job, task);
     const { policy, entries, subfolder, difference, changes, source, results } = delivery;
     const folder = new ResultFolder(record.folder, source);
-    const held = await this.#holdForeignResults(job, task, delivery);
+    const held = await this.#holdIgnoredResults(job, task, delivery);
     const wanted = entries.filter(({ path }) => !held.has(path));
     await this.#recordProjectArrivals(delivery, wanted);
     if (wanted.length > 0 || subfolder === null) await folder.place(wanted, subfolder, difference.movable);
@@ -201,24 +201,27 @@ export class ResultPlacer {
   }
 
   /** Records the results that wait for `skein apply`, and returns their paths. See `NewIgnoredResults`. */
-  async #holdForeignResults(
+  async #holdIgnoredResults(
     job: ResultsJob,
     task: EndedTask,
     delivery: PreparedDelivery,
   ): Promise<ReadonlySet<string>> {
     const { policy, entries, subfolder, run, manifest, given, namedOutputs, changes } = delivery;
     const { workspace, shared } = manifest;
-    if (!policy.holdsForeignResults || task.isForeign !== true || subfolder !== null || workspace === undefined)
+    const unasked = entries.filter(({ path }) => given.get(path) === undefined && !namedOutputs.has(path));
+    const isDoubtful = (results: readonly StagedEntry[]): boolean =>
+      results.length > 0 && (task.isForeign === true || totalFileBytes(results) > policy.ignoredBytesMax);
+    if (!policy.holdsIgnoredResults || subfolder !== null || workspace === undefined || !isDoubtful(unasked))
       return new Set();
+
     const newIgnored = this.#newIgnored.get(job.record) ?? new NewIgnoredResults(run.folder, workspace, shared);
     this.#newIgnored.set(job.record, newIgnored);
-    const paths = entries
-      .filter((entry) => given.get(entry.path) === undefined && !namedOutputs.has(entry.path) && newIgnored.has(entry))
-      .map(({ path }) => path);
-    if (paths.length > 0) {
-      await changes.report([{ kind: 'held', task: task.index, attempt: task.name, paths }]);
-      await this.#records.recordPostponed(job.manifest, task.name);
-    }
+    const { entries: held, patterns } = newIgnored.among(unasked);
+    if (!isDoubtful(held)) return new Set();
+    const paths = held.map(({ path }) => path);
+    const reason = task.isForeign === true ? 'foreign' : 'large';
+    await changes.report([{ kind: 'held', task: task.index, attempt: task.name, paths, reason, patterns }]);
+    await this.#records.recordPostponed(job.manifest, task.name);
     return new Set(paths);
   }
 

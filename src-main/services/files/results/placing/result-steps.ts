@@ -2,7 +2,7 @@
  * Turns the fate that `fateOf` chose for a result into steps for the `FolderWriter`, and into remarks for the user.
  * `result-folder.ts` runs the steps.
  */
-import { basename } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { assert } from '../../../../../shared/assert.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { storedText, type Text } from '../../../../../shared/language/message.ts';
@@ -12,6 +12,7 @@ import type { ChangeLine, Version } from '../../../../formats/change-log.ts';
 import type { Metadata } from '../../../../ports/user-files.ts';
 import { type PathState, readPaths, unreadable } from '../../history/read-paths.ts';
 import { conflictName } from '../../paths/name-suffix.ts';
+import { realFolder } from '../../paths/real-path.ts';
 import type { Content, Origin, Step } from '../../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
 import { addedText, type Findings, hasContentOf, type TaskFacts } from './file-facts.ts';
@@ -78,7 +79,7 @@ export class ResultSteps {
     const { steps, remarks } = await this.#stepsFor(findings, fate);
     const { entry, facts, localName } = findings;
     const [first, ...others] = steps;
-    const lines = [...this.#collisionLines(findings, fate), ...this.#displacedLines(findings, fate)];
+    const lines = [...this.#collisionLines(findings, fate), ...(await this.#displacedLines(findings, fate))];
     const isFromEarlierRun = entry.type === 'file' && entry.leftover === 'untouched' && facts.here === 'nothing';
     return {
       steps: first === undefined ? [] : [this.#withLines(first, lines), ...others],
@@ -114,14 +115,11 @@ export class ResultSteps {
   }
 
   /** The line for a result that is written where it cannot stay: in a diverted folder, or apart from the input that it is an edit of. */
-  #displacedLines(
-    { entry, facts, path, ownPath, isDiverted }: Findings,
-    { action }: ResultFate,
-  ): readonly ChangeLine[] {
+  async #displacedLines(findings: Findings, { action }: ResultFate): Promise<readonly ChangeLine[]> {
+    const { entry, facts, path, isDiverted } = findings;
     const { policy, changes, hasFailed, hasSubfolder, namedOutputs } = this.#rules;
     if (!policy.isStrict || hasFailed || (action !== 'write' && action !== 'replace')) return [];
-    if (isDiverted)
-      return [changes.savedBeside(entry, { path: ownPath, beside: path, given: null, reason: 'blocked' })];
+    if (isDiverted) return [await this.#divertedLine(findings, path)];
     const original = this.#rules.sourceOf(entry.path);
     const given = this.#rules.givenVersion(entry.path);
     if (facts.returned !== 'edited' || given?.type !== 'file' || original === null) return [];
@@ -188,7 +186,7 @@ export class ResultSteps {
     reason: BesideReason | 'no-room',
   ): Promise<readonly ChangeLine[]> {
     const { changes, policy, hasFailed } = this.#rules;
-    const { entry, path, ownPath, isDiverted, facts } = findings;
+    const { entry, path, isDiverted, facts } = findings;
     const given = this.#rules.givenVersion(entry.path);
     const isEditOfInput = facts.returned === 'edited' && this.#rules.sourceOf(entry.path) === path;
     if (isEditOfInput && reason !== 'setting' && given !== undefined && given.type !== 'folder') {
@@ -198,12 +196,20 @@ export class ResultSteps {
 
     const isConflict = this.#collisionLines(findings, { action: 'beside', reason }).length > 0;
     if (!policy.isStrict || hasFailed || isConflict) return [];
-    if (isDiverted) return [changes.savedBeside(entry, { path: ownPath, beside, given: null, reason: 'blocked' })];
+    if (isDiverted) return [await this.#divertedLine(findings, beside)];
     const { version } = await this.#withVersion(findings);
     const isAppend = reason === 'old-lines' && version?.type === 'file';
     const isBlocked = version?.type === 'folder' || facts.isNameTaken === true;
     const why = isBlocked ? 'blocked' : waitReasons[reason];
     return [changes.savedBeside(entry, { path, beside, given: isBlocked ? null : version, isAppend, reason: why })];
+  }
+
+  /** If the user's own link has diverted the result, `skein apply` follows it. */
+  async #divertedLine({ entry, ownPath }: Findings, beside: string): Promise<ChangeLine> {
+    const path = join(await realFolder(dirname(ownPath)).catch(() => dirname(ownPath)), basename(ownPath));
+    const [{ version } = unreadable] = await readPaths(this.#rules.store.userFiles, [path]);
+    const given = version?.type === 'folder' ? null : version;
+    return this.#rules.changes.savedBeside(entry, { path, beside, given, reason: 'blocked' });
   }
 
   /** Adds the task's new lines to the file that all tasks share, exactly once. */

@@ -24,6 +24,6 @@ else:
     total = 0
     for task in job.results():
         if task.state != "succeeded":
-            sys.exit(f"{task.label} on {task.machine}: {task.text('stderr') or task.state}")
+            sys.exit(f"{task.label} on {task.machine}: {task.text('stderr') or task.reason}")
         total += int(task.text())
         print(f"{total} primes below {int(task.label) + from_each}", flush=True)

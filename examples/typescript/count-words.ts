@@ -12,7 +12,7 @@ const job = await skein.submit(['wc', '-w', '{file}'], { cwd: folder, files: '*.
 let total = 0;
 for await (const task of job.results()) {
   if (task.state !== 'succeeded') {
-    console.error(`${task.label}: ${await task.text('stderr')}`);
+    console.error(`${task.label}: ${(await task.text('stderr')) || task.reason}`);
     process.exitCode = 1;
     continue;
   }

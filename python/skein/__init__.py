@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any, ContextManager
 
-from .client import Change, Job, Lock, Mail, Message, Missed, Offer, Post, Receipt, Skein, SkeinError, Status, Task, home_folder
+from .client import Change, Job, Lock, Mail, Message, Missed, NeedsAnswerError, Offer, Post, Receipt, Skein, SkeinError, Status, Task, home_folder
 from .executor import Executor
 
-__all__ = ["Change", "Executor", "Job", "Lock", "Mail", "Message", "Missed", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder", "parallel_backend"]
+__all__ = ["Change", "Executor", "Job", "Lock", "Mail", "Message", "Missed", "NeedsAnswerError", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder", "parallel_backend"]
 
 
 def parallel_backend(**options: Any) -> ContextManager[Executor]:

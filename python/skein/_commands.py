@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import itertools
 import os
+import re
 import time
 from typing import Any, BinaryIO, Iterable, Iterator, cast
 
@@ -18,16 +19,18 @@ OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 class Commands(Client):
     def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", *, timeout: float | None = None, **more: Any) -> Job:
-        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`.
-        `timeout` limits this call, and `timeoutMs` each task.
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`
+        or `only_named=True`. `timeout` limits this call, and `timeoutMs` each task. Raises `NeedsAnswerError` if it is not clear which files to send.
         """
+        more = {re.sub("_(.?)", lambda match: match[1].upper(), name): value for name, value in more.items()}
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
-        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)["job"])
+        submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
+        return Job(self, submitted["job"], submitted["warnings"])
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
@@ -48,14 +51,15 @@ class Commands(Client):
 
 
 class Job:
-    """A submitted job. Its `id` can be passed to `skein show`."""
+    """A submitted job. Its `id` can be passed to `skein show`. `warnings` are sentences about its submission."""
 
-    def __init__(self, skein: Client, id: int) -> None:
+    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = ()) -> None:
         self.skein = skein
         self.id = id
+        self.warnings = list(warnings)
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
-        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises like `done`."""
         operation, yielded, total = self._following(timeout), 0, 1
         while yielded < total:
             offset = yielded
@@ -68,10 +72,17 @@ class Job:
                     break
                 if frame["view"]["job"]["state"] in OVER:
                     self._check_delivery(frame["view"]["job"]["delivery"])
+        # Deletions, and changes that several tasks make to one file, are carried out only after the last task.
+        self._done(operation)
 
     def done(self, *, timeout: float | None = None) -> dict[str, Any]:
-        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
-        for frame in self._following(timeout).resume("tasks/watchOne", selector=str(self.id), limit=1):
+        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome.
+        Raises if results cannot be written, or the tasks' changes cannot be carried out here.
+        """
+        return self._done(self._following(timeout))
+
+    def _done(self, operation: Operation) -> dict[str, Any]:
+        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1):
             job = frame["view"]["job"]
             delivery = job["delivery"]
             if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
@@ -93,12 +104,13 @@ class Job:
 
 
 class Task:
-    """The outcome of one task. `label` is its input file or line."""
+    """The outcome of one task. `label` is its input file or line, and `reason` says why it has its `state`."""
 
     def __init__(self, skein: Client, task: dict[str, Any]) -> None:
         last: Any = task["attempts"][-1] if task["attempts"] else None
         self.skein = skein
         self.index, self.label, self.state = task["index"], task["label"], task["state"]
+        self.reason = task["reason"]
         self.exit_code = last and last["exitCode"]
         self.machine = last and last["node"]["name"]
         self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}

@@ -41,6 +41,17 @@ class SkeinError(Exception):
         self.code = code
 
 
+class NeedsAnswerError(SkeinError):
+    """Nothing was submitted, because Skein needs to know which files to send. Any one of `options` answers that."""
+
+    def __init__(self, message: str, hint: str) -> None:
+        by_flag = {"--project": "project", "--only-named": "only_named", "--gitignore": "gitignore", "--input": "inputs", "--exclude": "exclude"}
+        named = {flag: option for flag, option in by_flag.items() if flag in hint}
+        as_options = ", ".join(f"{flag} is {option}" for flag, option in named.items())
+        super().__init__("needs-answer", message, f"{hint}. As keyword arguments: {as_options}.")
+        self.options = list(named.values())
+
+
 def home_folder() -> pathlib.Path:
     """Returns the default home folder, the same one that the CLI uses."""
     home = pathlib.Path.home()
@@ -346,6 +357,8 @@ def _failure(text: str, otherwise: str) -> SkeinError:
     try:
         data = json.loads(text)
         failure = data.get("error") or data["data"]
+        if failure["code"] == "needs-answer":
+            return NeedsAnswerError(failure["message"], failure["hint"])
         return SkeinError(failure["code"], failure["message"], failure.get("hint", ""))
     except (ValueError, KeyError, AttributeError, TypeError):
         return SkeinError(otherwise, text)

@@ -22,14 +22,14 @@ import os
 from typing import Callable
 
 from ._commands import OVER, Commands, Job, Task
-from ._connection import SkeinError, home_folder
+from ._connection import NeedsAnswerError, SkeinError, home_folder
 from ._locks import Lock, Locks
 from ._messages import Mail, Message, Messages, Missed, Post, Receipt
 from ._outages import Status, StatusMonitor
 from ._services import Body, Offer, Services
 from ._values import Change, Values
 
-__all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "OVER", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder"]
+__all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "NeedsAnswerError", "OVER", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder"]
 
 
 class Skein(Commands, Locks, Messages, Services, Values):

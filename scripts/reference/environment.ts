@@ -29,7 +29,7 @@ export const variableGroups: readonly VariableGroup[] = [
   {
     title: 'Set for tasks',
     intro:
-      'A task does not inherit the submitter’s environment; pass variables with `--env`. From the node it inherits only ' +
+      'A task gets [some of the submitter’s variables](job-details.md#the-tasks-environment), and those of `--env`. From the node it inherits only ' +
       'the basics, such as `PATH`, `HOME`, `USER`, `LANG`, `TZ` and `TMPDIR`, and the system variables of Windows. In the ' +
       'sandbox, `HOME` and `TMPDIR` are a private `/tmp`.',
     variables: {

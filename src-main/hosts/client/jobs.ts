@@ -10,7 +10,7 @@ import { anySignal, Cancellation } from '../operations/cancellation.ts';
 import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
 import { failureOfError, framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
-import { SkeinError } from './skein-error.ts';
+import { NeedsAnswerError, SkeinError } from './skein-error.ts';
 import type { Skein, SubmittedJob, TaskResult } from './skein.ts';
 import { definedVariables } from '../../../shared/domain/job-variables.ts';
 
@@ -45,6 +45,7 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
       },
       { signal, toFailure: failureOfError },
     ).catch((error: unknown) => {
+      if (error instanceof SkeinError && error.code === 'needs-answer') throw new NeedsAnswerError(error, error.cause);
       throw error instanceof FailureError ? new SkeinError(error.failure, { cause: error.cause }) : error;
     });
     return jobOf(api, link, job, warnings);
@@ -64,7 +65,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       if (isOver(view, false) && !isDelivering(view)) return;
     }
   }
-  return {
+  const job: SubmittedJob = {
     id,
     warnings: warnings ?? [],
     follow,
@@ -76,7 +77,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       );
       let latest: Job | null = null;
       try {
-        for await (const job of follow(waiting)) latest = job;
+        for await (const shown of follow(waiting)) latest = shown;
       } finally {
         waiting.detach();
       }
@@ -85,11 +86,17 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       if (latest.state === 'succeeded') checkDelivery(latest);
       return latest;
     },
-    results: ({ signal } = {}) => results(api, following, selector, link.withCloseSignal(signal)),
+    async *results({ signal } = {}) {
+      const until = link.withCloseSignal(signal);
+      yield* results(api, following, selector, until);
+      // Deletions, and changes that several tasks make to one file, are carried out only after the last task.
+      if (!until.aborted) await job.done({ signal });
+    },
     async cancel(reason = '', options = {}) {
       await api.tasks.cancel({ selector, reason }, options);
     },
   };
+  return job;
 }
 
 function checkDelivery({ id, delivery }: Job): void {
@@ -122,12 +129,17 @@ async function* results(
   }
 }
 
-function resultOf(api: Contract, { job, index, label, state, attempts }: Task, signal: AbortSignal): TaskResult {
+function resultOf(
+  api: Contract,
+  { job, index, label, state, reason, attempts }: Task,
+  signal: AbortSignal,
+): TaskResult {
   const last = attempts.at(-1);
   return {
     index,
     label,
     state,
+    reason,
     exitCode: last?.exitCode ?? null,
     machine: last?.node.name ?? null,
     // A task that was cancelled before it started has no output.

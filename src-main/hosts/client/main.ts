@@ -14,7 +14,7 @@ import { createKvMethods } from './kv.ts';
 
 export type * from './contract.ts';
 export type * from './skein.ts';
-export { SkeinError } from './skein-error.ts';
+export { NeedsAnswerError, SkeinError } from './skein-error.ts';
 
 /** Connects to the node running on this machine. Throws a `SkeinError` with code `not-running` if there is none. */
 export async function connect(options: ConnectOptions = {}): Promise<Skein> {

@@ -16,3 +16,25 @@ export class SkeinError extends Error {
     this.hint = english(hint);
   }
 }
+
+/** The options of `submit` that answer a question, by the flags that the node's hint names. */
+const optionsByFlag = {
+  '--project': 'project',
+  '--only-named': 'onlyNamed',
+  '--gitignore': 'gitignore',
+  '--input': 'inputs',
+  '--exclude': 'exclude',
+} as const;
+
+/** Nothing was submitted, because Skein needs to know which files to send. Any one of `options` answers that. */
+export class NeedsAnswerError extends SkeinError {
+  declare readonly code: 'needs-answer';
+  readonly options: readonly (typeof optionsByFlag)[keyof typeof optionsByFlag][];
+
+  constructor(failure: Failure, cause?: unknown) {
+    const named = Object.entries(optionsByFlag).filter(([flag]) => english(failure.hint)?.includes(flag));
+    const asOptions = named.map(([flag, option]) => `${flag} is ${option}`).join(', ');
+    super({ ...failure, hint: `${english(failure.hint)}. As options of submit(): ${asOptions}.` }, { cause });
+    this.options = named.map(([, option]) => option);
+  }
+}

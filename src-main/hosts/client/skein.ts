@@ -79,7 +79,7 @@ export type TopicEvent =
   | { readonly type: 'post'; readonly topic: string; readonly from: string; readonly at: Date; readonly body: string }
   | { readonly type: 'missed'; readonly topic: string; readonly from: string | null; readonly count: number };
 
-type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'ticket'>;
+type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'isOnTerminal' | 'surroundings' | 'ticket'>;
 
 export interface JobOptions extends JobFields, Cancellable {
   /**
@@ -101,10 +101,10 @@ export interface SubmittedJob {
   follow(options?: Cancellable): AsyncIterable<Job>;
   /**
    * Waits until the job has finished and its result files are delivered. A failed task does not throw; it sets the
-   * job's `state` to `failed`. Throws if the results of a successful job cannot be written.
+   * job's `state` to `failed`. Throws if results cannot be written, or the tasks' changes cannot be carried out here.
    */
   done(options?: WaitOptions): Promise<Job>;
-  /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. */
+  /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. Then throws like `done`. */
   results(options?: Cancellable): AsyncIterable<TaskResult>;
   cancel(reason?: string, options?: Cancellable): Promise<void>;
 }
@@ -114,6 +114,8 @@ export interface TaskResult {
   /** The file or line that the task was created for, if any. */
   readonly label: string | null;
   readonly state: Task['state'];
+  /** Why the task has this state, such as what it lacked; may be empty. */
+  readonly reason: string;
   readonly exitCode: number | null;
   /** The name of the machine that ran the last attempt; null if there was no attempt. */
   readonly machine: string | null;
@@ -256,7 +258,10 @@ export interface Skein {
     options?: WaitOptions,
   ): Promise<Result>;
 
-  /** Submits a job that runs a command in the swarm: once, or once per file or line. Resolves when the job is accepted. */
+  /**
+   * Submits a job that runs a command in the swarm: once, or once per file or line. Resolves when the job is accepted.
+   * Throws a `NeedsAnswerError` if it is not clear which files to send.
+   */
   submit(command: readonly string[], options?: JobOptions): Promise<SubmittedJob>;
   /** Returns a handle for a previously submitted job. */
   job(id: number): SubmittedJob;

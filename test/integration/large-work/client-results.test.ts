@@ -21,6 +21,22 @@ const read = Array.fromAsync(job.results(), ({ label }) => readFileSync('out/' +
 console.log(await read.then((texts) => texts.join(''), ({ code }) => code));
 console.log(await job.done().then(({ state }) => state, ({ code }) => code));
 await skein.close();`,
+  // These compress the text files by a script, which raises a question, and print each outcome.
+  'zip.py': `from skein import NeedsAnswerError, Skein, SkeinError
+import os
+try: Skein().submit(["sh", "zip.sh", "{file}"], files="*.txt")
+except NeedsAnswerError as error: print(error.code, len(error.options), "project" in error.options and "project")
+try: list(Skein().submit(["sh", "zip.sh", "{file}"], files="*.txt", only_named=True).results())
+except SkeinError as error: print(error.code)
+print(*sorted(name for name in os.listdir() if ".txt" in name))`,
+  'zip.mjs': `import { readdirSync } from 'node:fs';
+import { connect } from '${join(root, 'src-main/hosts/client/main.ts')}';
+const skein = await connect();
+const submit = (more) => skein.submit(['sh', 'zip.sh', '{file}'], { files: '*.txt', ...more });
+await submit().catch(({ code, options }) => console.log(code, options.length, options[0]));
+await Array.fromAsync((await submit({ onlyNamed: true })).results()).catch(({ code }) => console.log(code));
+console.log(...readdirSync('.').filter((name) => name.includes('.txt')));
+await skein.close();`,
 };
 
 describe.each([
@@ -30,6 +46,11 @@ describe.each([
   it('yields a task once its files are there', async () => {
     const { sh } = await folder(files);
     expect(await sh(`${program} 'printf {line} >{line}'`)).toBe('abc\nsucceeded');
+  });
+
+  it('gets a question as an error, and with an answer the folder that the command leaves locally', async () => {
+    const { sh } = await folder({ ...files, 'a.txt': 'a', 'b.txt': 'b', 'zip.sh': 'gzip -$LEVEL $1' });
+    expect(await sh(`LEVEL=9 ${program.replace('use.', 'zip.')}`)).toBe('needs-answer 2 project\na.txt.gz b.txt.gz');
   });
 
   it('reports results that cannot be written', async () => {

@@ -98,6 +98,17 @@ class SkeinError(Exception):
         self.code = code
 
 
+class NeedsAnswerError(SkeinError):
+    """Nothing was submitted, because Skein needs to know which files to send. Any one of `options` answers that."""
+
+    def __init__(self, message: str, hint: str) -> None:
+        by_flag = {"--project": "project", "--only-named": "only_named", "--gitignore": "gitignore", "--input": "inputs", "--exclude": "exclude"}
+        named = {flag: option for flag, option in by_flag.items() if flag in hint}
+        as_options = ", ".join(f"{flag} is {option}" for flag, option in named.items())
+        super().__init__("needs-answer", message, f"{hint}. As keyword arguments: {as_options}.")
+        self.options = list(named.values())
+
+
 def home_folder() -> pathlib.Path:
     """Returns the default home folder, the same one that the CLI uses."""
     home = pathlib.Path.home()
@@ -403,6 +414,8 @@ def _failure(text: str, otherwise: str) -> SkeinError:
     try:
         data = json.loads(text)
         failure = data.get("error") or data["data"]
+        if failure["code"] == "needs-answer":
+            return NeedsAnswerError(failure["message"], failure["hint"])
         return SkeinError(failure["code"], failure["message"], failure.get("hint", ""))
     except (ValueError, KeyError, AttributeError, TypeError):
         return SkeinError(otherwise, text)
@@ -632,16 +645,18 @@ OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 class Commands(Client):
     def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", *, timeout: float | None = None, **more: Any) -> Job:
-        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`.
-        `timeout` limits this call, and `timeoutMs` each task.
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`
+        or `only_named=True`. `timeout` limits this call, and `timeoutMs` each task. Raises `NeedsAnswerError` if it is not clear which files to send.
         """
+        more = {re.sub("_(.?)", lambda match: match[1].upper(), name): value for name, value in more.items()}
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
-        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)["job"])
+        submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
+        return Job(self, submitted["job"], submitted["warnings"])
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
@@ -662,14 +677,15 @@ class Commands(Client):
 
 
 class Job:
-    """A submitted job. Its `id` can be passed to `skein show`."""
+    """A submitted job. Its `id` can be passed to `skein show`. `warnings` are sentences about its submission."""
 
-    def __init__(self, skein: Client, id: int) -> None:
+    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = ()) -> None:
         self.skein = skein
         self.id = id
+        self.warnings = list(warnings)
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
-        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises like `done`."""
         operation, yielded, total = self._following(timeout), 0, 1
         while yielded < total:
             offset = yielded
@@ -682,16 +698,25 @@ class Job:
                     break
                 if frame["view"]["job"]["state"] in OVER:
                     self._check_delivery(frame["view"]["job"]["delivery"])
+        # Deletions, and changes that several tasks make to one file, are carried out only after the last task.
+        self._done(operation)
 
     def done(self, *, timeout: float | None = None) -> dict[str, Any]:
-        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
-        for frame in self._following(timeout).resume("tasks/watchOne", selector=str(self.id), limit=1):
+        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome.
+        Raises if results cannot be written, or the tasks' changes cannot be carried out here.
+        """
+        return self._done(self._following(timeout))
+
+    def _done(self, operation: Operation) -> dict[str, Any]:
+        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True):
             job = frame["view"]["job"]
             delivery = job["delivery"]
             if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
                 fails = job["state"] == "succeeded" and job["counts"]["failed"] and "stopAfter" not in job
                 if job["state"] == "succeeded" and not fails:
                     self._check_delivery(delivery)
+                if fails or job["state"] == "failed":
+                    self._check_carried_out(frame["view"]["tasks"][0])
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
 
@@ -701,18 +726,24 @@ class Job:
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
 
+    def _check_carried_out(self, task: dict[str, Any]) -> None:
+        """A task that has failed although its command succeeded left changes that could not be made here."""
+        if task["state"] == "failed" and task["attempts"] and task["attempts"][-1]["exitCode"] == 0:
+            raise SkeinError("precondition-failed", f"Job {self.id} could not be carried out: {task['reason']}")
+
     def _check_delivery(self, delivery: dict[str, Any] | None) -> None:
         if delivery and delivery["error"]:
             raise SkeinError("precondition-failed", f"The results of job {self.id} are not all in their folder: {delivery['error']}")
 
 
 class Task:
-    """The outcome of one task. `label` is its input file or line."""
+    """The outcome of one task. `label` is its input file or line, and `reason` says why it has its `state`."""
 
     def __init__(self, skein: Client, task: dict[str, Any]) -> None:
         last: Any = task["attempts"][-1] if task["attempts"] else None
         self.skein = skein
         self.index, self.label, self.state = task["index"], task["label"], task["state"]
+        self.reason = task["reason"]
         self.exit_code = last and last["exitCode"]
         self.machine = last and last["node"]["name"]
         self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
@@ -1267,7 +1298,7 @@ def _changes(frames: Iterator[Any]) -> Iterator[Change]:
             yield Change(entry["key"], entry.get("value"), entry["revision"])
 
 
-__all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "OVER", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder"]
+__all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "NeedsAnswerError", "OVER", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder"]
 
 
 class Skein(Commands, Locks, Messages, Services, Values):

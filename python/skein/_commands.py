@@ -82,13 +82,15 @@ class Job:
         return self._done(self._following(timeout))
 
     def _done(self, operation: Operation) -> dict[str, Any]:
-        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1):
+        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True):
             job = frame["view"]["job"]
             delivery = job["delivery"]
             if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
                 fails = job["state"] == "succeeded" and job["counts"]["failed"] and "stopAfter" not in job
                 if job["state"] == "succeeded" and not fails:
                     self._check_delivery(delivery)
+                if fails or job["state"] == "failed":
+                    self._check_carried_out(frame["view"]["tasks"][0])
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
 
@@ -97,6 +99,11 @@ class Job:
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
+
+    def _check_carried_out(self, task: dict[str, Any]) -> None:
+        """A task that has failed although its command succeeded left changes that could not be made here."""
+        if task["state"] == "failed" and task["attempts"] and task["attempts"][-1]["exitCode"] == 0:
+            raise SkeinError("precondition-failed", f"Job {self.id} could not be carried out: {task['reason']}")
 
     def _check_delivery(self, delivery: dict[str, Any] | None) -> None:
         if delivery and delivery["error"]:

@@ -84,6 +84,12 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       waiting.signal.throwIfAborted();
       assert(latest !== null, 'a job is shown at least once');
       if (latest.state === 'succeeded') checkDelivery(latest);
+      if (latest.state === 'failed') {
+        const { view } = await retryIdempotent(() =>
+          api.tasks.show({ selector, limit: 1, failedFirst: true }, { signal }),
+        );
+        view.tasks.forEach(checkCarriedOut);
+      }
       return latest;
     },
     async *results({ signal } = {}) {
@@ -103,6 +109,12 @@ function checkDelivery({ id, delivery }: Job): void {
   if (delivery === null || delivery.error === '') return;
   const message = `the results of job ${id} are not all in their folder: ${delivery.error}`;
   throw new SkeinError({ code: 'precondition-failed', message });
+}
+
+/** A task that has failed although its command succeeded left changes that could not be made here. */
+function checkCarriedOut({ job, state, reason, attempts }: Task): void {
+  if (state !== 'failed' || attempts.at(-1)?.exitCode !== 0) return;
+  throw new SkeinError({ code: 'precondition-failed', message: `job ${job} could not be carried out: ${reason}` });
 }
 
 async function* results(

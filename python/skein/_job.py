@@ -14,10 +14,10 @@ from . import _worker
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
     after allowDamaged answers apply argv assign atOnce awaitsWriters batch callerEnv cores createdFiles cutFirst cwd download each eachResult
-    env exclude expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isOnTerminal isPiece keepRunning list
+    env exclude expectSmaller firstOnly fresh gather gitignore gpus inputs interactive isFollowed isOnTerminal isPiece keepRunning list
     listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once
     onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable
-    replicas resultsTo retries setup setupFiles skipOwnResults skipResults slots solveAgain split state stdin stdoutTo
+    replicas resultsTo retries setup setupFiles shards skipOwnResults skipResults slots solveAgain split state stdin stdoutTo
     stopAfter surroundings ticket timeoutMs timeoutUsual umask unasked uses verify webhook with workflow
 """.split()
 
@@ -34,7 +34,7 @@ def job_fields(options: dict[str, Any]) -> dict[str, Any]:
             raise TypeError("Executor() has no 'apply', because files come back with each call. Use Skein.submit() for it")
         if field == "project" and value is True:
             # Calls return only what they write below their own folder, so no repository around it is sent.
-            value = {"workdir": ".", "isFiltered": True}
+            value = {"workdir": "."}
         if field in ("inputs", "outputs"):
             value = [os.fspath(path) for path in ([value] if isinstance(value, (str, os.PathLike)) else value)]
         fields[field] = value

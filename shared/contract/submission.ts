@@ -20,6 +20,7 @@ const listFileSchema = z.object({
 const projectSchema = z.object({
   workdir: text(4_096),
   setupDir: z.optional(text(4_096)),
+  /** Has no effect. Releases up to 0.8 stored it with every project except that of a single `skein here`. */
   isFiltered: z.optional(z.boolean()),
   /** Every workspace of the project is emptied before it is next used. */
   isFresh: z.optional(z.boolean()),
@@ -41,7 +42,8 @@ export type Surroundings = z.infer<typeof surroundingsSchema>;
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
   name: z.optional(text(120)),
-  argv: z.array(text(32_768)).check(z.minLength(1), z.maxLength(argvLengthMax)),
+  /** May be empty for a project whose `skein.yaml` has a command. */
+  argv: z.array(text(32_768)).check(z.maxLength(argvLengthMax)),
   env: z._default(z.record(z.string(), z.string()), {}),
   /**
    * The caller's whole environment, which the command line and the libraries send. The job gets its time zone, and the variables
@@ -151,7 +153,7 @@ export const submissionSchema = z.object({
   /** Filled in by the node for the steps of `plans.follow`. */
   workflow: z.optional(workflowSchema),
   lock: z.optional(text(200)),
-  retries: z._default(intInRange(jobFields.retries.kind), 0),
+  retries: z.optional(intInRange(jobFields.retries.kind)),
   /** Cancels the remaining tasks after `3 failures`, `10%` (of the tasks failed) or `first success`. */
   stopAfter: z.optional(text(40)),
   timeoutMs: z.optional(z.number().check(z.gte(100))),
@@ -165,7 +167,7 @@ export const submissionSchema = z.object({
   prefer: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(requirementsMax))])),
   /** Defaults to `fastest`. */
   policy: z.optional(z.enum(placementPolicies)),
-  slots: z._default(intInRange(jobFields.slots.kind), 1),
+  slots: z.optional(intInRange(jobFields.slots.kind)),
   /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. */
   memoryBytes: z.optional(intInRange({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
   ...copiedFieldSchemas,
@@ -190,10 +192,14 @@ export const submissionSchema = z.object({
   ),
   /**
    * `true` sends the repository that contains `cwd`, or else that folder, and runs the command in `cwd`. An object sends `cwd` itself, and
-   * names the folders within it in which the command and the set-up run; all other paths are relative to `cwd`. `true` implies
-   * `isFiltered`, which leaves out secrets and large items, and makes `{file}` relative to `workdir`.
+   * names the folders within it in which the command and the set-up run; all other paths are relative to `cwd`. A `skein.yaml` at the top of
+   * the project gives defaults for the other fields.
    */
   project: z.optional(z.union([z.boolean(), projectSchema])),
+  /** Empties every workspace of the project before it is next used. */
+  fresh: z.optional(z.boolean()),
+  /** Runs so many copies, spread over the machines. `{index}` counts from 1 to `{count}`. */
+  shards: z.optional(intInRange({ least: 1, most: 1_000 })),
   /** Connects each task's standard input and output to a client, which must attach to it. */
   interactive: z.optional(z.enum(interactiveModes)),
   /** The caller will read the job's output from the first byte, with `hold`. */
@@ -236,6 +242,5 @@ export type JobTemplate = z.infer<typeof jobTemplateSchema>;
 /** A submission with its defaults filled in. */
 export type CheckedSubmission = z.output<typeof submissionSchema>;
 
-/** The node turns `true` into an object before it plans a job. */
-export const projectOf = ({ project }: Pick<Submission, 'project'>): Project | undefined =>
-  typeof project === 'object' ? project : undefined;
+/** A submission that has its list read, its project's defaults added, and its paths relative to the top of that project. */
+export type ResolvedSubmission = Omit<CheckedSubmission, 'project'> & { project?: Project | undefined };

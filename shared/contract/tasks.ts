@@ -47,8 +47,8 @@ const submittedSchema = z.object({
   taskCount: z.number(),
   inputBytes: z.number(),
   warnings: warningsSchema,
-  /** For a project: the topmost paths that were not sent. */
-  unsent: z.optional(z.array(z.string())),
+  /** The port that the task listens on, which may come from `skein.yaml`. */
+  port: z.optional(z.number()),
   /** The tasks search pieces of one input, and succeed if theirs has no match. */
   isSearch: z.optional(z.boolean()),
   /** Whether `stdin` is forwarded. */

@@ -9,6 +9,8 @@ export interface FileMode {
   readonly sendsFolder: boolean;
   /** A worker keeps a folder for the job's successors. */
   readonly keepsWorkspace: boolean;
+  /** Each task's own file is also among the files that all tasks get. */
+  readonly sharesTaskFiles: boolean;
   /** The command runs in that workspace, where ignore rules apply, and not in a new folder. */
   readonly runsInWorkspace: boolean;
   /** A task fails if an output pattern matches nothing. Otherwise the user is only told. */
@@ -22,6 +24,7 @@ export interface FileMode {
 }
 
 const inNewFolder = {
+  sharesTaskFiles: false,
   runsInWorkspace: false,
   needsEveryOutput: true,
   followsOutputLinks: true,
@@ -36,10 +39,18 @@ export const fileModes = {
   /** The same, beside what a set-up has installed. */
   filesWithSetup: { ...inNewFolder, sendsFolder: false, keepsWorkspace: true },
   /** One command in a mirror of the folder. */
-  project: { ...inWorkspace, needsEveryOutput: false, selectsLeftovers: true, sendsFolder: true, keepsWorkspace: true },
+  project: {
+    ...inWorkspace,
+    sharesTaskFiles: false,
+    needsEveryOutput: false,
+    selectsLeftovers: true,
+    sendsFolder: true,
+    keepsWorkspace: true,
+  },
   /** A list of tasks in mirrors of the folder. */
   projectList: {
     ...inWorkspace,
+    sharesTaskFiles: true,
     needsEveryOutput: true,
     selectsLeftovers: false,
     sendsFolder: true,

@@ -23,7 +23,6 @@ import { readManifest } from '../../src-main/services/files/manifests/manifest-c
 import { filesOf } from '../../src-main/formats/staged-entries.ts';
 import { SubmissionRecords } from '../../src-main/services/files/results/records/submission-records.ts';
 import { WorkFolders } from '../../src-main/services/files/task-folders/work-folders.ts';
-import { planSubmission } from '../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import {
   pacing,
   LocalReplica,
@@ -38,6 +37,7 @@ import {
 } from '../unit/services/fakes.ts';
 import { StreamSwitch } from '../unit/services/paired-streams.ts';
 import { describeTree, growTree, randomTree } from './random-trees.ts';
+import { planOnDisk } from '../unit/services/jobs/submit/plan-on-disk.ts';
 
 const worker = nodeId('worker');
 const session = sessionId('worker#aa.1');
@@ -115,13 +115,7 @@ afterAll(async () => {
 /** Sends the folder `in` to the worker, whose task renames it to `out`, and waits until `out` is delivered. */
 async function roundTrip(cwd: string): Promise<void> {
   const asked = { argv: ['mv', 'in', 'out'], env: {}, cwd, inputs: ['in'], outputs: ['out'], retries: 0, slots: 1 };
-  const plan = await planSubmission(
-    { ...asked, each: { type: 'once' }, policy: 'least-loaded' },
-    own.statReader,
-    () => {
-      throw new Error('no machine was named');
-    },
-  );
+  const plan = await planOnDisk({ ...asked, policy: 'least-loaded' }, own.statReader);
   const manifest = await storePlan(
     plan,
     { store: own, manifests, clock: systemClock },

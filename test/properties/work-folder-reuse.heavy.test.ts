@@ -15,10 +15,10 @@ import { readManifest } from '../../src-main/services/files/manifests/manifest-c
 import { ManifestStore } from '../../src-main/services/files/manifests/manifest-store.ts';
 import { WorkFolders } from '../../src-main/services/files/task-folders/work-folders.ts';
 import { storePlan } from '../../src-main/services/jobs/submit/store/store-plan.ts';
-import { planSubmission } from '../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import fc from '../seeded-check.ts';
 import { ManualClock, silentLogger } from '../unit/services/fakes.ts';
 import { describeTree, growTree, randomTree } from './random-trees.ts';
+import { planOnDisk } from '../unit/services/jobs/submit/plan-on-disk.ts';
 
 const ada = nodeId('ada');
 /** Files in each of the two input folders: enough to make the work folder worth reusing. */
@@ -87,13 +87,7 @@ async function applyMutations(
 
 async function sharedOf(cwd: string): Promise<readonly StagedEntry[]> {
   const asked = { argv: ['x'], env: {}, cwd, inputs: ['in'], outputs: [], retries: 0, slots: 1 };
-  const plan = await planSubmission(
-    { ...asked, each: { type: 'once' }, policy: 'least-loaded' },
-    store.statReader,
-    () => {
-      throw new Error('no machine was named');
-    },
-  );
+  const plan = await planOnDisk({ ...asked, policy: 'least-loaded' }, store.statReader);
   const signal = new AbortController().signal;
   const staging = { hold: store.hold(), signal, submitter: ada };
   return (

@@ -1,6 +1,6 @@
 import { isAbsolute, join, posix } from 'node:path';
 import { stringify } from 'yaml';
-import { type CheckedSubmission, projectOf } from '../../../shared/contract/submission.ts';
+import { type CheckedSubmission } from '../../../shared/contract/submission.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { jobFields, type JobField } from '../../../shared/domain/job-fields.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
@@ -29,7 +29,7 @@ export function formatJobFile(given: CheckedSubmission, later: JobSchedule | und
 
 /** A job file has `project: true`, with paths relative to the folder in which the command runs. */
 function fromWorkdir(submission: CheckedSubmission): CheckedSubmission {
-  const { workdir = '.' } = projectOf(submission) ?? {};
+  const { workdir = '.' } = typeof submission.project === 'object' ? submission.project : {};
   if (workdir === '.') return submission;
   const { cwd, outputs, stdoutTo, each, inputs } = submission;
   const relative = (path: string): string =>

@@ -10,7 +10,7 @@ import { scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
 import { selectInputs } from './submit/select/input-files.ts';
-import { withProjectRoot } from './submit/select/project-files.ts';
+import { locateSubmission } from './submit/resolve/resolve-submission.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
 
 export async function openQuestions(
@@ -47,9 +47,10 @@ async function findOpenQuestion(
 
 /** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
+  const located = await locateSubmission(given);
   const sendsFolder =
-    Boolean(given.project) || (await scopeOf(peer, given, { tasks: [], paths: () => [] })) === 'folder';
-  const submission = await withProjectRoot(sendsFolder ? { ...given, project: given.project || true } : given);
+    located.project !== undefined || (await scopeOf(peer, located, { tasks: [], paths: () => [] })) === 'folder';
+  const submission = sendsFolder ? await locateSubmission({ ...located, project: located.project ?? true }) : located;
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
     statReader: peer.store.statReader,
     cwd: submission.cwd,

@@ -11,13 +11,10 @@ import { taskCommand } from './run/attempt/task-command.ts';
 import { previewEnvironment } from './submit/check/job-environment.ts';
 import { requireResultsDisk } from './submit/check/missing-disks.ts';
 import { surveyPrograms } from './submit/check/program-survey.ts';
-import { withListFileRead } from './submit/parse/read-task-list.ts';
-import { checkFirstOnly } from './submit/plan/first-task-only.ts';
 import { planWarnings } from './submit/plan/plan-warnings.ts';
 import { filesOfPlan } from './submit/plan/planned-files.ts';
-import { checkAssignOption, type SubmissionPlan } from './submit/plan/submission-plan.ts';
+import { type SubmissionPlan } from './submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from './submit/plan/task-values.ts';
-import { withCurrentList } from './submit/reuse/current-inputs.ts';
 import { previewQueueMessages } from './submit/select/claimed-messages.ts';
 import { withSampleFile } from './submit/select/handed-files.ts';
 import { planJob } from './submit/steps/plan-job.ts';
@@ -26,17 +23,16 @@ import { missingExecutables, outlookWarnings, probePlacementOutlook } from './vi
 import { jobObstacle, whyNotOn } from './views/job-obstacle.ts';
 import { workersOf } from './views/jobs-view.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
+import { resolveSubmission } from './submit/resolve/resolve-submission.ts';
 
 const previewPaths = 100;
 const previewTasks = 5;
 
 /** The plan of a submission, without storing a file or claiming a message. */
 export async function planOnly(peer: TasksDependencies, submission: CheckedSubmission): Promise<SubmissionPlan> {
-  const input = await withListFileRead(await withCurrentList(peer, submission));
-  checkAssignOption(input);
-  checkFirstOnly(input);
+  const input = await resolveSubmission(peer, submission);
   await requireResultsDisk(peer.ledger, input);
-  const sample = input.eachResult === undefined ? input : withSampleFile(input);
+  const sample = input.eachResult === undefined ? input : { ...withSampleFile(input), project: input.project };
   return planJob(peer, sample, previewQueueMessages(peer, input));
 }
 
@@ -51,8 +47,8 @@ export async function preview(
   submission: CheckedSubmission,
 ): Promise<Awaited<ReturnType<SkeinServices['tasks']['preview']>>> {
   const plan = await planOnly(peer, submission);
-  const survey = await surveyPrograms(peer, plan, submission);
-  const { spec, offer } = await previewEnvironment(peer, plan, survey, submission);
+  const survey = await surveyPrograms(peer, plan);
+  const { spec, offer } = await previewEnvironment(peer, plan, survey);
   const job = await probePlacementOutlook(peer, spec, taskPlaceholderValues(plan)[0], survey);
   const unschedulable = findUnmetRequirements(peer, job);
   const missing = await missingExecutables(peer, job);
@@ -67,7 +63,7 @@ export async function preview(
     inputBytes: plan.inputBytes,
     warnings: [...planWarnings(plan), ...(unschedulable === null ? outlookWarnings(peer, job) : [])],
     sent: firstPaths([...new Set(filesOfPlan(plan).map(({ path }) => path))]),
-    unsent: plan.unsent && firstPaths(plan.unsent),
+    unsent: plan.workspace?.unsent && firstPaths(plan.workspace.unsent),
     first: taskPlaceholderValues(plan)
       .slice(0, previewTasks)
       .map((values) => ({

@@ -30,7 +30,6 @@ import { showJob, type ShowInput } from './show-job.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
 import { dryRunOf } from './submit/dry-run.ts';
 import { AllUpToDateError } from './submit/reuse/skip-up-to-date.ts';
-import { findProjectRoot } from './submit/select/project-files.ts';
 import { InputReadProgress } from './submit/store/input-read-progress.ts';
 import { SubmissionWatchers } from './submit/submission-watchers.ts';
 import { submitJob } from './submit/submit-job.ts';
@@ -40,6 +39,7 @@ import { explain } from './views/explain-job.ts';
 import { JobChangeTracker, JobListCache, type JobChanges } from './views/job-list-cache.ts';
 import { jobsView } from './views/job-list.ts';
 import type { AbsenceDependencies } from './views/unreachable-reason.ts';
+import { findProjectRoot } from './submit/select/project-files.ts';
 
 /** The interval between the frames of a watcher that has asked for `brief` ones. */
 const briefFrameMs = 1_000;

@@ -48,6 +48,8 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
 const withoutFileRules = (submission: CheckedSubmission): CheckedSubmission => ({
   ...submission,
   apply: submission.apply === true,
+  retries: submission.retries ?? 0,
+  slots: submission.slots ?? 1,
   namedFiles: undefined,
   createdFiles: undefined,
   awaitsWriters: undefined,

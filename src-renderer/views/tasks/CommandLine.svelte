@@ -20,7 +20,7 @@
   $effect(() => {
     const home = app.places?.home ?? '';
     line.cwd = folder.trim().replace(/^~(?=[/\\]|$)/, () => home) || home;
-    line.project = folder.trim() === '' ? undefined : { workdir: '.', isFiltered: true };
+    line.project = folder.trim() === '' ? undefined : { workdir: '.' };
   });
   $effect(() => {
     void line.submission;

@@ -128,7 +128,7 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
   };
   const project = toggle({
     get: () => draft.project !== undefined,
-    set: (on) => (draft.project = on ? { workdir: '.', isFiltered: true } : undefined),
+    set: (on) => (draft.project = on ? { workdir: '.' } : undefined),
   });
   const priorities = [
     { value: 'high', word: t('newJob.priorityHigh') },

@@ -327,6 +327,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       preview: notStubbed('tasks.preview'),
       dryRun: notStubbed('tasks.dryRun'),
       watchSubmission: (_input, call) => stayOpen([{ job: null }], call),
+      findProject: notStubbed('tasks.findProject'),
       inputWanted: (_input, call) => stayOpen([], call),
       feed: async () => ({}),
       list: async () => framed({ jobs: [job] }),
@@ -353,7 +354,6 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
         droppedBytes: 0,
         source: 'none',
       }),
-      findProject: notStubbed('tasks.findProject'),
       ...fakes.tasks,
     },
     results: {

@@ -4,19 +4,18 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
-import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
-import { rulesWithoutGit } from '../../../src-main/services/files/inputs/git-rules.ts';
 import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
 import { readManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
-import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
 import { testFileStats } from '../services/fakes.ts';
+import { planOnDisk } from '../services/jobs/submit/plan-on-disk.ts';
 
 let root: string;
 let cwd: string;
@@ -40,24 +39,7 @@ async function write(files: readonly string[] | Readonly<Record<string, string |
 type Change = Partial<CheckedSubmission>;
 
 const plan = (change: Change, using: FileStatReader = testFileStats) =>
-  planSubmission(
-    {
-      argv: ['true'],
-      env: {},
-      cwd,
-      inputs: [],
-      each: { type: 'once' },
-      outputs: [],
-      retries: 0,
-      policy: 'least-loaded',
-      slots: 1,
-      namedFiles: true,
-      ...change,
-    },
-    using,
-    () => fail('not-found', 'no members'),
-    { gitignore: change.gitignore ? rulesWithoutGit() : undefined },
-  );
+  planOnDisk({ argv: ['true'], cwd, onlyNamed: true, ...change }, using);
 
 const sent = async (change: Change): Promise<readonly string[]> =>
   (await plan(change)).shared.flatMap(({ type, path }) => (type === 'folder' ? [] : [path])).sort();
@@ -111,9 +93,13 @@ describe('files that a command names', () => {
   it('are reported, and are not sent for a caller that did not ask for it', async () => {
     const planned = await plan({ argv: ['cat', 'f.h', 'in.txt', 'out.txt'], inputs: ['out.txt'] });
     expect(english(planned.remarks)).toEqual(['Sending 2 B that the command names: f.h, in.txt.']);
-    expect([...planned.namedPaths]).toEqual(['f.h', 'in.txt']);
+    expect(planned.shared.map(({ path, reason }) => `${path}: ${reason}`)).toEqual([
+      'out.txt: declared',
+      'f.h: named',
+      'in.txt: named',
+    ]);
     expect(planned.inputBytes).toBe(3);
-    expect(await sent({ argv: ['cat', 'f.h'], namedFiles: undefined })).toEqual([]);
+    expect(await sent({ argv: ['cat', 'f.h'], namedFiles: false })).toEqual([]);
   });
 
   it('go only to the task whose line, cell, number or file names them', async () => {
@@ -137,35 +123,35 @@ describe('files that a command names', () => {
     expect(await inputsOf({ argv: ['cat', '{index}.dat'], each: numbers })).toEqual(['1.dat', '']);
     const files: Change = { argv: ['cc', './{file}', '{stem}.h'], each: { type: 'files', globs: ['*.c'] } };
     expect(await inputsOf(files)).toEqual(['f.c,f.h']);
-    expect(await inputsOf({ ...files, outputs: ['{stem}.h'] })).toEqual(['f.c']);
+    expect(await inputsOf({ ...files, outputs: ['{stem}.h'] })).toEqual(['f.c,f.h']);
+    expect(await inputsOf({ ...files, outputs: ['{stem}.h'], uses: ['cc'] })).toEqual(['f.c']);
   });
 
   it.each<[string, Change, string]>([
-    ['sub', {}, 'it is a folder: sub. To send it: --input sub'],
-    ['.env', {}, 'it looks like a secret: .env. To send it: --input .env'],
-    ['deploy', {}, 'it looks like a secret'],
-    ['to-secret', {}, 'it looks like a secret'],
-    ['out.txt', { outputs: ['out.txt'] }, '--output names it'],
-    ['./out.txt', { outputs: ['*.txt'] }, '--output names it'],
-    ['sub/x.py', { outputs: ['sub/'] }, '--output names it'],
+    ['sub', { inputs: ['make'] }, 'it is a folder: sub. To send it: --input sub'],
+    ['.env', { answers: [] }, 'it looks like a secret: .env. To send it: --input .env'],
+    ['deploy', { answers: [] }, 'it looks like a secret'],
+    ['to-secret', { answers: [] }, 'it looks like a secret'],
+    ['out.txt', { outputs: ['out.txt'], uses: ['cat'] }, '--output names it'],
+    ['./out.txt', { outputs: ['*.txt'], uses: ['cat'] }, '--output names it'],
+    ['sub/x.py', { outputs: ['sub/'], uses: ['cat'] }, '--output names it'],
     ['sub/x.py', { exclude: ['sub'] }, 'it is excluded'],
     ['../far', {}, 'it is outside this folder'],
     ['sub/../../far', {}, 'it is outside this folder'],
     ['to-far', {}, 'a link leads out'],
     ['up/far', {}, 'a link leads out'],
-    ['*.txt', {}, `it is a pattern: *.txt. To send what it matches: --input '*.txt'`],
+    ['*.txt', { inputs: ['make'] }, `it is a pattern: *.txt. To send what it matches: --input '*.txt'`],
   ])('are withheld with a hint: %s %j', async (word, change, hint) => {
     await write({ '.env': 'A=1', deploy: '-----BEGIN OPENSSH PRIVATE KEY-----\nmade up', '../far': 'x' });
     await symlink('.env', join(cwd, 'to-secret'));
     await symlink('../far', join(cwd, 'to-far'));
     await symlink('..', join(cwd, 'up'));
     const planned = await plan({ argv: ['sh', '-c', `cat ${word}`], ...change });
-    expect(planned.shared).toEqual([]);
+    expect(planned.shared.filter(({ reason }) => reason !== 'declared')).toEqual([]);
     expect(english(planned.remarks)).toEqual([expect.stringContaining(hint)]);
   });
 
-  it('get a hint for an absolute path into the folder, but none for system paths or files that are sent anyway', async () => {
-    expect(await remarks({ argv: ['cat', join(cwd, 'f.h')] })).toEqual([expect.stringContaining('is absolute')]);
+  it('get no hint for system paths or files that are sent anyway', async () => {
     expect(await remarks({ argv: ['/bin/cat', '/etc/hosts', '/dev/null', '.', '..', '/'] })).toEqual([]);
     expect(await remarks({ argv: ['sh', '-c', 'ls sub sub/x.py *.txt'], inputs: ['.'] })).toEqual([]);
   });
@@ -183,22 +169,25 @@ it('distinguishes the file names of secrets from similar harmless names', () => 
 });
 
 describe('a folder as input', () => {
-  it('is sent whole, with a warning about secrets and usually ignored folders that names the flag to exclude them', async () => {
-    await write(['.env', '.env.example', 'id_rsa.pub', 'keys/a.pem', 'node_modules/x/test.pem', '.git/HEAD']);
+  it('is sent whole, with a warning about usually ignored folders that names the flag to exclude them', async () => {
+    await write(['.env.example', 'id_rsa.pub', 'node_modules/x/index.js', '.git/HEAD']);
     await write({ 'talk.key': Buffer.alloc(100_000), 'target/small': '' });
-    expect(await sent({ inputs: ['.'] })).toHaveLength(8);
+    expect(await sent({ inputs: ['.'] })).toHaveLength(6);
     expect(await remarks({ inputs: ['.'] })).toEqual([
-      'Sending files that look like secrets: .env, keys/a.pem. To leave them out: --exclude .env --exclude keys/a.pem',
       'Sending folders that are usually ignored: .git (1 B), node_modules (1 B). To leave them out: --exclude .git --exclude node_modules',
     ]);
-    await write({ '.gitignore': '.env\n*.pem\nnode_modules\nout/', 'out/big': Buffer.alloc(2 * 1_024 ** 2) });
-    expect(await remarks({ inputs: ['.'] })).toEqual([
-      expect.stringMatching(/: --gitignore$/),
-      expect.stringMatching(/out \(2\.0 MiB\).*: --gitignore$/),
-    ]);
+    await write({ '.gitignore': 'node_modules\nout/', 'out/big': Buffer.alloc(2 * 1_024 ** 2) });
+    expect(await remarks({ inputs: ['.'] })).toEqual([expect.stringMatching(/out \(2\.0 MiB\).*: --gitignore$/)]);
     expect(await remarks({ inputs: ['.'], gitignore: true })).toEqual([]);
-    expect(await remarks({ inputs: ['.env', 'keys/*.pem', 'node_modules/x/test.pem', 'out'] })).toEqual([]);
-    expect(await remarks({ each: { type: 'files', globs: ['keys/*'] } })).toEqual([expect.stringContaining('a.pem')]);
+    expect(await remarks({ inputs: ['node_modules/x/index.js', 'out'] })).toEqual([]);
+  });
+
+  it('needs an answer for a secret that no option names', async () => {
+    await write(['.env', 'keys/a.pem']);
+    const question = { failure: { code: 'needs-answer' } };
+    await expect(plan({ inputs: ['.'] })).rejects.toMatchObject(question);
+    await expect(plan({ each: { type: 'files', globs: ['keys/*'] } })).rejects.toMatchObject(question);
+    expect(await sent({ inputs: ['.env', 'keys/*.pem'] })).toEqual(['.env', 'keys/a.pem']);
   });
 
   it('omits files that match --exclude, given as a .gitignore pattern or as a path', async () => {

@@ -159,6 +159,8 @@ export const submit = {
   'submit.omitBatch': 'Leave out --batch, or split the job.',
   'submit.webhookExample': 'Give an address that starts with https:// or http://.',
   'submit.eachResultNeedsSteps': 'each-result works only in a step of a job file.',
+  'submit.noCommand': 'There is no command to run.',
+  'submit.giveCommand': 'Put it after “--”, such as: skein here -- make',
   'submit.notAProject': '{folder} is not a project: all of your files would be sent',
   'submit.changeToProject': 'Change to the project’s folder, or use: skein run',
   'submit.copyDoesNotFit': 'There is not enough free space on this machine for a copy of the input ({size}).',

@@ -177,6 +177,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.omitBatch': 'Lass --batch weg oder teile den Auftrag.',
   'submit.webhookExample': 'Gib eine Adresse an, die mit https:// oder http:// beginnt.',
   'submit.eachResultNeedsSteps': 'each-result geht nur in einem Schritt einer Auftragsdatei.',
+  'submit.noCommand': 'Es gibt keinen Befehl, der ausgeführt werden könnte.',
+  'submit.giveCommand': 'Schreiben Sie ihn hinter „--“, zum Beispiel: skein here -- make',
   'submit.notAProject': '{folder} ist kein Projekt: Alle eigenen Dateien würden gesendet',
   'submit.changeToProject': 'Wähle den Ordner des Projekts.',
   'submit.copyDoesNotFit': 'Auf diesem Rechner ist nicht genug Platz frei für eine Kopie der Eingabe ({size}).',

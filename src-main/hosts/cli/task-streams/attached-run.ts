@@ -13,7 +13,6 @@ import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.
 import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
 import { feedInput } from './standard-input.ts';
 import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
-import { hintAtUnsentFiles } from '../submit/unsent-files-hint.ts';
 import { resultRemarks } from '../jobs/wait-for-job.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
 
@@ -27,11 +26,11 @@ const interruptMs = 10_000;
 export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
   const node = await context.node();
   const submitted = await submitWithProgress(context, submission);
-  const { job, stdin, warnings } = submitted;
+  const { job, stdin, port, warnings } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const id = String(job);
   const detach = new AbortController();
-  const { project, port, interactive } = submission;
+  const { project, interactive } = submission;
   // Input, a terminal and a port pass through the node, and cannot be resumed.
   const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
   const client = hasStreams ? node.client : resumingClient(context);
@@ -113,7 +112,6 @@ export async function runAttached(context: CliContext, submission: Submission): 
       const whole = await printer.drain();
       detach.signal.throwIfAborted();
       const code = await finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
-      if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
       for (const notice of asList(detail.notices)) context.note(notice);
       return whole || code !== exitCodes.done
         ? code

@@ -31,6 +31,8 @@ export interface SelectedFile extends FileStamp {
   readonly isIncidental?: boolean;
   /** Set if the bytes are not to be read from `absolute`: for a piece of that file, or a result on a worker. */
   readonly stored?: StoredFile;
+  /** The bytes of a file that planning has made. They enter the store with the job, and then replace `stored`. */
+  readonly content?: Uint8Array;
   /** Set for a piece of that file that is cut when its task needs it. */
   readonly piece?: PlannedPiece;
   /** Set for a piece that is still being cut: its path in the task's folder, and its expected size. */

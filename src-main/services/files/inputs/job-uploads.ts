@@ -84,7 +84,7 @@ export class JobUploads {
    * Returns the submission with its results redirected to the downloads folder if they would otherwise be written among
    * uploaded files. Throws `not-found` if the uploaded files are gone.
    */
-  async resolveSubmission(submission: CheckedSubmission): Promise<CheckedSubmission> {
+  async resolveSubmission<Job extends CheckedSubmission>(submission: Job): Promise<Job> {
     const { home, clock } = this.#options;
     const [name] = pathWithin(home, submission.cwd)?.split('/') ?? [];
     if (name === undefined) return submission;

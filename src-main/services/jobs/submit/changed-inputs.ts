@@ -21,6 +21,7 @@ import { filesOfItem } from './plan/submission-plan.ts';
 import { ResultIndex } from './record/result-index.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
 import { planJob, type SubmissionPlanDependencies } from './steps/plan-job.ts';
+import { resolveSubmission } from './resolve/resolve-submission.ts';
 
 const pathsShown = 10;
 
@@ -57,7 +58,9 @@ export async function changedInputs(
       taskInputs.push(...(await peer.submissions.parts.inputsOf(job.manifest, position, item)));
   const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...taskInputs];
 
-  const plan = await planJob(peer, forComparison(submission), null).catch(() => null);
+  const plan = await resolveSubmission(peer, forComparison(submission))
+    .then((resolved) => planJob(peer, resolved, null))
+    .catch(() => null);
   const paths = new Set<string>();
   const { list } = submission.origin ?? {};
   const current = await withListFileRead({ ...submission, list }).catch(() => null);
@@ -81,7 +84,7 @@ export async function changedInputs(
     );
     for await (const { path, now } of inputDifferences(selected, sent, peer.store, sentAt)) {
       const wasWrittenByJob =
-        now?.type === 'file' && (results.has(now) || appendRuleFor(plan.appended, path) === 'merged');
+        now?.type === 'file' && (results.has(now) || appendRuleFor(plan.destinations.appended, path) === 'merged');
       if (!wasWrittenByJob) paths.add(path);
     }
   }

@@ -5,10 +5,11 @@ import { taskCommand } from '../run/attempt/task-command.ts';
 import type { SubmissionPlan } from './plan/submission-plan.ts';
 import { planWarnings } from './plan/plan-warnings.ts';
 import { taskPlaceholderValues } from './plan/task-values.ts';
+import { type SelectedEntry } from '../../files/inputs/folder-walk.ts';
 
 /** Builds the API's answer to a dry run: the tasks, commands and files that the planned job would have. */
 export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices['tasks']['dryRun']>> {
-  const describeFiles = (entries: SubmissionPlan['shared']) =>
+  const describeFiles = (entries: readonly SelectedEntry[]) =>
     entries.flatMap((entry) =>
       entry.type === 'folder' ? [] : { path: entry.path, bytes: entry.type === 'file' ? entry.bytes : 0 },
     );
@@ -25,6 +26,6 @@ export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices
         files: file ? describeFiles([file]) : [],
       };
     }),
-    resultsFolder: returnsFiles(plan.spec) ? plan.folder : null,
+    resultsFolder: returnsFiles(plan.spec) ? plan.job.resultsFolder : null,
   };
 }

@@ -10,13 +10,10 @@ import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { waitUntilJoined } from '../../replica/wait-until-joined.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
-import { withListFileRead } from './parse/read-task-list.ts';
-import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
-import { withFiles } from './plan/planned-files.ts';
-import type { HelperJobs } from './plan/program-planning.ts';
-import { checkAssignOption, type SubmissionPlan } from './plan/submission-plan.ts';
-import { withCurrentList } from './reuse/current-inputs.ts';
+import { inputBytesOf } from './plan/planned-files.ts';
+import type { Submitting } from './plan/program-planning.ts';
+import { because, type SubmissionPlan } from './plan/submission-plan.ts';
 import { withClaimedMessages } from './select/claimed-messages.ts';
 import { collectHelperOutput, helperSubmission } from './steps/helper-job.ts';
 import { planJob } from './steps/plan-job.ts';
@@ -31,6 +28,7 @@ import {
   type SubmitOptions,
   type SubmitRequest,
 } from './steps/submit-request.ts';
+import { resolveSubmission } from './resolve/resolve-submission.ts';
 
 type Submitted = Awaited<ReturnType<SkeinServices['tasks']['submit']>>;
 
@@ -43,20 +41,20 @@ export async function submitJob(
   options: SubmitOptions,
 ): Promise<Submitted> {
   await waitUntilJoined(peer, options.signal);
-  const original = await withListFileRead(await withCurrentList(peer, given));
-  checkAssignOption(original);
-  checkFirstOnly(original);
+  const original = await resolveSubmission(peer, given);
   const hold = peer.store.hold();
   return withClaimedMessages(peer, original, options.signal, async (messages) => {
     const request = await openRequest(peer, original, options, hold);
     for (let tries = 1; ; tries++) {
-      const plan = await planJob(peer, request.submission, messages, helperJobsOf(peer, request));
+      const plan = await planJob(peer, request.submission, messages, submittingFor(peer, request));
       try {
-        return await submit(peer, request, plan);
+        // Planning may have turned the job into a project, with that project's defaults.
+        const planned = await openRequest(peer, { ...original, ...plan.job.asked }, options, hold);
+        return await submit(peer, planned, plan);
       } catch (error) {
         // An editor or another job may remove a file of a project between its listing and its copy.
-        const isProject = plan.spec.workdir !== undefined;
-        const shouldPlanAgain = isProject && tries < projectTriesMax && toFailure(error).code === 'not-found';
+        const shouldPlanAgain =
+          plan.job.mode.sendsFolder && tries < projectTriesMax && toFailure(error).code === 'not-found';
         if (!shouldPlanAgain) throw error;
       }
     }
@@ -83,7 +81,7 @@ async function answerFor(
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     stdin: submission.stdin !== undefined,
-    ...(plan.unsent && { unsent: plan.unsent }),
+    ...(plan.spec.port !== undefined && { port: plan.spec.port }),
     ...(plan.spec.isSearch && { isSearch: true }),
     warnings: [
       ...warnings,
@@ -94,14 +92,13 @@ async function answerFor(
 }
 
 /** Lets a program's planner run a job of its own first. */
-const helperJobsOf = (peer: SubmitDependencies, { signal, readProgress, hold }: SubmitRequest): HelperJobs => ({
+const submittingFor = (peer: SubmitDependencies, { signal, readProgress, hold }: SubmitRequest): Submitting => ({
   signal,
-  async run(helper, planned) {
+  async runHelperJob(helper, planned) {
     const request = await openRequest(peer, helperSubmission(planned, helper), { signal, readProgress }, hold);
-    const plan = withFiles(await planJob(peer, request.submission, null), {
-      shared: helper.shared,
-      items: helper.items,
-    });
+    const inputs = { shared: because('program', helper.shared), items: helper.items };
+    const totals = { taskCount: inputs.items.length, inputBytes: inputBytesOf(inputs) };
+    const plan = { ...(await planJob(peer, request.submission, null)), ...inputs, ...totals };
     const answer = await submit(peer, request, plan);
     return collectHelperOutput(peer, jobId(answer.job), helper, signal);
   },

@@ -4,7 +4,6 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { DownloadOffer } from '../../../../../shared/contract/tasks.ts';
 import {
   platformNames,
@@ -58,11 +57,11 @@ async function storedBuilds(
 /** What a submission would run with if it downloads nothing, and the download that the user may be asked about. */
 export async function previewEnvironment(
   peer: JobEnvironmentDependencies,
-  { spec }: SubmissionPlan,
+  { spec, job }: SubmissionPlan,
   { missing, forTasks, forSplit }: ProgramSurvey,
-  { download, split }: CheckedSubmission,
 ): Promise<{ readonly spec: JobSpec; readonly offer?: DownloadOffer }> {
   if (spec.environment !== undefined) return { spec };
+  const { download, split } = job.submission;
   const suitable = suitableNodes(missing);
   if (forTasks !== null) {
     const platforms =
@@ -126,7 +125,8 @@ export async function withEnvironment(
   }
 
   const { builds, readyOn, solvedAt } = provided;
-  const { packages: request, workspace } = plan;
+  const { workspace } = plan;
+  const request = plan.job.packages;
   const inexact = [...new Set(builds.flatMap((build) => inexactPackages(request?.specs ?? [], build)))];
   const leftOut = forTasks.nodes.flatMap((node) => {
     const platform = platformOfMember(peer, node);
@@ -141,7 +141,7 @@ export async function withEnvironment(
 
   const program = plan.spec.argv[0] ?? '';
   const script = forTasks.script && (await readFile(join(scriptsFolderOf(program), forTasks.script), 'utf8'));
-  const usesPip = request !== undefined && request.pip.length > 0;
+  const usesPip = request !== null && request.pip.length > 0;
   const environment = {
     packages: plan.spec.environment?.packages ?? forTasks.specs,
     platforms: builds.map(({ platform }) => platform),
@@ -154,7 +154,13 @@ export async function withEnvironment(
     spec: { ...plan.spec, environment },
     environment: { builds, checks: uses.map(formatProgramUse), script },
     // The time in the key makes pip install its packages again whenever conda's have been solved again.
-    ...(workspace && usesPip && { workspace: { ...workspace, setupKey: `${workspace.setupKey}${solvedAt}` } }),
+    ...(workspace &&
+      usesPip && {
+        workspace: {
+          ...workspace,
+          details: { ...workspace.details, setupKey: `${workspace.details.setupKey}${solvedAt}` },
+        },
+      }),
     remarks: [
       ...plan.remarks,
       ...(inexact.length === 0 ? [] : [msg('packages.otherBuilds', { names: formatNameList(inexact) })]),

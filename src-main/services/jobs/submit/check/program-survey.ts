@@ -2,7 +2,6 @@
  * Finds out which machines lack the programs that a job uses, and which packages would supply them.
  * `job-environment.ts` then gets those packages.
  */
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { formatPackageNames, platformOf, type Platform } from '../../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { programUsesMax, type ProgramUse } from '../../../../../shared/domain/program-use.ts';
@@ -51,12 +50,9 @@ export const platformsOf = (peer: OutlookDependencies, nodes: readonly NodeId[])
 ];
 
 /** Asks the machines about the programs that a job uses. Downloads nothing. Throws `bad-input`. */
-export async function surveyPrograms(
-  peer: JobEnvironmentDependencies,
-  plan: SubmissionPlan,
-  { uses: declared, download, split }: CheckedSubmission,
-): Promise<ProgramSurvey> {
-  const { spec } = plan;
+export async function surveyPrograms(peer: JobEnvironmentDependencies, plan: SubmissionPlan): Promise<ProgramSurvey> {
+  const { spec, job } = plan;
+  const { uses: declared, download, split } = job.submission;
   const [program = ''] = spec.argv;
   const { programs } = peer;
   const installation = programs.installationOf(program);
@@ -69,8 +65,8 @@ export async function surveyPrograms(
   const parsed = named.slice(0, programUsesMax).map(programs.parseUse);
   const uses = await Promise.all(parsed.map((use) => programs.completeUse(use, files)));
   const forSplit = split === undefined ? [] : await splitTools(peer, paths, split);
-  if (plan.packages !== undefined)
-    return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, plan.packages) };
+  if (job.packages !== null)
+    return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, job.packages) };
   // With its own PATH or a set-up, a job may bring the programs itself.
   if (uses.length === 0 || spec.env['PATH'] !== undefined || spec.setup !== undefined)
     return { missing: new Map(), uses, forSplit, forTasks: null };

@@ -1,36 +1,30 @@
 import { readFile } from 'node:fs/promises';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { holdsSecret } from '../../../common/secret-text.ts';
-import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import type { Tasks } from '../plan/submission-plan.ts';
 
 const jobFilesMax = 50;
 const jobFileBytesMax = 65_536;
 
 /** Warns of secrets that other members can read: in the command, or in a job file among the inputs. */
-export async function withSecretWarnings(
-  plan: SubmissionPlan,
-  { argv, setup = '', webhook }: CheckedSubmission,
-): Promise<SubmissionPlan> {
+export async function secretWarnings(plan: Tasks): Promise<readonly Text[]> {
+  const { argv, setup = '', webhook } = plan.job.submission;
   const files = webhook === undefined ? [] : await jobFilesContaining(webhook, plan);
-  return {
-    ...plan,
-    remarks: [
-      ...(holdsSecret([...argv, setup].join(' ')) ? [msg('jobFile.secretShared')] : []),
-      ...(files.length > 0
-        ? [msg('submit.sendingSecrets', { secrets: formatNameList(files), remedy: '.skeinignore' })]
-        : []),
-      ...plan.remarks,
-    ],
-  };
+  return [
+    ...(holdsSecret([...argv, setup].join(' ')) ? [msg('jobFile.secretShared')] : []),
+    ...(files.length > 0
+      ? [msg('submit.sendingSecrets', { secrets: formatNameList(files), remedy: '.skeinignore' })]
+      : []),
+  ];
 }
 
 /**
  * The small YAML and JSON inputs that contain the text. The shortest paths are tried first, as a job file is usually
  * near the top.
  */
-async function jobFilesContaining(text: string, { shared }: SubmissionPlan): Promise<readonly string[]> {
+async function jobFilesContaining(text: string, { shared }: Tasks): Promise<readonly string[]> {
   const candidates = shared
     .filter((entry) => entry.type === 'file')
     .filter(({ path, bytes }) => /\.(ya?ml|json)$/.test(path) && bytes <= jobFileBytesMax)

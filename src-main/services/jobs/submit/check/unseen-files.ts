@@ -4,13 +4,12 @@
  */
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
 import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import type { Tasks } from '../plan/submission-plan.ts';
 import { containsHome } from '../select/project-files.ts';
 
 const namesMax = 3;
@@ -19,13 +18,10 @@ const namesMax = 3;
  * Returns a few unsent files: one more than `namesMax`, to show that there are more. Undefined if there are none, or if
  * the user has chosen what to send.
  */
-export async function findUnseenFiles(
-  plan: SubmissionPlan,
-  submission: CheckedSubmission,
-): Promise<readonly string[] | undefined> {
-  const { cwd, namedFiles, project, inputs, recipe, uses, split, isPiece, origin } = submission;
+export async function findUnseenFiles(plan: Tasks): Promise<readonly string[] | undefined> {
+  const { cwd, project, inputs, recipe, uses, split, isPiece, origin } = plan.job.submission;
   const isChosen = [project, recipe, uses, split, isPiece].some((option) => option !== undefined) || inputs.length > 0;
-  if (namedFiles !== true || isChosen || (await containsHome(cwd))) return undefined;
+  if (!plan.job.rules.namedFiles || isChosen || (await containsHome(cwd))) return undefined;
 
   // The list file and the job file define the job, so its tasks do not need them.
   const definitions: string[] = [];
@@ -35,7 +31,7 @@ export async function findUnseenFiles(
   }
   const sent = [
     ...filesOfPlan(plan),
-    ...(plan.folders ?? []),
+    ...plan.destinations.folders,
     ...plan.items.flatMap(({ folders = [] }) => folders),
   ].map(({ path }) => lossyName(path));
   const coveredPaths = new Set([...sent, ...definitions]);

@@ -11,7 +11,8 @@ import { replaceBraces } from '../../../common/placeholders.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isMissing } from '../../../files/paths/existence.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import { normalizePath, type WrittenPaths } from './written-paths.ts';
+import type { CommandPaths } from './read-command.ts';
+import { normalizePath } from './shell-state.ts';
 import { CommandPathResolver } from './command-path-resolver.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import { gitIgnoredIn } from '../select/input-warnings.ts';
@@ -25,7 +26,7 @@ const sentBytesMax = 256 * 1_024 ** 2;
 export class AppendTargets {
   readonly #options: InputOptions;
   readonly #paths: CommandPathResolver;
-  readonly #isGitIgnored: ReturnType<typeof gitIgnoredIn>;
+  readonly #isWithheld: ReturnType<typeof gitIgnoredIn>;
   readonly #merged = new Set<string>();
   readonly #kept = new Set<string>();
   readonly #withheld = new Set<string>();
@@ -33,10 +34,10 @@ export class AppendTargets {
   readonly #replaced = new Set<string>();
   readonly #outside = new Set<string>();
 
-  constructor(options: InputOptions) {
+  constructor(options: InputOptions, sendsIgnored: boolean) {
     this.#options = options;
     this.#paths = new CommandPathResolver(options, []);
-    this.#isGitIgnored = gitIgnoredIn(options.cwd);
+    this.#isWithheld = sendsIgnored ? () => false : gitIgnoredIn(options.cwd);
   }
 
   /** The rules for the submission record, which delivery follows. Undefined if the command appends to nothing. */
@@ -58,7 +59,7 @@ export class AppendTargets {
 
   /** Takes the files that `taskCount` tasks append to, and returns those to send. With a count of 0, none is sent. */
   async add(
-    { appended, initialised, read, replaced }: WrittenPaths,
+    { appended, initialised, read, replaced }: CommandPaths,
     taskCount: number,
   ): Promise<readonly SelectedFile[]> {
     const sent: SelectedFile[] = [];
@@ -83,7 +84,7 @@ export class AppendTargets {
       else this.#kept.add(path);
 
       if (found === null || 'reason' in found) continue;
-      if (this.#isGitIgnored(path, false) || found.bytes * taskCount > sentBytesMax) this.#withheld.add(path);
+      if (this.#isWithheld(path, false) || found.bytes * taskCount > sentBytesMax) this.#withheld.add(path);
       else sent.push(found);
     }
     return sent;

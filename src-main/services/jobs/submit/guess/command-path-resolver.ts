@@ -8,6 +8,7 @@ import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
 import type { InputOptions } from '../select/input-files.ts';
+import { pathInRoots } from '../resolve/job-folder.ts';
 
 /** The reason why a path mentioned in a command is not sent. */
 export type WithheldReason = 'folder' | 'excluded' | 'link' | 'outside' | 'absolute';
@@ -42,6 +43,8 @@ export class CommandPathResolver {
   /** Resolves one word as a path. `ownFile` is the task's own input file, if it has one. */
   async find(text: string, ownFile: string | undefined, isProgram: boolean): Promise<Lookup> {
     const { cwd } = this.#options;
+    const inside = pathInRoots(this.#options.roots ?? [], text);
+    if (inside !== null) return this.find(inside, ownFile, isProgram);
     if (isAbsolute(text)) return this.#findAbsolute(text, isProgram);
     const path = posix.normalize(text.replaceAll(sep, '/')).replace(/\/$/, '');
     if (path.startsWith('../')) return (await exists(resolve(cwd, path))) ? { path, reason: 'outside' } : null;
@@ -54,13 +57,15 @@ export class CommandPathResolver {
     return lookup;
   }
 
-  /** Whether a glob in a script matches something here, but nothing that is sent. */
-  async matchesUnsent(glob: string): Promise<boolean> {
-    const { cwd } = this.#options;
+  /** The paths here that a glob in a script matches, up to `limit`, and whether one of them is sent. */
+  async expand(text: string, limit = globSample): Promise<{ readonly paths: string[]; readonly isSent: boolean }> {
+    const { cwd, roots = [] } = this.#options;
+    const glob = pathInRoots(roots, text) ?? text;
     // Inputs keep their path only below this folder, and braces here are placeholders or the shell's own.
-    if (isAbsolute(glob) || /\.\.|[{$]/.test(glob)) return false;
-    const matches = await globMatches(glob.replace(/\*+/g, '*'), cwd, globSample).catch(() => []);
-    return matches.length > 0 && !matches.some((match) => this.#isSent(pathWithin(cwd, match) ?? ''));
+    if (isAbsolute(glob) || /\.\.|[{$]/.test(glob)) return { paths: [], isSent: false };
+    const matches = await globMatches(glob.replace(/\*+/g, '*'), cwd, limit).catch(() => []);
+    const paths = matches.flatMap((match) => pathWithin(cwd, match) ?? []);
+    return { paths, isSent: paths.some((path) => this.#isSent(path)) };
   }
 
   /** System paths such as `/etc/hosts` and installed programs are meant to be those of the worker. */
@@ -76,15 +81,15 @@ export class CommandPathResolver {
     const real = await realPath(join(cwd, path)).catch(() => null);
     const [found] = real === null ? [] : await statReader.stat([real]).catch(() => []);
     if (real === null || (found?.type !== 'file' && found?.type !== 'folder')) return null;
-    if (found.type === 'folder') return { path, reason: 'folder' };
     this.#realCwd ??= realPath(cwd);
     const target = pathWithin((await this.#realCwd) ?? cwd, real);
     if (target === null) return { path, reason: 'link' };
-    const file = toSelectedFile(path, real, found);
+    const file = found.type === 'file' ? toSelectedFile(path, real, found) : null;
     this.#exclusions ??= new Exclusions(cwd, this.#options);
     const exclusions = this.#exclusions;
-    const isExcluded = [path, target].some((candidate) => exclusions.excludedBy(join(cwd, candidate), false) !== null);
-    return isExcluded ? { path, reason: 'excluded' } : file;
+    const isExcluded = [path, target].some((each) => exclusions.excludedBy(join(cwd, each), file === null) !== null);
+    if (isExcluded) return { path, reason: 'excluded' };
+    return file ?? { path, reason: 'folder' };
   }
 
   /** Whether the path is among the entries, holds one of them, or is reached through one that is a link. */

@@ -10,7 +10,6 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { looksSecret } from '../../../files/inputs/secret-files.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import {
   candidatePaths,
@@ -22,17 +21,20 @@ import {
 import { CommandPathResolver, type WithheldReason } from './command-path-resolver.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import type { WrittenFiles } from './written-files.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 
 /** The files that are sent because the command names them. */
 export interface NamedFiles {
   readonly shared: readonly SelectedFile[];
+  /** The paths of the folders that are sent with all their contents. */
+  readonly folders: readonly string[];
   /** The files that placeholders name, in task order. */
   readonly perTask: readonly (readonly SelectedFile[])[];
-  /** Remarks on which files are sent, and hints for those that are not. */
+  /** Hints for those that are not sent. */
   readonly remarks: readonly Text[];
 }
 
-export const noNamedFiles: NamedFiles = { shared: [], perTask: [], remarks: [] };
+export const noNamedFiles: NamedFiles = { shared: [], folders: [], perTask: [], remarks: [] };
 
 interface Job {
   readonly argv: readonly string[];
@@ -42,6 +44,10 @@ interface Job {
   /** The inputs that every task already gets. */
   readonly entries: readonly SelectedEntry[];
   readonly written?: WrittenFiles;
+  /** Whether a named file is sent although an output pattern names it too. */
+  readonly sendsOwnResults?: boolean;
+  /** Whether the folders that the command names, and the matches of its wildcards, are sent. */
+  readonly sendsFolders?: boolean;
 }
 
 type Reason = WithheldReason | 'output' | 'glob';
@@ -75,8 +81,10 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     const folders = [...(job.written?.shared.folders ?? []), ...(needed?.folders ?? [])];
     for (const word of words) {
       if (isRedirectTarget(word)) continue;
-      if (word.role === 'glob' && task.file === undefined && (await paths.matchesUnsent(word.text)))
-        withheld.set(word.text, 'glob');
+      if (word.role === 'glob' && task.file === undefined) {
+        const matches = await paths.expand(word.text);
+        if (matches.paths.length > 0 && !matches.isSent) withheld.set(word.text, 'glob');
+      }
       for (const text of candidatePaths(word)) {
         const found = await paths.find(text, task.file, word.role === 'program');
         if (found === null || files.has(found.path) || folders.some(({ path }) => path === found.path)) continue;
@@ -84,7 +92,7 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
         if ('reason' in found) {
           const isOutputFolder = isOutput && found.reason === 'folder';
           if (!isOutputFolder) withheld.set(found.path, found.reason);
-        } else if (!isOutput) {
+        } else if (!isOutput || job.sendsOwnResults === true) {
           files.set(found.path, found);
         } else if (task.file === undefined) {
           // A per-file task gets no hint, since its output is named after its file and is left from an earlier run.
@@ -98,11 +106,12 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
   const [first] = job.tasks;
   const varies = ({ text }: CommandWord): boolean => first !== undefined && expandPlaceholders(text, first) !== text;
   const words = tokenizeCommand(job.argv);
-  const shared = await filesOf(
-    words.filter((word) => !varies(word)),
-    { index: first?.index ?? 0 },
-    job.written?.shared,
-  );
+  const fixed = words.filter((word) => !varies(word));
+  const sharedWords = job.sendsFolders === true ? await expandGlobs(fixed, paths) : fixed;
+  const shared = await filesOf(sharedWords, { index: first?.index ?? 0 }, job.written?.shared);
+  const folders =
+    job.sendsFolders === true ? [...withheld.keys()].filter((path) => withheld.get(path) === 'folder') : [];
+  for (const path of folders) withheld.delete(path);
   const sharedPaths = new Set(shared.map(({ path }) => path));
   const varying = words.filter((word) => varies(word) && word.text !== '{file}');
   const perTask: (readonly SelectedFile[])[] = [];
@@ -117,7 +126,17 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     // Words that name no file need no I/O, so a long list would otherwise block the event loop.
     await setImmediate();
   }
-  return { shared, perTask, remarks: [...sentRemark([...shared, ...perTask.flat()]), ...hintsFor(withheld)] };
+  return { shared, folders, perTask, remarks: hintsFor(withheld) };
+}
+
+/** Replaces each wildcard by the paths that it matches here, as the shell will. */
+async function expandGlobs(words: readonly CommandWord[], paths: CommandPathResolver): Promise<readonly CommandWord[]> {
+  const expanded: (readonly CommandWord[])[] = [];
+  for (const word of words) {
+    const matches = word.role === 'glob' ? (await paths.expand(word.text, tasksPerJobMax)).paths : [];
+    expanded.push(matches.length === 0 ? [word] : matches.map((path) => ({ text: `./${path}`, role: 'argument' })));
+  }
+  return expanded.flat();
 }
 
 /**
@@ -135,8 +154,7 @@ function isDeclaredOutput(path: string, outputs: readonly string[], task: Placeh
 }
 
 export function sentRemark(files: readonly SelectedFile[]): readonly Text[] {
-  // Whether a secret is sent is decided later.
-  const sizes = new Map(files.filter((file) => !looksSecret(file)).map(({ path, bytes }) => [path, bytes]));
+  const sizes = new Map(files.map(({ path, bytes }) => [path, bytes]));
   const total = byteAmount([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
   return sizes.size === 0 ? [] : [msg('submit.sendingNamedFiles', { total, sizes: formatNameList([...sizes.keys()]) })];
 }

@@ -4,7 +4,7 @@ import type { StagedFolder } from '../../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { toStagedFolder } from '../../../files/inputs/folder-walk.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
-import type { WrittenPaths } from './written-paths.ts';
+import type { CommandPaths } from './read-command.ts';
 import type { InputOptions } from '../select/input-files.ts';
 
 interface ExistingFolder {
@@ -25,7 +25,7 @@ export class OutputFolders {
     this.#options = options;
   }
 
-  async of({ destinations, read, created }: WrittenPaths, ownFile = ''): Promise<readonly StagedFolder[]> {
+  async of({ destinations, read, created }: CommandPaths, ownFile = ''): Promise<readonly StagedFolder[]> {
     const folders = new Map<string, StagedFolder>();
     for (const destination of destinations) {
       const names = destination.split('/');

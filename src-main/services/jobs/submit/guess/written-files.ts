@@ -4,7 +4,6 @@
  */
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import type { StagedFolder } from '../../../../../shared/domain/task.ts';
 import {
   expandPlaceholders,
@@ -14,7 +13,9 @@ import {
 } from '../../../common/placeholders.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { expandWords, tokenizeWithTargets } from './command-tokenizer.ts';
-import { normalizePath, writtenPathsOf, type WrittenPaths } from './written-paths.ts';
+import { readCommand, type CommandPaths } from './read-command.ts';
+import { normalizePath } from './shell-state.ts';
+import { pathInRoots } from '../resolve/job-folder.ts';
 import { AppendTargets } from './append-targets.ts';
 import { CommandPathResolver } from './command-path-resolver.ts';
 import type { InputOptions } from '../select/input-files.ts';
@@ -37,32 +38,44 @@ export interface WrittenFiles {
   readonly appended: Pick<AppendTargets, 'record' | 'remarks'>;
 }
 
-interface Job extends Pick<CheckedSubmission, 'env' | 'namedFiles' | 'project'> {
+interface Job {
+  readonly env: Readonly<Record<string, string>>;
+  /** The folder in which the command runs. */
+  readonly workdir?: string;
+  /** Whether the tasks get the folders that they write into. */
+  readonly sendsFolders?: boolean;
+  /** Whether they get a file that they append to even if git ignores it. */
+  readonly sendsOwnResults?: boolean;
   readonly argv: readonly string[];
   readonly outputs: readonly string[];
   /** Empty if the tasks are too many to list, or their values come from other members. */
   readonly tasks: readonly PlaceholderValues[];
+  /** How many tasks get the files that they append to; 0 to send none. */
   readonly taskCount: number;
 }
 
 /** Throws a FailureError for an unreadable ignore file. */
 export async function findWrittenFiles(job: Job, options: InputOptions): Promise<WrittenFiles> {
-  const { argv, outputs, env, tasks, namedFiles = false } = job;
-  const project = projectOf(job);
-  const appended = new AppendTargets(options);
+  const { argv, outputs, env, tasks, workdir = '.', sendsFolders = false, sendsOwnResults = false } = job;
+  const appended = new AppendTargets(options, sendsOwnResults);
   const folders = new OutputFolders(options);
+  const inTaskFolder = (path: string): string => {
+    const inside = pathInRoots(options.roots ?? [], path);
+    // A slash at the end marks a folder.
+    return inside === null ? path : inside + (path.endsWith('/') ? '/' : '');
+  };
   const inProject = (path: string): string =>
-    project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);
+    workdir === '.' || /^([/~]|\w:)/.test(path) ? inTaskFolder(path) : posix.join(workdir, path);
   const commandWords = tokenizeWithTargets(argv);
   const words = await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
-  const projectPaths = mapPaths(writtenPathsOf(words, env), (paths) => paths.map(inProject));
+  const projectPaths = mapPaths(readCommand(words, env), (paths) => paths.map(inProject));
   const paths = {
     ...projectPaths,
     destinations: [...projectPaths.destinations, ...outputs.map((output) => `${normalizePath(output)}/`)],
   };
-  const targetsOf = async (written: WrittenPaths, count: number, ownFile?: string): Promise<WriteTargets> => ({
-    files: await appended.add(written, namedFiles ? count : 0),
-    folders: namedFiles || project !== undefined ? await folders.of(written, ownFile) : [],
+  const targetsOf = async (written: CommandPaths, count: number, ownFile?: string): Promise<WriteTargets> => ({
+    files: await appended.add(written, job.taskCount === 0 ? 0 : count),
+    folders: sendsFolders ? await folders.of(written, ownFile) : [],
   });
 
   const varies = (path: string): boolean => placeholdersIn([path]).length > 0;
@@ -81,8 +94,8 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   const perTask: WriteTargets[] = [];
   for (const task of varying.destinations.length === 0 ? [] : tasks) {
     const written = hasScripts
-      ? writtenPathsOf(expandWords(words, task), env)
-      : mapPaths(varying, (list) => list.map((path) => posix.normalize(expandPlaceholders(path, task))));
+      ? readCommand(expandWords(words, task), env)
+      : mapPaths(varying, (list) => list.map((path) => inTaskFolder(posix.normalize(expandPlaceholders(path, task)))));
     const found = await targetsOf(written, 1, task.file);
     perTask.push({
       files: found.files.filter(({ path }) => path !== task.file),
@@ -93,7 +106,7 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   return { shared, perTask, appended };
 }
 
-const mapPaths = (paths: WrittenPaths, change: (list: readonly string[]) => readonly string[]): WrittenPaths => ({
+const mapPaths = (paths: CommandPaths, change: (list: readonly string[]) => readonly string[]): CommandPaths => ({
   appended: change(paths.appended),
   initialised: change(paths.initialised),
   replaced: change(paths.replaced),

@@ -6,41 +6,38 @@ import { composed, composesNames } from '../../../../os/composed-names.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from './planned-files.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import type { InputSet } from './submission-plan.ts';
 
 /** A word is anything between spaces and ASCII punctuation. */
 const wordPattern = /[^\0-/:-@[-`{-\x7f]+/g;
 
-/** Returns the plan unchanged on other systems, and for a job that is not a project. */
-export function withComposedNames(plan: SubmissionPlan): SubmissionPlan {
-  const { spec, workspace, projectList, long } = plan;
-  if (!composesNames || spec.workdir === undefined || workspace === undefined) return plan;
-  const names = [...plan.shared, ...filesOfPlan(plan)].map(({ path }) => path);
-  const composeText = wordComposerFor([...names, ...(plan.unsent ?? []), ...spec.outputs]);
-  const { exclude, git, nested } = workspace.ignore;
+/** Returns the inputs unchanged on other systems, and for a job that does not send its folder. */
+export function composeNames(inputs: InputSet): InputSet {
+  const { job, spec, workspace, destinations, long } = inputs;
+  if (!composesNames || !job.mode.sendsFolder || workspace === undefined) return inputs;
+  const names = [...inputs.shared, ...filesOfPlan(inputs)].map(({ path }) => path);
+  const composeText = wordComposerFor([...names, ...(workspace.unsent ?? []), ...spec.outputs]);
+  const { details } = workspace;
+  const { exclude, git, nested, staying } = details.ignore;
+  const ignore = {
+    exclude: exclude.map(composed),
+    git: git.map(composed),
+    nested: nested?.map((repository) => ({ path: composed(repository.path), git: repository.git.map(composed) })),
+    staying: staying?.map(({ folder, line }) => ({ folder: composed(folder), line: composed(line) })),
+  };
   return {
-    ...plan,
-    shared: plan.shared.map(composedEntry),
-    items: plan.items.map((item) => composedItem(item, composeText)),
+    ...inputs,
+    shared: inputs.shared.map(composedEntry),
+    items: inputs.items.map((item) => composedItem(item, composeText)),
     long: long?.type === 'lines' ? { ...long, text: composeText(long.text) } : long,
-    folders: plan.folders?.map(composedEntry) ?? [],
-    namedPaths: new Set([...plan.namedPaths].map(composed)),
-    ...(projectList && { projectList: { ...projectList, named: new Set([...projectList.named].map(composed)) } }),
-    workspace: {
-      ...workspace,
-      setupDir: composed(workspace.setupDir),
-      ignore: {
-        exclude: exclude.map(composed),
-        git: git.map(composed),
-        nested: nested?.map((repository) => ({ path: composed(repository.path), git: repository.git.map(composed) })),
-      },
-    },
+    destinations: { ...destinations, folders: destinations.folders.map(composedEntry) },
+    workspace: { ...workspace, details: { ...details, setupDir: composed(details.setupDir), ignore } },
     spec: {
       ...spec,
       argv: spec.argv.map(composeText),
       env: mapValues(spec.env, composeText),
       outputs: spec.outputs.map(composed),
-      workdir: composed(spec.workdir),
+      workdir: composed(job.folder.workdir),
       ...(spec.stdoutTo !== undefined && { stdoutTo: composed(spec.stdoutTo) }),
       ...(spec.setup !== undefined && { setup: composeText(spec.setup) }),
     },

@@ -1,5 +1,5 @@
 /** Plans jobs that run one task on every machine (`--each-machine`, or `--on all` for a single command). */
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
@@ -17,7 +17,7 @@ import type { JobManager } from '../../assign/job-manager.ts';
 import { whyNotOn } from '../../views/job-obstacle.ts';
 import { workersOf } from '../../views/jobs-view.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import type { Tasks } from './submission-plan.ts';
 
 export interface EachMachineDependencies {
   readonly clock: Clock;
@@ -32,7 +32,10 @@ export interface EachMachineDependencies {
  * Resolves `on: all`, unless a machine has that name: a single command runs on each machine, and a list on any. Throws
  * a FailureError.
  */
-export function expandOnAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
+export function expandOnAll(
+  { membership }: EachMachineDependencies,
+  submission: ResolvedSubmission,
+): ResolvedSubmission {
   const { on = [], ...rest } = submission;
   const names = typeof on === 'string' ? [on] : on;
   const onlyName = names.length === 1 ? names[0] : undefined;
@@ -47,10 +50,8 @@ export function expandOnAll({ membership }: EachMachineDependencies, submission:
  */
 export function forEachMachine(
   peer: EachMachineDependencies,
-  { each }: Pick<CheckedSubmission, 'each'>,
-  plan: SubmissionPlan,
-): SubmissionPlan {
-  if (each.type !== 'machines') return plan;
+  plan: Pick<Tasks, 'spec' | 'remarks'>,
+): Pick<Tasks, 'spec' | 'items' | 'remarks'> {
   const { on, among, ...spec } = plan.spec;
   const requested = among ?? (on === null ? null : [on]);
   const online = new Map(workersOf(peer).map((worker) => [worker.node, worker]));
@@ -108,7 +109,6 @@ export function forEachMachine(
       msg('submit.listPeers'),
     );
   return {
-    ...plan,
     spec: { ...spec, on: null, among: machines.map(({ id }) => id), eachMachine: true },
     items: machines.map(({ name }, index) => ({
       file: null,
@@ -116,13 +116,12 @@ export function forEachMachine(
       index,
       ...(usesMachineName ? { named: { machine: name } } : {}),
     })),
-    taskCount: machines.length,
     remarks: [...plan.remarks, ...remarks],
   };
 }
 
 /** Keeps each remaining task on its machine after some tasks were dropped from the plan. */
-export function realignMachines(plan: SubmissionPlan): SubmissionPlan {
+export function realignMachines(plan: Tasks): Tasks {
   const { eachMachine, among = [] } = plan.spec;
   if (eachMachine !== true || among.length === plan.items.length) return plan;
   return { ...plan, spec: { ...plan.spec, among: plan.items.flatMap(({ index }) => among[index] ?? []) } };

@@ -2,14 +2,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { serviceNameSchema } from '../../../../../shared/contract/services.ts';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
+import { type ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPlainRelativePath } from '../../../files/manifests/portable-paths.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
+import { jobFolderOf } from '../resolve/job-folder.ts';
 
 /** Checks `--keep-running`, `--replicas`, `--port` and `--state`, and makes one task per replica. Throws `bad-input`. */
-export function withLongRunningOptions(submission: CheckedSubmission): CheckedSubmission {
+export function withLongRunningOptions(submission: ResolvedSubmission): ResolvedSubmission {
   const { keepRunning, replicas, port, name = '', each, once, lock } = submission;
   const state = submission.state?.replaceAll('\\', '/').replace(/^\.\/|\/+$/g, '');
   if (state !== undefined && !isPlainRelativePath(state))
@@ -42,8 +43,8 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
 }
 
 /** If the state folder exists on this machine, it is sent as an input and becomes the initial state. */
-function withStateFolder(submission: CheckedSubmission, state: string): CheckedSubmission {
-  const folder = join(submission.cwd, projectOf(submission)?.workdir ?? '', state);
+function withStateFolder(submission: ResolvedSubmission, state: string): ResolvedSubmission {
+  const folder = join(submission.cwd, jobFolderOf(submission).workdir, state);
   const inputs = [...submission.inputs];
   if (existsSync(folder)) inputs.push(folder);
   return { ...submission, state, inputs };

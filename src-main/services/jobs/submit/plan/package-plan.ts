@@ -1,52 +1,66 @@
 /**
- * The planning step for `--with`: adds the requested packages, their variables and a set-up command for pip. The
- * packages are solved and downloaded later, in `check/job-environment.ts`.
+ * Plans `--with`: the requested packages, their variables, and a set-up command for pip. The packages are solved and downloaded
+ * later, in `check/job-environment.ts`.
  */
 import { createHash } from 'node:crypto';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
-import { packageSpecsMax, type JobEnvironment } from '../../../../../shared/domain/environment.ts';
+import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
+import {
+  packageSpecsMax,
+  platforms as allPlatforms,
+  type JobEnvironment,
+} from '../../../../../shared/domain/environment.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import type { ContentStore } from '../../../../ports/content-store.ts';
-import { expandPlaceholders } from '../../../common/placeholders.ts';
-import type { PackageRequest } from '../../../environments/package-request.ts';
-import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import type { FileStatReader } from '../../../../ports/file-stats.ts';
+import { expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
+import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import type { JobFolder } from '../resolve/job-folder.ts';
+import { checkSpecSize } from '../resolve/job-spec.ts';
 import { PipFiles } from '../select/pip-files.ts';
-import { checkSpecSize, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
-import { platforms as allPlatforms } from '../../../../../shared/domain/environment.ts';
 
-/** Throws a FailureError. */
-export async function withPackages(
-  store: ContentStore,
-  plan: SubmissionPlan,
-  submission: CheckedSubmission,
-  request: PackageRequest,
-): Promise<SubmissionPlan> {
-  const pip = new PipFiles(store, submission);
+export interface PackagePlan extends PackageRequest {
+  readonly installCommand: string | undefined;
+  /** What pip needs on a worker. */
+  readonly entries: readonly SelectedEntry[];
+  /** The files whose change makes pip run again. */
+  readonly pipFiles: readonly SelectedFile[];
+}
+
+/** Null for a job without `--with`. Throws a FailureError. */
+export async function planPackages(
+  statReader: FileStatReader,
+  submission: ResolvedSubmission,
+  folder: JobFolder,
+): Promise<PackagePlan | null> {
+  const request = await readPackageRequest(submission.with ?? [], folder.root);
+  if (request === null) return null;
+  const pip = new PipFiles(statReader, submission, folder);
   const installCommand = await pip.select(request.pip);
-  const addedEntries = new Map(pip.entries.map((entry) => [entry.path, entry]));
-  for (const { path } of plan.shared) addedEntries.delete(path);
-  const variables = Object.entries(request.variables).map(
-    ([name, value]) => [name, escapePlaceholders(value, plan)] as const,
+  const { gpus, needs = '' } = submission;
+  const usesGpu = gpus !== undefined || /(^|,)\s*(gpu|vram)\b/i.test(needs);
+  const remarks: Text[] = [...(usesGpu ? [msg('packages.noCuda')] : []), ...request.remarks, ...pip.remarks];
+  return { ...request, installCommand, entries: pip.entries, pipFiles: pip.installed, remarks };
+}
+
+/** The job's whole set-up command: pip's, and then the user's. */
+export const setupWith = (packages: PackagePlan | null, setup: string | undefined): string | undefined =>
+  packages?.installCommand === undefined ? setup : inSequence(packages.installCommand, setup);
+
+/** Adds the packages and their variables. `task` shows which placeholders the job has. Throws `limit-reached`. */
+export function specWithPackages(spec: JobSpec, packages: PackagePlan | null, task: PlaceholderValues): JobSpec {
+  if (packages === null) return spec;
+  const variables = Object.entries(packages.variables).map(
+    ([name, value]) => [name, escapePlaceholders(value, task)] as const,
   );
-  const spec = {
-    ...plan.spec,
-    env: { ...Object.fromEntries(variables), ...plan.spec.env },
-    environment: { ...unsolvedEnvironment(abridged(request.specs)), platforms: request.platforms },
-    ...(installCommand !== undefined && { setup: inSequence(installCommand, plan.spec.setup) }),
+  const completed = {
+    ...spec,
+    env: { ...Object.fromEntries(variables), ...spec.env },
+    environment: { ...unsolvedEnvironment(abridged(packages.specs)), platforms: packages.platforms },
   };
-  checkSpecSize(spec);
-  const usesGpu = spec.gpus !== undefined || spec.needs?.some((need) => /^(gpu|vram)\b/i.test(need)) === true;
-  return {
-    ...plan,
-    spec,
-    packages: { ...request, pipFiles: pip.installed },
-    shared: [...plan.shared, ...addedEntries.values()],
-    inputBytes: [...addedEntries.values()].reduce(
-      (sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0),
-      plan.inputBytes,
-    ),
-    remarks: [...(usesGpu ? [msg('packages.noCuda')] : []), ...request.remarks, ...pip.remarks, ...plan.remarks],
-  };
+  checkSpecSize(completed);
+  return completed;
 }
 
 /**
@@ -71,8 +85,7 @@ function abridged(specs: readonly string[]): readonly string[] {
 }
 
 /** Escapes the text in braces that a worker would otherwise replace as a placeholder. */
-function escapePlaceholders(value: string, { items: [first], long }: SubmissionPlan): string {
-  const task = first === undefined ? (taskItemAt({ items: [], long }, 0) ?? { index: 0 }) : valuesOfItem(first);
+function escapePlaceholders(value: string, task: PlaceholderValues): string {
   return value.replace(/(?<!\$)\{[^{}]*\}/g, (text) => (expandPlaceholders(text, task) === text ? text : `{${text}}`));
 }
 

@@ -6,7 +6,7 @@ import {
   taskFolderNames,
 } from '../../../files/results/placing/per-task-folders.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
-import { taskPlaceholderValues, needsFolderPerTask } from './task-values.ts';
+import { taskPlaceholderValues } from './task-values.ts';
 
 export const warningsShown = 20;
 const exampleFoldersShown = 3;
@@ -19,12 +19,12 @@ export function planWarnings(plan: SubmissionPlan): Text[] {
   const warnings = plan.remarks.slice(0, warningsShown);
   const omittedCount = plan.remarks.length - warningsShown;
   if (omittedCount > 0) warnings.push(msg('submit.moreWarnings', { count: omittedCount }));
-  if (!needsFolderPerTask(plan) || plan.spec.handOn === 'only') return warnings;
+  if (!plan.isPerTask || plan.spec.handOn === 'only') return warnings;
 
   const tasks = taskPlaceholderValues(plan);
   const folderNames = plan.long === undefined ? taskFolderNames(tasks) : tasks.map(longJobFolderName);
   const example = folderNames.slice(0, exampleFoldersShown).join(', ');
-  warnings.push(msg('submit.folderPerTask', { folder: plan.folder, example }));
+  warnings.push(msg('submit.folderPerTask', { folder: plan.job.resultsFolder, example }));
   const pattern = perTaskOutputPatterns(plan.spec.outputs, tasks)?.join(' ');
   if (pattern !== undefined) warnings.push(msg('submit.useOneFolder', { pattern }));
   return warnings;

@@ -1,42 +1,34 @@
-/** Helpers for the input files of a plan: listing them, replacing them, and comparing them with an earlier job's. */
+/** Helpers for the input files of a plan: listing them, and comparing them with an earlier job's. */
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
-import { isSameText } from '../../../../../shared/language/message.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { sentRemark } from '../guess/files-named-in-command.ts';
-import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { filesOfItem, type TaskInputs } from './submission-plan.ts';
 import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 import { composed } from '../../../../os/composed-names.ts';
 
-export const filesOfPlan = ({ shared, items }: Pick<SubmissionPlan, 'shared' | 'items'>): readonly SelectedFile[] => [
+interface Files {
+  readonly shared: readonly SelectedEntry[];
+  readonly items: readonly PlannedItem[];
+}
+
+export const filesOfPlan = ({ shared, items }: Files): readonly SelectedFile[] => [
   ...shared.filter((entry) => entry.type === 'file'),
   ...items.flatMap(filesOfItem),
 ];
 
-/** Returns the plan with other files or tasks, and with its counts and remarks updated to match. */
-export function withFiles(
-  plan: SubmissionPlan,
-  change: Partial<Pick<SubmissionPlan, 'shared' | 'items'>>,
-): SubmissionPlan {
-  const changed = { ...plan, ...change };
-  const files = new Map(filesOfPlan(changed).map((file) => [file.path, file]));
-  const inputs = [...files.values(), ...changed.items.flatMap(({ input }) => input ?? [])];
-  const namedFilesRemarkOf = ({ shared, items }: SubmissionPlan) =>
-    sentRemark([
-      ...filesOfPlan({ shared, items: [] }).filter(({ path }) => plan.namedPaths.has(path)),
-      ...items.flatMap(({ namedFiles = [] }) => namedFiles),
-    ]);
-  const [outdatedRemark] = namedFilesRemarkOf(plan);
-  return {
-    ...changed,
-    taskCount: plan.long?.count ?? changed.items.length,
-    inputBytes: inputs.reduce((sum, { bytes }) => sum + bytes, 0),
-    remarks: plan.remarks.flatMap((remark) =>
-      isSameText(remark, outdatedRemark) ? namedFilesRemarkOf(changed) : remark,
-    ),
-  };
+/** The files that are sent only because the command names them, to all tasks or to single ones. */
+export const namedFilesOf = ({ shared, items }: TaskInputs): readonly SelectedFile[] => [
+  ...shared.flatMap((entry) => (entry.type === 'file' && entry.reason === 'named' ? entry : [])),
+  ...items.flatMap(({ namedFiles = [] }) => namedFiles),
+];
+
+/** A file that several tasks get counts once. */
+export function inputBytesOf(inputs: Files): number {
+  const files = new Map(filesOfPlan(inputs).map((file) => [file.path, file]));
+  const messages = inputs.items.flatMap(({ input }) => input ?? []);
+  return [...files.values(), ...messages].reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** A file or link that is new, has changed, or is no longer selected. */

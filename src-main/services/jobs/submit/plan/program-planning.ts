@@ -4,14 +4,12 @@ import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import { nodeRef } from '../../../common/name-resolution.ts';
-import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
-import type { HelperJob, Machines, Planner } from '../../../programs/planning.ts';
+import type { HelperJob, Machines, Planner, TaskPlan } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
-import { withFiles } from './planned-files.ts';
 import { workerMembersOf, wouldRun } from './possible-workers.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import type { InputSet, TaskInputs } from './submission-plan.ts';
 
 export interface ProgramPlanningDependencies extends OutlookDependencies {
   readonly programs: ProgramRegistry;
@@ -20,10 +18,10 @@ export interface ProgramPlanningDependencies extends OutlookDependencies {
   readonly jobUploads: JobUploads;
 }
 
-/** Lets a planner run a helper job. Previews and dry runs have no such object, since they must not run anything. */
-export interface HelperJobs {
+/** What only a real submission may do. Previews and dry runs have no such object, and then run and write nothing. */
+export interface Submitting {
   readonly signal: AbortSignal;
-  run(job: HelperJob, planned: CheckedSubmission): Promise<string | null>;
+  runHelperJob(job: HelperJob, planned: CheckedSubmission): Promise<string | null>;
 }
 
 export const plannerOf = (
@@ -31,24 +29,33 @@ export const plannerOf = (
   submission: CheckedSubmission,
 ): Planner | undefined => programs.get(projectProgramOf(submission))?.planner;
 
-/** Throws a FailureError. */
-export async function withProgramPlan(
+/** Returns the inputs as they are for a job whose program has no planner. Throws a FailureError. */
+export async function planByProgram(
   peer: ProgramPlanningDependencies,
-  plan: SubmissionPlan,
-  submission: CheckedSubmission,
-  helperJobs: HelperJobs | undefined,
-): Promise<SubmissionPlan> {
+  { job: { submission, selecting }, spec, shared, items, remarks }: InputSet,
+  submitting: Submitting | undefined,
+): Promise<TaskPlan & TaskInputs> {
   const planner = plannerOf(peer, submission);
-  if (planner === undefined) return plan;
-  const { shared, items, ...changes } = await planner.plan(plan, {
-    submission,
-    submitting: helperJobs && { signal: helperJobs.signal, runHelperJob: (job) => helperJobs.run(job, submission) },
-    gitignore: await gitRulesFor(peer.runTool, submission),
-    stats: peer.store.statReader,
-    isUpload: (path) => peer.jobUploads.contains(path),
-    machines: machinesOf(peer),
-  });
-  return withFiles({ ...plan, ...changes }, { shared, items });
+  if (planner === undefined) return { spec, shared, items, remarks };
+  const planned = await planner.plan(
+    { spec, shared, items, remarks },
+    {
+      submission,
+      submitting: submitting && {
+        signal: submitting.signal,
+        runHelperJob: (job) => submitting.runHelperJob(job, submission),
+      },
+      gitignore: selecting.gitignore,
+      stats: peer.store.statReader,
+      isUpload: (path) => peer.jobUploads.contains(path),
+      machines: machinesOf(peer),
+    },
+  );
+  const reasons = new Map(shared.map(({ path, reason }) => [path, reason]));
+  return {
+    ...planned,
+    shared: planned.shared.map((entry) => ({ ...entry, reason: reasons.get(entry.path) ?? 'program' })),
+  };
 }
 
 const machinesOf = (peer: OutlookDependencies): Machines => ({

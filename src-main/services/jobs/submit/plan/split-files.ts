@@ -248,6 +248,8 @@ function withOutputFolders(plan: SubmissionPlan): SubmissionPlan['shared'] {
   );
   return [
     ...plan.shared,
-    ...[...folders].map((path) => ({ type: 'folder', path, mode: 0o755, modifiedMs: null }) as const),
+    ...[...folders].map(
+      (path) => ({ type: 'folder', path, mode: 0o755, modifiedMs: null, reason: 'destination' }) as const,
+    ),
   ];
 }

@@ -39,6 +39,8 @@ export interface NamedJob {
   readonly tasks: readonly PlaceholderValues[];
   /** The paths in the tasks' folders. */
   readonly paths: () => Iterable<string>;
+  /** The paths of the folders that are sent with all their contents. */
+  readonly folders?: readonly string[];
 }
 
 /**
@@ -159,8 +161,10 @@ async function sentFilesOf(
   // A watch gets its items a few at a time.
   const globs = each.type === 'files' && countsItems ? each.globs.map((glob) => parseGlob(glob).glob) : [];
   const matchers = globs.map((glob) => compileGlobMatcher(fromFolder(glob)));
+  const sentFolders = (job.folders ?? []).map((path) => `${fromFolder(path)}/`);
   return (path) =>
     sent.has(composed(path)) ||
+    sentFolders.some((start) => composed(path).startsWith(start)) ||
     ['skein.yaml', '.skeinignore'].includes(basename(path)) ||
     matchers.some((matches) => matches(path));
 }

@@ -68,6 +68,11 @@ export class JobRecorder {
     }
   }
 
+  /** Resolves when the jobs that are being recorded now are in the ledger. It records no others. */
+  async idle(): Promise<void> {
+    await Promise.all([...this.#unrecorded].map((id) => this.#mutex.run(String(id), () => Promise.resolve())));
+  }
+
   /** Called when a task of the job may have ended, or its results have been delivered. */
   changed(id: JobId): void {
     if (this.#track(id) && this.#isSettled(id)) this.#record(id).catch(this.#warn);

@@ -12,30 +12,48 @@ export interface FileRules {
   readonly apply: boolean;
   /** The job fails unless its tasks saw what the command would see here, and all their changes were carried out. */
   readonly isStrict: boolean;
+  /** The user or a recipe has said which files the tasks need, so nothing is concluded from those that stay here. */
+  readonly declaresInputs: boolean;
+  /**
+   * A file that the command names is sent even if it is also its result. It is not for a recipe or for pieces, which make
+   * their results anew, with programs that refuse to overwrite a file.
+   */
+  readonly sendsOwnResults: boolean;
 }
 
-/** Throws `bad-input` for options that contradict each other. */
-export function fileRulesOf(submission: CheckedSubmission): FileRules {
-  const { namedFiles, createdFiles = true, apply, noOutput, interactive, unasked } = submission;
+/** `isRecipe` is for the recipes that come with Skein. Throws `bad-input` for options that contradict each other. */
+export function fileRulesOf(submission: CheckedSubmission, isRecipe: boolean): FileRules {
+  const { namedFiles = !isPool(submission), createdFiles = true, apply, noOutput, inputs, uses } = submission;
   if (apply === true) refuseTogether('--apply', { '--no-output': noOutput === true });
-  // The workers of a pool get their files, and return them, with each call.
-  const isPool = interactive === 'pipe' && !createdFiles;
+  const makesResultsAnew = isRecipe || uses !== undefined || worksOnPieces(submission);
   return {
-    namedFiles: namedFiles ?? !isPool,
+    namedFiles,
     createdFiles: createdFiles || apply === true,
     apply: appliesChanges(submission),
-    isStrict: unasked === undefined && !isPool,
+    isStrict: isStrict(submission),
+    declaresInputs: isRecipe || inputs.length > 0 || !namedFiles,
+    sendsOwnResults: isStrict(submission) && !makesResultsAnew,
   };
 }
+
+export const isStrict = (submission: CheckedSubmission): boolean =>
+  submission.unasked === undefined && !isPool(submission);
+
+/** The workers of a pool get their files, and return them, with each call. */
+const isPool = ({ interactive, createdFiles }: CheckedSubmission): boolean =>
+  interactive === 'pipe' && createdFiles === false;
+
+const worksOnPieces = ({ split = 'auto', isPiece }: CheckedSubmission): boolean => split !== 'auto' || isPiece === true;
 
 export const appliesChanges = (submission: CheckedSubmission): boolean =>
   submission.apply ?? !keepsOriginals(submission);
 
 /** Whether the options say that the results are not meant to take the place of the inputs. */
 function keepsOriginals(submission: CheckedSubmission): boolean {
-  const { cwd, outputFolder = '.', createdFiles, noOutput, split = 'auto', isPiece, eachResult, workflow } = submission;
+  const { cwd, outputFolder = '.', createdFiles, noOutput, eachResult, workflow } = submission;
   const goesElsewhere = resolve(cwd, outputFolder) !== resolve(cwd);
-  const worksOnPieces = split !== 'auto' || isPiece === true;
   const passesBetweenWorkers = eachResult !== undefined || workflow?.handOn !== undefined;
-  return goesElsewhere || worksOnPieces || passesBetweenWorkers || noOutput === true || createdFiles === false;
+  return (
+    goesElsewhere || worksOnPieces(submission) || passesBetweenWorkers || noOutput === true || createdFiles === false
+  );
 }

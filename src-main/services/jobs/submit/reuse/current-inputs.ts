@@ -3,7 +3,7 @@
  * version a task gets, and which files are leftovers that are not sent.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
+import { type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -14,8 +14,8 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
-import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { filesOfPlan, namedFilesOf } from '../plan/planned-files.ts';
+import type { InputSet, SharedInput } from '../plan/submission-plan.ts';
 import { withUniqueNames } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
@@ -23,29 +23,25 @@ import { findSuperseded, ResultIndex, withoutRenameSuffix } from '../record/resu
 import { isUpdatedInPlace, withheldRemark } from './exclude-earlier-results.ts';
 import { gatheredFiles } from './gather-results.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
-import { findUpstreamSteps, type UpstreamStep } from './upstream-steps.ts';
+import { findUpstreamSteps } from './upstream-steps.ts';
 
 /**
  * Updates a plan's inputs for this run: results of upstream steps replace older files of the same name, and leftovers
  * of earlier runs are dropped. Throws if a task would get an outdated file, or if no file is left to make tasks for.
  */
-export async function withCurrentInputs(
-  peer: ResultLookupDependencies,
-  submission: CheckedSubmission,
-  plan: SubmissionPlan,
-  { upstream, gathered }: { readonly upstream: readonly UpstreamStep[]; readonly gathered: readonly SelectedFile[] },
-): Promise<SubmissionPlan> {
+export async function selectCurrentVersions(peer: ResultLookupDependencies, plan: InputSet): Promise<InputSet> {
+  const { submission, upstream, gathered, mode, rules, resultsFolder } = plan.job;
+  const namedPaths = new Set(namedFilesOf(plan).map(({ path }) => path));
   const { newOnly, workflow, skipOwnResults, each } = submission;
   const isCleanRun = newOnly === true || workflow !== undefined;
   const skipsOwnResults = isCleanRun || (skipOwnResults === true && each.type === 'files');
-  const matched = submission.project === undefined ? filesOfPlan(plan) : plan.items.flatMap(({ file }) => file ?? []);
+  const matched = mode.sendsFolder ? plan.items.flatMap(({ file }) => file ?? []) : filesOfPlan(plan);
   const superseded = await findSuperseded(
     peer,
-    matched.filter(({ path }) => !plan.namedPaths.has(path)),
+    matched.filter(({ path }) => !namedPaths.has(path)),
   );
   if (upstream.length === 0 && !skipsOwnResults && superseded.size === 0) return plan;
-  const gatheredSet = new Set(gathered);
-  const selected = filesOfPlan(plan).filter((file) => !gatheredSet.has(file));
+  const selected = filesOfPlan({ ...plan, shared: plan.shared.filter(({ reason }) => reason !== 'gathered') });
   if (selected.length === 0) return plan;
 
   const cwd = await realFolder(resolve(submission.cwd));
@@ -61,14 +57,13 @@ export async function withCurrentInputs(
   );
   const gatheredByPath = new Map(gathered.map((file) => [file.path, file]));
   const skipped = new Set<string>();
-  const isProject = projectOf(submission)?.isFiltered === true;
 
   /** A result may be state that the next run builds on, if the submission names it or a folder that contains it. */
   const isStateFile = (file: SelectedFile): boolean => {
     if (!isCleanRun) return true;
     const folder = namedFolderOf(file, namedKeys);
     if (folder === null) return false;
-    const name = pathWithin(plan.folder, file.absolute) ?? file.path;
+    const name = pathWithin(resultsFolder, file.absolute) ?? file.path;
     return folder !== cwd || literalOutputs(plan.spec.outputs, { index: 0 }).includes(name);
   };
 
@@ -77,32 +72,35 @@ export async function withCurrentInputs(
     const isElement = use === 'element';
     const result = gatheredByPath.get(file.path);
     if (result !== undefined) return result;
-    if (!isElement && appendRuleFor(plan.appended, file.path) === 'merged') {
+    if (!isElement && appendRuleFor(plan.destinations.appended, file.path) === 'merged') {
       if (!file.path.endsWith('.log')) overlay.requireInPlace(file);
       return file;
     }
     // A project is sent as it is, with the results of earlier runs.
-    if (isProject && !isElement) return overlay.currentVersionOf(file);
+    if (mode.sendsFolder && !isElement) return overlay.currentVersionOf(file);
 
     const selectedBy = howSelected(file, namedKeys);
-    if (selectedBy === 'path' || plan.namedPaths.has(file.path)) overlay.requireWhole(file);
+    if (selectedBy === 'path' || namedPaths.has(file.path)) overlay.requireWhole(file);
     const resolved = overlay.resolve(file, selectedBy);
     if (typeof resolved === 'object') return resolved;
     if (resolved === 'duplicate') return undefined;
 
     const isOwnResult = selectedBy !== 'path' && ownResults.find(file) !== undefined;
-    const isUnwantedResult = isOwnResult && (isElement || !(isStateFile(file) || isUpdatedInPlace(plan, file.path)));
+    const isBuiltOn =
+      isStateFile(file) || isUpdatedInPlace(plan, file.path) || (rules.sendsOwnResults && namedPaths.has(file.path));
+    const isUnwantedResult = isOwnResult && (isElement || !isBuiltOn);
     const isSetAside = superseded.has(file) && (isElement ? selectedBy !== 'path' : selectedBy === 'match');
     if (resolved === undefined && !isUnwantedResult && !isSetAside) return file;
-    if (!plan.namedPaths.has(file.path)) skipped.add(file.path);
+    if (!namedPaths.has(file.path)) skipped.add(file.path);
     return undefined;
   };
 
-  const shared = plan.shared
-    .map((entry) => (entry.type === 'file' ? versionToSend(entry, 'input') : entry))
-    .filter((entry) => entry !== undefined);
+  const shared = plan.shared.flatMap((entry): SharedInput[] => {
+    const version = entry.type === 'file' ? versionToSend(entry, 'input') : entry;
+    return version === undefined ? [] : [{ ...version, reason: entry.reason }];
+  });
   const sent = new Set(shared.map(({ path }) => path));
-  const withheld = plan.shared.flatMap(({ path }) => (plan.namedPaths.has(path) && !sent.has(path) ? path : []));
+  const withheld = plan.shared.flatMap(({ path }) => (namedPaths.has(path) && !sent.has(path) ? path : []));
 
   let items = plan.items.flatMap((item): PlannedItem[] => {
     const file = item.file === null ? null : versionToSend(item.file, 'element');
@@ -125,10 +123,12 @@ export async function withCurrentInputs(
     throw failureError('not-found', msg('submit.onlyEarlierResults', { names }), msg('submit.giveFullName'));
   const remarks = skipped.size === 0 ? [] : [msg('submit.earlierResultsSkipped', { names })];
   const isComplete = items.length === plan.items.length;
-  return withFiles(
-    { ...plan, remarks: [...plan.remarks, ...remarks, ...withheldRemark(withheld)] },
-    { shared, items: isComplete ? items : renumbered(items) },
-  );
+  return {
+    ...plan,
+    shared,
+    items: isComplete ? items : renumbered(items),
+    remarks: [...plan.remarks, ...remarks, ...withheldRemark(withheld)],
+  };
 }
 
 /** Redirects the submission's list of lines or rows to the version that upstream steps produced in this run. */
@@ -167,10 +167,10 @@ function namedFolderOf({ absolute }: SelectedFile, namedKeys: ReadonlySet<string
  * if the ledger has no record of them.
  */
 export async function outputsOfOthers(
-  plan: SubmissionPlan,
+  plan: Pick<InputSet, 'job' | 'spec'>,
   items: readonly PlannedItem[],
 ): Promise<ReadonlySet<string>> {
-  const folder = await realFolder(plan.folder);
+  const folder = await realFolder(plan.job.resultsFolder);
   return new Set(
     items.flatMap(({ file, index, named }) => {
       if (file === null) return [];

@@ -1,6 +1,5 @@
 /** The planning step for `--after`, which makes a job wait until other jobs have ended. */
 import { isDeepStrictEqual } from 'node:util';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import {
   decodeJobDependency,
   encodeJobDependency,
@@ -15,31 +14,29 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
-import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import type { Tasks } from '../plan/submission-plan.ts';
 import { selectWholeJob } from './upstream-steps.ts';
+import { inputBytesOf } from '../plan/planned-files.ts';
 
 export interface JobLookupDependencies {
   readonly self: NodeId;
   readonly replica: Replica;
 }
 
-/**
- * Adds the `--after` dependencies to a plan. Throws a FailureError if one does not exist or has already ended in the
- * wrong state.
- */
-export function withJobDependencies(
+/** Encodes the `--after` dependencies. Throws a FailureError if one does not exist or has already ended in the wrong state. */
+export function planDependencies(
   { replica, self }: JobLookupDependencies,
-  { after = [] }: Pick<CheckedSubmission, 'after'>,
-  plan: SubmissionPlan,
-): SubmissionPlan {
-  if (after.length === 0) return plan;
+  tasks: Tasks,
+): Pick<Tasks, 'spec' | 'remarks'> {
+  const { after = [] } = tasks.job.submission;
+  if (after.length === 0) return { spec: tasks.spec, remarks: [] };
   const state = replica.state();
   const encoded = after.map((argument) => {
     const { selector, end } = unwrapResult(parseAfterOption(argument));
     const job = selectWholeJob({ replica, self }, selector);
     return encodeJobDependency({ job, end });
   });
-  const spec: JobSpec = { ...plan.spec, after: [...new Set(encoded)] };
+  const spec: JobSpec = { ...tasks.spec, after: [...new Set(encoded)] };
   const failedDependency = findFailedDependency(state.tasks, spec);
   if (failedDependency !== null)
     throw failureError(
@@ -47,17 +44,17 @@ export function withJobDependencies(
       msg('submit.alreadyFinished', { id: failedDependency.id, state: failedDependency.state }),
       msg('submit.retryOrFollowEnded', { id: failedDependency.id }),
     );
-  return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
+  return { spec, remarks: dependencyRemarks({ replica, self }, spec, inputBytesOf(tasks)) };
 }
 
-function dependencyRemarks(peer: JobLookupDependencies, spec: JobSpec, plan: SubmissionPlan): Text[] {
+function dependencyRemarks(peer: JobLookupDependencies, spec: JobSpec, inputBytes: number): Text[] {
   const { tasks } = peer.replica.state();
   const awaited = (spec.after ?? [])
     .flatMap((text) => tasks.job(decodeJobDependency(text)?.job ?? jobId(0)) ?? [])
     .filter(({ endedAt }) => endedAt === null);
   if (awaited.length === 0) return [];
   // An argument may name a result that does not exist yet.
-  const mayReadResults = plan.inputBytes > 0 || (spec.argv.length > 1 && awaited.some((job) => returnsFiles(job.spec)));
+  const mayReadResults = inputBytes > 0 || (spec.argv.length > 1 && awaited.some((job) => returnsFiles(job.spec)));
   const duplicate = tasks
     .unfinishedJobs()
     .findLast(

@@ -6,11 +6,9 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
-import { withFiles } from '../plan/planned-files.ts';
-import { type SubmissionPlan, filesOfItem } from '../plan/submission-plan.ts';
+import { type InputSet, type SharedInput, filesOfItem } from '../plan/submission-plan.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
-import type { UpstreamStep } from './upstream-steps.ts';
 
 /**
  * Items or results beyond either limit are not sent to every machine. Each task checks all its files for changes, so
@@ -32,23 +30,21 @@ function beyondLimits(files: readonly SelectedFile[]): readonly SelectedFile[] {
   return [];
 }
 
-export async function withProjectList(
-  peer: ResultLookupDependencies,
-  plan: SubmissionPlan,
-  upstream: readonly UpstreamStep[],
-): Promise<SubmissionPlan> {
-  if (plan.projectList === undefined) return plan;
-  const { named } = plan.projectList;
+/** Whether an input is shared only because its folder is sent, and not because an option asks for it. */
+export const comesWithFolder = ({ reason }: SharedInput): boolean => reason === 'folder' || reason === 'task-file';
+
+export async function limitSharedFiles(peer: ResultLookupDependencies, plan: InputSet): Promise<InputSet> {
+  const { upstream, rules } = plan.job;
   const itemPaths = new Set(plan.items.flatMap(filesOfItem).map(({ path }) => path));
-  const files = plan.shared.filter((entry) => entry.type === 'file').filter(({ path }) => !named.has(path));
+  const files = plan.shared.filter(comesWithFolder).filter((entry) => entry.type === 'file');
   const { items = [], others = [] } = Object.groupBy(files, ({ path }) => (itemPaths.has(path) ? 'items' : 'others'));
   // The results of this run's earlier steps are inputs of this step, so they are always sent.
   const upstreamRuns = new Set<string>();
   for (const step of upstream) for (const { run } of (await step.results()).producers) upstreamRuns.add(run.id);
   const earlierResults = await ResultIndex.of(peer, others, ({ id }) => !upstreamRuns.has(id));
-  const largeResults = beyondLimits(
-    others.filter((file) => earlierResults.find(file) !== undefined && !earlierResults.wasAppended(file)),
-  );
+  const results = others.filter((file) => earlierResults.find(file) !== undefined && !earlierResults.wasAppended(file));
+  // A task of a strict job sees every earlier result.
+  const largeResults = rules.isStrict ? [] : beyondLimits(results);
   const areItemsLarge = itemPaths.size > 1 && beyondLimits(items).length > 0;
   const resultsStayed = largeResults.length > 0;
   const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...largeResults]);
@@ -70,8 +66,10 @@ export async function withProjectList(
       ? [msg('submit.resultsStay', { names: formatNameList(largeResults.map(({ path }) => path)) })]
       : []),
   ];
-  return withFiles(
-    { ...plan, remarks: [...plan.remarks, ...remarks], projectList: { named, uncompared, resultsStayed } },
-    { shared: plan.shared.filter((entry) => !unsent.has(entry)) },
-  );
+  return {
+    ...plan,
+    shared: plan.shared.filter((entry) => !unsent.has(entry)),
+    workspace: plan.workspace && { ...plan.workspace, uncompared, resultsStayed },
+    remarks: [...plan.remarks, ...remarks],
+  };
 }

@@ -49,13 +49,14 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import { taskFolderNames } from '../../../files/results/placing/per-task-folders.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { inputDifferences, withFiles } from '../plan/planned-files.ts';
-import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { inputDifferences } from '../plan/planned-files.ts';
+import { filesOfItem, taskCountOf, valuesOfItem, type Tasks } from '../plan/submission-plan.ts';
 import type { JobRecorder } from '../record/job-recorder.ts';
 import { locateResult, type ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 import { isSameSource } from '../record/split-source.ts';
 import { composed, decomposed } from '../../../../os/composed-names.ts';
+import { comesWithFolder } from './project-list.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;
@@ -64,14 +65,14 @@ const batchSize = 64;
 const isLog = (path: string): boolean => path.endsWith('.log');
 
 export interface UpToDateDependencies extends ResultLookupDependencies {
-  readonly recorder: Pick<JobRecorder, 'catchUp'>;
+  readonly recorder: Pick<JobRecorder, 'catchUp' | 'idle'>;
   readonly clock: Clock;
 }
 
 /** The key under which the ledger files a plan's tasks: their command and their results folder. */
-export const workOf = async ({ spec, folder }: SubmissionPlan): Promise<Work> => ({
+export const workOf = async ({ spec, job }: Pick<Tasks, 'spec' | 'job'>): Promise<Work> => ({
   command: identityOf(spec).command,
-  folder: await realFolder(folder),
+  folder: await realFolder(job.resultsFolder),
 });
 
 /** Thrown when every task is up to date, so no job is submitted. */
@@ -93,21 +94,30 @@ export class AllUpToDateError extends FailureError {
 /**
  * Leaves out the tasks that are up to date, like make. A task is up to date if the same command last succeeded for its
  * element, with the same input files, and its results still exist. Throws `AllUpToDateError`
- * if no task is left.
+ * if no task is left. A preview has no `mayWrite`, and leaves the ledger as it is.
  */
 export async function skipUpToDateTasks(
   dependencies: UpToDateDependencies,
-  plan: SubmissionPlan,
-): Promise<SubmissionPlan> {
-  if (plan.stdin !== undefined) return plan;
+  plan: Tasks,
+  mayWrite: boolean,
+): Promise<Tasks> {
+  if (plan.job.submission.stdin !== undefined || plan.job.messages !== null) return plan;
+  const taskCount = taskCountOf(plan);
   const work = await workOf(plan);
   // Tasks of this command that have only just finished may not be in the ledger yet.
-  await dependencies.recorder.catchUp(work.command);
+  await (mayWrite ? dependencies.recorder.catchUp(work.command) : dependencies.recorder.idle());
   const check = new UpToDateCheck(dependencies, plan, work);
   const outdatedPositions: number[] = [];
-  for (let from = 0; from < plan.taskCount; from += batchSize) {
-    const batch = Array.from({ length: Math.min(batchSize, plan.taskCount - from) }, (_, offset) => from + offset);
+  for (let from = 0; from < taskCount; from += batchSize) {
+    const batch = Array.from({ length: Math.min(batchSize, taskCount - from) }, (_, offset) => from + offset);
     outdatedPositions.push(...(await check.checkAndRecord(batch)));
+    const reliedOn = check.expiringTasks.splice(0);
+    // The ledger must keep a task for good once `newOnly` has relied on it.
+    if (mayWrite)
+      await dependencies.ledger.tasks.add(
+        work,
+        reliedOn.map(([key, task]) => [key, { ...task, mayExpire: false }]),
+      );
     await setImmediate();
   }
 
@@ -116,20 +126,17 @@ export async function skipUpToDateTasks(
     const lines = check.supersededLines.get(position);
     return lines === undefined ? [] : [[indexInJob, lines] as const];
   });
-  const skippedCount = plan.taskCount - outdatedPositions.length;
-  if (skippedCount === 0) return { ...plan, superseded };
+  const skippedCount = taskCount - outdatedPositions.length;
+  if (skippedCount === 0) return { ...plan, reuse: { superseded } };
   if (outdatedPositions.length === 0) throw new AllUpToDateError(skippedCount, reused);
 
   const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, outdatedPositions);
   const items = outdatedPositions.flatMap((position) => plan.items[position] ?? []);
   // The remaining tasks keep the folder names that they have in the whole job.
-  const names =
-    plan.isPerTask === true && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
+  const names = plan.isPerTask && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
   const taskFolders = names && outdatedPositions.flatMap((position) => names[position] ?? []);
-  return withFiles(
-    { ...plan, long, reused, superseded, taskFolders, remarks: [...plan.remarks, skippedRemark(skippedCount)] },
-    { items },
-  );
+  const remarks = [...plan.remarks, skippedRemark(skippedCount)];
+  return { ...plan, items, long, reuse: { reused, superseded, taskFolders }, remarks };
 }
 
 const skippedRemark = (skippedCount: number): Text =>
@@ -139,8 +146,10 @@ const skippedRemark = (skippedCount: number): Text =>
 class UpToDateCheck {
   /** The lines that outdated tasks appended to tables last time and will now replace, by position. */
   readonly supersededLines = new Map<number, AppendedTexts>();
+  /** The reused tasks that the ledger would forget in time. */
+  readonly expiringTasks: [ElementKey, DoneTask][] = [];
   readonly #dependencies: UpToDateDependencies;
-  readonly #plan: SubmissionPlan;
+  readonly #plan: Tasks;
   readonly #work: Work;
   #plannedArgvHashes: ReadonlySet<string> | undefined;
   readonly #lineDigests = new Map<string, Promise<ReadonlySet<string> | null>>();
@@ -148,7 +157,7 @@ class UpToDateCheck {
   /** Caches `#isSharedListUnchanged` by the hash of the list, because many earlier tasks have the same one. */
   readonly #sharedVerdicts = new Map<string | undefined, Promise<boolean>>();
 
-  constructor(dependencies: UpToDateDependencies, plan: SubmissionPlan, work: Work) {
+  constructor(dependencies: UpToDateDependencies, plan: Tasks, work: Work) {
     this.#dependencies = dependencies;
     this.#plan = plan;
     this.#work = work;
@@ -168,7 +177,7 @@ class UpToDateCheck {
 
   /**
    * Checks a batch of tasks, and returns the positions of those that have to run. Records the outcome in `reused`,
-   * `supersededLines` and the ledger.
+   * `supersededLines` and `expiringTasks`.
    */
   async checkAndRecord(positions: readonly number[]): Promise<readonly number[]> {
     const { spec, items, long, shared: sharedInputs } = this.#plan;
@@ -185,7 +194,7 @@ class UpToDateCheck {
       positions.map((position, offset) => this.#findUpToDate(histories[offset] ?? [], items[position])),
     );
 
-    await this.#recordReused(elements, upToDate);
+    this.#recordReused(elements, upToDate);
     for (const [offset, position] of positions.entries()) {
       const isOutdated = upToDate[offset] === undefined;
       if (isOutdated) await this.#recordSupersededLines(position, histories[offset] ?? []);
@@ -194,9 +203,7 @@ class UpToDateCheck {
   }
 
   /** `upToDate` has, for each element, the earlier task that is reused, if any. */
-  async #recordReused(elements: readonly ElementKey[], upToDate: readonly (DoneTask | undefined)[]): Promise<void> {
-    // The ledger must keep a task for good once `newOnly` has relied on it.
-    const madePermanent: [ElementKey, DoneTask][] = [];
+  #recordReused(elements: readonly ElementKey[], upToDate: readonly (DoneTask | undefined)[]): void {
     for (const [offset, element] of elements.entries()) {
       const task = upToDate[offset];
       if (task === undefined) continue;
@@ -204,9 +211,8 @@ class UpToDateCheck {
       const reusedTasks = this.#reused.get(run.id)?.tasks ?? new Set<number>();
       reusedTasks.add(index);
       this.#reused.set(run.id, { run, tasks: reusedTasks });
-      if (mayExpire) madePermanent.push([element, { ...task, mayExpire: false }]);
+      if (mayExpire) this.expiringTasks.push([element, task]);
     }
-    await this.#dependencies.ledger.tasks.add(this.#work, madePermanent);
   }
 
   /** A task that runs again replaces the lines that it appended to tables last time, so that they are not there twice. */
@@ -274,7 +280,8 @@ class UpToDateCheck {
 
     // Files that are appended to need not exist, unless they are the only results: a log may have been rotated.
     const isAppendedTo = (path: string): boolean =>
-      appendRuleFor(this.#plan.appended, path) !== null || appendedLines.some((lines) => lines.path === path);
+      appendRuleFor(this.#plan.destinations.appended, path) !== null ||
+      appendedLines.some((lines) => lines.path === path);
     const wholeResults = filesOf(results).filter(({ path }) => !isAppendedTo(path));
     const requiredResults = wholeResults.length > 0 ? wholeResults : filesOf(results);
     const inputsByPath = new Map(filesOf(inputs).map((input) => [input.path, input]));
@@ -309,19 +316,20 @@ class UpToDateCheck {
   }
 
   /**
-   * A job in a project (`projectList`) shares the whole project folder, which also holds the files of the other tasks
+   * A list of tasks in a project shares the whole project folder, which also holds the files of the other tasks
    * and earlier results. Those are left out of the comparison, or one new file would make every task outdated.
    */
   async #areSharedInputsUnchanged(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
-    const { shared: sharedInputs, projectList, items } = this.#plan;
-    if (projectList === undefined) return this.#areInputsUnchanged(sharedInputs, sent, run);
+    const { shared: sharedInputs, job, workspace, items } = this.#plan;
+    if (!job.mode.sharesTaskFiles) return this.#areInputsUnchanged(sharedInputs, sent, run);
 
     // Every task depends on the files that `--input` or the project's set-up names.
-    const isNamedInput = (path: string): boolean => projectList.named.has(path);
+    const namedInputs = new Set(sharedInputs.filter((entry) => !comesWithFolder(entry)).map(({ path }) => path));
+    const isNamedInput = (path: string): boolean => namedInputs.has(path);
     const itemPaths = items.flatMap(filesOfItem).map(({ path }) => path);
     // `uncompared` lists the items and this command's own results that planning has found among the project's files.
     const ignoredPaths = new Set([
-      ...(projectList.uncompared ?? []),
+      ...(workspace?.uncompared ?? []),
       ...itemPaths.filter((path) => !isNamedInput(path)),
     ]);
 
@@ -348,7 +356,7 @@ class UpToDateCheck {
     run: Run,
   ): Promise<boolean> {
     const { store } = this.#dependencies;
-    const appendedFiles = this.#plan.appended;
+    const appendedFiles = this.#plan.destinations.appended;
     for await (const { path, now: selectedEntry } of inputDifferences(selected, sent, store, this.#sentAt(run))) {
       const isRead = isReadByCommand(appendedFiles, path);
       // `merged` means that the command line shows that the tasks append to this file.

@@ -4,22 +4,27 @@ import type { Work } from '../../../files/ledger/done-tasks.ts';
 import { hashOfArgv, identityOf, pathKey } from '../../../files/ledger/runs.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { valuesOfItem, type InputSet } from '../plan/submission-plan.ts';
 import { uniqueNamesOf } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { workOf } from './skip-up-to-date.ts';
 
 /**
- * The planning step that keeps `{unique}` stable across the jobs of one command. A file keeps the name that its earlier
+ * Keeps `{unique}` stable across the jobs of one command. A file keeps the name that its earlier
  * result has, and avoids the name of another file's result, even if that other file has been deleted.
  */
-export async function withStableNames(peer: ResultLookupDependencies, plan: SubmissionPlan): Promise<SubmissionPlan> {
+export async function stabilizeUniqueNames(
+  peer: ResultLookupDependencies,
+  plan: InputSet,
+): Promise<readonly PlannedItem[]> {
   const { spec } = plan;
+  if ((plan.job.submission.batch ?? 1) > 1) return plan.items;
   const outputs = spec.outputs.filter((output) => output.includes('{unique}'));
   const used = placeholdersIn(spec.argv);
   // The ledger knows the source of a result only by its task's command line.
-  if (outputs.length === 0 || used.includes('index') || !(used.includes('file') || used.includes('name'))) return plan;
+  if (outputs.length === 0 || used.includes('index') || !(used.includes('file') || used.includes('name')))
+    return plan.items;
   const work = await workOf(plan);
   const choiceOf = (item: PlannedItem) => ({
     item,
@@ -41,7 +46,7 @@ export async function withStableNames(peer: ResultLookupDependencies, plan: Subm
   );
   const owners = new Map([...delivered, ...expected]);
   const ownersOf = (paths: readonly string[]): string[] => paths.flatMap((path) => owners.get(pathKey(path)) ?? []);
-  const items = plan.items.map((item, index) => {
+  return plan.items.map((item, index) => {
     const [short, long] = choices[index] ?? [];
     if (short === undefined || long === undefined) return item;
     const alreadyUsed = [long, short].find(({ paths, argv }) => ownersOf(paths).includes(argv));
@@ -49,7 +54,6 @@ export async function withStableNames(peer: ResultLookupDependencies, plan: Subm
     const isShortNameTaken = ownersOf(short.paths).length > 0;
     return isShortNameTaken ? long.item : item;
   });
-  return { ...plan, items };
 }
 
 /** The `hashOfArgv` of the task that a result belongs to, by `pathKey`. */

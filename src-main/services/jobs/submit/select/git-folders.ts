@@ -1,12 +1,12 @@
 /** Selects a project's `.git` folders when `--input` asks for them, in a form that works on a worker. */
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { type SelectedEntry, type SelectedFile, toEntries } from '../../../files/inputs/folder-walk.ts';
 import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
 import { scanTree } from '../../../files/workspaces/scan-tree.ts';
+import { generatedFile } from './handed-files.ts';
 
 /** The paths in a git folder that belong to other work trees, or only point to them. */
 const ofOtherWorkTrees = /^(modules|worktrees|commondir|gitdir|locked)(\/|$)/;
@@ -42,17 +42,16 @@ export async function selectGitFolders(
     for (const entry of entries) {
       const path = `${dotGit}/${entry.path}`;
       const isConfig = entry.type === 'file' && /^config(\.worktree)?$/.test(entry.path);
-      selected.set(path, { ...(isConfig ? await withoutWorkTreePath(entry, store) : entry), path });
+      selected.set(path, { ...(isConfig ? await withoutWorkTreePath(entry) : entry), path });
     }
   }
   return [...selected.values()];
 }
 
 /** Removes `worktree` and `bare = true` from a git config, because they describe the layout on this machine. */
-async function withoutWorkTreePath(config: SelectedFile, store: ContentStore): Promise<SelectedFile> {
+async function withoutWorkTreePath(config: SelectedFile): Promise<SelectedFile> {
   const original = await readFile(toFsPath(config.absolute), 'latin1');
   const text = original.replace(/^\s*(worktree\s*=.*|bare\s*=\s*true\s*)$/gim, '');
   if (text === original) return config;
-  const { hash, bytes } = unwrapResult(await store.putBytes(Buffer.from(text, 'latin1')));
-  return { ...config, bytes, stored: { hash, at: 0, bytes } };
+  return { ...generatedFile(config.path, Buffer.from(text, 'latin1')), mode: config.mode };
 }

@@ -19,6 +19,8 @@ export interface InputOptions extends ExclusionOptions {
   readonly statReader: FileStatReader;
   /** The submission's working directory, as an absolute path. */
   readonly cwd: string;
+  /** The absolute paths that mean that directory in a command. Without them, such paths mean the worker's own disk. */
+  readonly roots?: readonly string[] | undefined;
   /** Whether patterns may match nothing. */
   readonly allowsNoMatch?: boolean;
 }

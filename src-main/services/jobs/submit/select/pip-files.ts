@@ -7,12 +7,12 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix, resolve } from 'node:path';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
-import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { type ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { readListFile } from '../../../../os/read-list-file.ts';
-import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { withReadFailure } from '../../../common/file-failure.ts';
 import { holdsSecret } from '../../../common/secret-text.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
@@ -20,8 +20,9 @@ import { isPipArchive, parseRequirements, type PathUse } from '../../../environm
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { rulesWithoutGit } from '../../../files/inputs/git-rules.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
-import { handedFiles } from './handed-files.ts';
+import { generatedFile } from './handed-files.ts';
 import { selectInputs } from './input-files.ts';
+import { type JobFolder } from '../resolve/job-folder.ts';
 
 const pythonProjectFiles = ['pyproject.toml', 'setup.py', 'setup.cfg'];
 const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
@@ -36,16 +37,16 @@ export class PipFiles {
   /** The files whose change makes pip run again. */
   readonly installed: SelectedFile[] = [];
   readonly remarks: Text[] = [];
-  readonly #store: ContentStore;
-  readonly #submission: CheckedSubmission;
-  readonly #setupDir: string;
+  readonly #statReader: FileStatReader;
+  readonly #submission: ResolvedSubmission;
+  readonly #folder: JobFolder;
   readonly #lists: Record<ListName, string[]> = { requirements: [], constraints: [] };
   readonly #included = new Set<string>();
 
-  constructor(store: ContentStore, submission: CheckedSubmission) {
-    this.#store = store;
+  constructor(statReader: FileStatReader, submission: ResolvedSubmission, folder: JobFolder) {
+    this.#statReader = statReader;
     this.#submission = submission;
-    this.#setupDir = projectOf(submission)?.setupDir ?? projectOf(submission)?.workdir ?? '.';
+    this.#folder = folder;
   }
 
   /** Returns the set-up command, which needs no quoting in any shell; undefined if there is nothing to install. */
@@ -53,15 +54,12 @@ export class PipFiles {
     const { cwd } = this.#submission;
     for (const { file, text } of sources) {
       // Conda starts pip in the folder of the environment file.
-      const bases = [
-        ...(/\.ya?ml$/i.test(file) ? [] : [resolve(cwd, projectOf(this.#submission)?.workdir ?? '.')]),
-        dirname(file),
-      ];
+      const bases = [...(/\.ya?ml$/i.test(file) ? [] : [resolve(cwd, this.#folder.workdir)]), dirname(file)];
       await this.#read('requirements', file, text, bases);
     }
     if (this.#lists.requirements.length === 0) return undefined;
-    const constraints = this.#lists.constraints.length === 0 ? '' : ` -c ${await this.#storeList('constraints')}`;
-    return `python -m pip install --no-input --disable-pip-version-check -r ${await this.#storeList('requirements')}${constraints}`;
+    const constraints = this.#lists.constraints.length === 0 ? '' : ` -c ${this.#addList('constraints')}`;
+    return `python -m pip install --no-input --disable-pip-version-check -r ${this.#addList('requirements')}${constraints}`;
   }
 
   /** Pip looks for lists and links beside `file`, but for packages in its working folder, which is one of `bases`. */
@@ -129,11 +127,11 @@ export class PipFiles {
         ? [absolute]
         : (await listFolder(absolute)).filter(isPipArchive).map((name) => join(absolute, name));
     const { entries, remarks } = await selectInputs(paths, 'shared', {
-      statReader: this.#store.statReader,
+      statReader: this.#statReader,
       cwd: pathInJob === null ? dirname(absolute) : resolve(cwd),
       ...(isSourceFolder && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: rulesWithoutGit() }),
     });
-    // `here` sends its project anyway, by its own rules.
+    // A project is sent anyway, by its own rules.
     const isSentWithProject = isSourceFolder && pathInJob !== null && project !== undefined;
     if (!isSentWithProject) this.remarks.push(...remarks);
     for (const selected of entries) {
@@ -142,20 +140,19 @@ export class PipFiles {
       if (entry.type === 'file' && (use !== 'editable' || pythonProjectFiles.includes(posix.basename(entry.path))))
         this.installed.push(entry);
     }
-    return `./${posix.relative(`/${this.#setupDir}`, `/${target}`)}`;
+    return `./${posix.relative(`/${this.#folder.setupDir}`, `/${target}`)}`;
   }
 
   /**
-   * Stores a merged list and returns its file name. The name contains a hash, so that new requirements change the
+   * Adds a merged list to the entries, and returns its file name. The name contains a hash, so that new requirements change the
    * set-up command.
    */
-  async #storeList(list: ListName): Promise<string> {
+  #addList(list: ListName): string {
     // Without the byte order mark, pip on Windows assumes the system's code page.
     const text = `\ufeff${this.#lists[list].join('\n')}\n`;
     const name = `.skein-${list}-${shortHash(text)}.txt`;
-    const path = posix.join(this.#setupDir, name);
-    const { hash, bytes } = unwrapResult(await this.#store.putBytes(Buffer.from(text)));
-    this.entries.push(...handedFiles([{ path, hash, at: 0, bytes, mode: 0o644, modifiedMs: null }]));
+    const path = posix.join(this.#folder.setupDir, name);
+    this.entries.push(generatedFile(path, Buffer.from(text)));
     return name;
   }
 }

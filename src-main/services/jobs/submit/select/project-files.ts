@@ -1,19 +1,15 @@
-/**
- * Finds the root of a project, which is a folder that is sent as a whole, and converts paths between that
- * root and the subfolder in which the command runs (`workdir`).
- */
+/** Finds the root of a project, which is a folder that is sent as a whole. */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, join, resolve, posix } from 'node:path';
-import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/submission.ts';
+import { dirname, join } from 'node:path';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
-import { inProject } from '../../../../os/project-paths.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
+import { inWorkdir, type JobFolder } from '../resolve/job-folder.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
@@ -28,7 +24,7 @@ export async function findRepository(cwd: string): Promise<string> {
   return cwd;
 }
 
-async function refuseHome(folder: string): Promise<void> {
+export async function refuseHome(folder: string): Promise<void> {
   if (await containsHome(folder))
     throw usageError(msg('submit.notAProject', { folder }), msg('submit.changeToProject'));
 }
@@ -40,33 +36,14 @@ export async function containsHome(path: string): Promise<boolean> {
   return folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
 }
 
-/** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */
-export async function withProjectRoot(submission: CheckedSubmission): Promise<CheckedSubmission> {
-  const { project, cwd } = submission;
-  if (projectOf(submission)?.isFiltered === true) await refuseHome(cwd);
-  if (project !== true) return { ...submission, project: projectOf(submission) };
-  const root = await findProjectRoot(resolve(cwd));
-  const { paths, workdir } = inProject(submission, cwd, root);
-  return { ...submission, ...(paths as Partial<CheckedSubmission>), cwd: root, project: { workdir, isFiltered: true } };
-}
-
-/**
- * The path in a project of a file from elsewhere, such as an earlier step's result. It is put in the command's folder.
- */
-export const inWorkdir = ({ workdir }: Project, path: string): string =>
-  path.startsWith(`${workdir}/`) ? path : posix.join(workdir, path);
-
-/** The path of a project's file as the command names it. */
-export const fromWorkdir = ({ workdir }: Project, path: string): string => posix.relative(`/${workdir}`, `/${path}`);
-
 /** Returns a function that moves the entries which were selected outside a project into the command's folder. */
 export async function outsideEntryMover(
-  root: string,
-  project: Project,
+  folder: JobFolder,
 ): Promise<<Entry extends SelectedEntry>(entry: Entry) => Entry> {
-  const topLevelNames = new Set(await readdir(toFsPath(root)));
+  if (folder.workdir === '.') return (entry) => entry;
+  const topLevelNames = new Set(await readdir(toFsPath(folder.root)));
   return (entry) => {
     const topLevelName = lossyName(entry.path.split('/', 1)[0] ?? '');
-    return topLevelNames.has(topLevelName) ? entry : { ...entry, path: inWorkdir(project, entry.path) };
+    return topLevelNames.has(topLevelName) ? entry : { ...entry, path: inWorkdir(folder, entry.path) };
   };
 }

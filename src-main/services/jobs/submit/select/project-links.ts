@@ -11,15 +11,15 @@ import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 
 /** Makes the links within a project work in its copy, and names those whose target is not sent. */
-export async function withPortableLinks(
+export async function withPortableLinks<Entry extends SelectedEntry>(
   cwd: string,
-  selected: readonly SelectedEntry[],
-): Promise<{ readonly entries: readonly SelectedEntry[]; readonly remarks: readonly Text[] }> {
+  selected: readonly Entry[],
+): Promise<{ readonly entries: readonly Entry[]; readonly remarks: readonly Text[] }> {
   if (!selected.some(({ type }) => type === 'link')) return { entries: selected, remarks: [] };
   const root = await realFolder(cwd);
   const sent = new Set(['.', ...selected.map(({ path }) => path)]);
   const folders = parentsOf(sent);
-  const entries = new Array<SelectedEntry>();
+  const entries = new Array<Entry>();
   const danglingLinks = new Array<string>();
   for (const entry of selected) {
     const real = entry.type === 'link' ? await realPath(join(root, entry.path)).catch(() => null) : null;

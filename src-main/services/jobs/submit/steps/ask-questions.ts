@@ -1,43 +1,53 @@
-/** Applies the questions of `../questions` to a plan. Each function throws an OpenQuestionError if an answer is missing. */
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+/** Applies the questions of `../questions` to a job's inputs. Each function throws an OpenQuestionError if an answer is missing. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
-import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
-import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
-import type { AnswerDependencies } from '../questions/answers.ts';
+import { filesOfPlan, namedFilesOf } from '../plan/planned-files.ts';
+import { valuesOfItem, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
+import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { scopeOf, type FolderQuestionDependencies, type Scope } from '../questions/folder-question.ts';
 import { stayingSecrets } from '../questions/secret-question.ts';
+import type { RequestedInputs } from '../select/requested-inputs.ts';
 
-/** `plan` has the named files. */
-export const scopeOfPlan = (
+export const scopeOfJob = (
   peer: FolderQuestionDependencies,
-  submission: CheckedSubmission,
-  plan: SubmissionPlan,
+  { submission, messages }: ResolvedJob,
+  requested: RequestedInputs,
 ): Promise<Scope> =>
   scopeOf(peer, submission, {
     // Other members write the messages of a queue, and must not be able to choose files of this machine.
-    tasks: submission.each.type === 'messages' ? [] : plan.items.map(valuesOfItem),
-    paths: () => filesOfPlan(plan).map(({ path }) => path),
+    tasks: messages === null ? requested.items.map(valuesOfItem) : [],
+    paths: () => filesOfPlan(requested).map(({ path }) => path),
+    folders: requested.namedFolders,
   });
 
+/** Whether the job's folder is in a repository, and the user has not said whether `.git` travels. */
+export async function isGitUnanswered(peer: AnswerDependencies, { submission }: ResolvedJob): Promise<boolean> {
+  const answers = await Answers.for(peer, submission);
+  const isAnswered = submission.gitignore === true || answers.travels({ type: 'git' }) === false;
+  return !isAnswered && existsSync(join(answers.folder, '.git'));
+}
+
 /** Takes out the secrets that stay here, and the tasks that they would get. */
-export async function withoutSecrets(
-  peer: AnswerDependencies,
-  submission: CheckedSubmission,
-  plan: SubmissionPlan,
-): Promise<SubmissionPlan> {
-  const { paths, remarks } = await stayingSecrets(peer, submission, filesOfPlan(plan), plan.namedPaths);
-  if (paths.size === 0) return plan;
+export async function leaveOutSecrets(peer: AnswerDependencies, inputs: InputSet): Promise<InputSet> {
+  const { job, shared, workspace } = inputs;
+  const namedPaths = new Set(namedFilesOf(inputs).map(({ path }) => path));
+  const { paths, remarks } = await stayingSecrets(peer, job.submission, filesOfPlan(inputs), namedPaths);
+  if (paths.size === 0) return inputs;
   const stays = (entry: SelectedEntry | null): boolean => entry?.type === 'file' && paths.has(entry.absolute);
-  const items = plan.items
+  const items = inputs.items
     .filter(({ file }) => !stays(file))
     .map((item) => (item.namedFiles ? { ...item, namedFiles: item.namedFiles.filter((file) => !stays(file)) } : item));
-  if (items.length === 0 && plan.items.length > 0)
+  if (items.length === 0 && inputs.items.length > 0)
     throw usageError(msg('question.onlySecrets'), msg('submit.giveFullName'));
-  const unsent = plan.unsent && [...plan.shared.filter(stays).map(({ path }) => path), ...plan.unsent];
-  return withFiles(
-    { ...plan, ...(unsent && { unsent }), remarks: [...plan.remarks, ...remarks] },
-    { shared: plan.shared.filter((entry) => !stays(entry)), items },
-  );
+  const unsent = workspace?.unsent && [...shared.filter(stays).map(({ path }) => path), ...workspace.unsent];
+  return {
+    ...inputs,
+    shared: shared.filter((entry) => !stays(entry)),
+    items,
+    workspace: workspace && { ...workspace, ...(unsent && { unsent }) },
+    remarks: [...inputs.remarks, ...remarks],
+  };
 }

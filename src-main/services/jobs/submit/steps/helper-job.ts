@@ -3,7 +3,11 @@
  * program can tell. This builds its submission and collects what it prints.
  */
 import { addAbortListener } from 'node:events';
-import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import {
+  submissionSchema,
+  type CheckedSubmission,
+  type ResolvedSubmission,
+} from '../../../../../shared/contract/submission.ts';
 import type { JobId } from '../../../../../shared/domain/ids.ts';
 import type { HelperJob } from '../../../programs/planning.ts';
 import { findAttempt } from '../../output/bulk-output.ts';
@@ -15,8 +19,8 @@ const outputBytesMax = 16 * 1_024 ** 2;
 export const helperSubmission = (
   { cwd, on, notOn, private: isPrivate, priority, needs = '' }: CheckedSubmission,
   { name, argv, uses, needs: helperNeeds }: HelperJob,
-): CheckedSubmission =>
-  submissionSchema.parse({
+): ResolvedSubmission => ({
+  ...submissionSchema.parse({
     cwd,
     on,
     notOn,
@@ -28,7 +32,9 @@ export const helperSubmission = (
     uses,
     namedFiles: false,
     createdFiles: false,
-  });
+  }),
+  project: undefined,
+});
 
 /** Waits for a helper job and deletes it. Returns what its tasks have printed, or null if it was cancelled. */
 export async function collectHelperOutput(

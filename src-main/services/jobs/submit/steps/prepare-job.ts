@@ -20,12 +20,12 @@ export async function prepareJob(
   { original, submission, hold, signal }: SubmitRequest,
   planned: SubmissionPlan,
 ): Promise<PreparedJob> {
-  const { download = false, solveAgain: again = false, mayReadInPlace = false, project } = original;
-  const survey = await surveyPrograms(peer, planned, submission);
+  const { download = false, solveAgain: again = false, mayReadInPlace = false } = original;
+  const survey = await surveyPrograms(peer, planned);
   const plan = await withEnvironment(peer, planned, survey, { download, again, hold, signal });
   const storage = await chooseInputStorage(peer, plan, { ...submission, mayReadInPlace }, hold);
   const outlook = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], {
-    isUrgent: plan.isFollowed && project === undefined,
+    isUrgent: submission.isFollowed === true && !plan.job.mode.sendsFolder,
     missing: survey.missing,
   });
   return { plan, storage, outlook };

@@ -9,7 +9,7 @@ import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { machinesToSkip } from '../../views/executable-probe.ts';
 import { signJob } from '../../log/job-signature.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { workspacePreference } from '../plan/workspace-plan.ts';
+import { workspacePreference } from '../plan/workspace-preference.ts';
 import { workOf } from '../reuse/skip-up-to-date.ts';
 import { inputSizeHint } from '../store/input-size-hint.ts';
 import type { StoredJob } from './store-job.ts';
@@ -30,14 +30,14 @@ export async function proposeJob(
   const lacking = machinesToSkip(peer, outlook);
   const spec = {
     ...peer.jobVariables.forLog(plan.spec),
-    ...workspacePreference(peer, outlook, plan.taskCount),
+    ...workspacePreference(peer, outlook, plan),
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
   };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
-  if (plan.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
+  if (submission.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
   await onStored?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
-  const attended = plan.isFollowed ? true : undefined;
+  const attended = submission.isFollowed === true ? true : undefined;
 
   let announcedId: JobId | undefined;
   const onNumber = async (id: JobId): Promise<void> => {
@@ -72,7 +72,8 @@ export async function proposeJob(
  * no job number yet. The first piece stands for a split file.
  */
 async function tasksOfRun(plan: SubmissionPlan, manifest: ContentHash): Promise<ReusedTasks> {
-  const { reused = [], splits, items } = plan;
+  const { splits, items } = plan;
+  const { reused = [] } = plan.reuse;
   const tasks = splits && [...items.keys()].filter((index) => (splitFileOf(splits, index)?.first ?? index) === index);
   return [
     ...reused,

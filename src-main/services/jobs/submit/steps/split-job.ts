@@ -5,7 +5,6 @@ import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import { withOneEncoder } from '../check/job-environment.ts';
 import { forPieces } from '../plan/piece-command.ts';
 import { withoutPieces, withPieces, type SplitPlan } from '../plan/split-files.ts';
-import { needsFolderPerTask } from '../plan/task-values.ts';
 import { withVerification } from '../plan/verification.ts';
 import type { PreparedJob } from './prepare-job.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
@@ -57,26 +56,22 @@ async function cutFiles(
   const machines = view.workers
     .filter((worker) => whyIneligible(resolvedOutlook, worker) === null)
     .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
-  return withPieces(
-    peer,
-    { ...plan, isPerTask: needsFolderPerTask(plan) },
-    {
-      split,
-      machines,
-      hold,
-      signal,
-      isInPlace: storage.taskFiles === 'in-place',
-      // An early start may leave surplus tasks, whose success must not count for `stopAfter` or reach a results queue.
-      mayStartEarly:
-        original.cutFirst !== true &&
-        traitsOf(spec).mayRepeat &&
-        plan.resultsTo === undefined &&
-        spec.stopAfter === undefined,
-      mayPlanPlacement:
-        spec.policy === 'fastest' &&
-        spec.assign !== 'decentralized' &&
-        spec.private !== true &&
-        !traitsOf(spec).startsInOrder,
-    },
-  );
+  return withPieces(peer, plan, {
+    split,
+    machines,
+    hold,
+    signal,
+    isInPlace: storage.taskFiles === 'in-place',
+    // An early start may leave surplus tasks, whose success must not count for `stopAfter` or reach a results queue.
+    mayStartEarly:
+      original.cutFirst !== true &&
+      traitsOf(spec).mayRepeat &&
+      original.resultsTo === undefined &&
+      spec.stopAfter === undefined,
+    mayPlanPlacement:
+      spec.policy === 'fastest' &&
+      spec.assign !== 'decentralized' &&
+      spec.private !== true &&
+      !traitsOf(spec).startsInOrder,
+  });
 }

@@ -55,7 +55,7 @@ export async function storeJob(
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isCut }),
   });
   if (isCut) cleanup.use(peer.inputReader.duringCut(manifest));
-  await peer.hooks.add(manifest, reusable);
+  await peer.hooks.add(manifest, { ...reusable, cwd: resolve(reusable.cwd, plan.job.folder.workdir) });
   const jobCleanup = cleanup.move();
   return {
     plan,

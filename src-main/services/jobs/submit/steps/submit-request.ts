@@ -1,5 +1,5 @@
 /** The options, dependencies and request object that all steps of a submission share. */
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { FailureError, storedFailure } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../../shared/domain/ids.ts';
@@ -55,11 +55,11 @@ export interface SubmitDependencies
 /** One submission, as each step receives it. */
 export interface SubmitRequest extends SubmitOptions {
   /** The submission with all the options that the caller gave. */
-  readonly original: CheckedSubmission;
+  readonly original: ResolvedSubmission;
   /** `original` without the options that apply only to this call. It is stored, so that the job can be run again. */
-  readonly reusable: CheckedSubmission;
+  readonly reusable: ResolvedSubmission;
   /** The submission to plan: `reusable`, with standard input. */
-  readonly submission: CheckedSubmission;
+  readonly submission: ResolvedSubmission;
   /** Protects the job's blobs from deletion until the job is in the log. */
   readonly hold: BlobPin;
 }
@@ -67,7 +67,7 @@ export interface SubmitRequest extends SubmitOptions {
 /** Checks that this machine may submit the job and can reach its results folder. Throws a FailureError. */
 export async function openRequest(
   peer: SubmitDependencies,
-  original: CheckedSubmission,
+  original: ResolvedSubmission,
   options: SubmitOptions,
   hold: BlobPin,
 ): Promise<SubmitRequest> {

@@ -15,6 +15,7 @@ import {
   tokenizeWithTargets,
 } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { pathInRoots } from '../resolve/job-folder.ts';
 
 const homeVariable = /^(~|\$HOME|\$\{HOME\}|%USERPROFILE%|\$env:USERPROFILE)(?=$|[\\/])/i;
 const windowsPath = /^([A-Za-z]:[\\/]|\\\\\w)/;
@@ -25,16 +26,26 @@ const windowsSwitch = /^\/[A-Za-z?](:\w+)?$/;
 /** Only so many tasks are checked. The others are assumed to name the same folders. */
 const itemsMax = 100;
 
-/** The first word of the command or its variables that names an outside folder, or a path that does not exist here. */
-export async function outsideFolderOf({ spec, items, sources }: SubmissionPlan): Promise<string | undefined> {
+/**
+ * The first word of the command or its variables that names an outside folder, or a path that does not exist here. Every worker
+ * takes a path in `obeyedRoots` to mean the task's copy.
+ */
+export async function outsideFolderOf(
+  { spec, items, job }: SubmissionPlan,
+  obeyedRoots: readonly string[],
+): Promise<string | undefined> {
   const words = pathWordsOf(spec.argv);
   const values = Object.values(spec.env).map((text) => ({ text, role: 'argument' }) as const);
   const expanded = items
     .slice(0, itemsMax)
     .flatMap(({ index, line, named }) => expandWords(words, { index, line: line ?? undefined, named }));
-  const workdir = resolve(sources.cwd, spec.workdir ?? '.');
-  for (const text of new Set([...words, ...expanded, ...values].flatMap(candidatePaths)))
-    if (await isOutsideFolder(text, workdir, sources.cwd)) return text;
+  const { root } = job.folder;
+  const workdir = resolve(root, job.folder.workdir);
+  const inCommand = [...words, ...expanded]
+    .flatMap(candidatePaths)
+    .filter((text) => pathInRoots(obeyedRoots, text) === null);
+  for (const text of new Set([...inCommand, ...values.flatMap(candidatePaths)]))
+    if (await isOutsideFolder(text, workdir, root)) return text;
   return undefined;
 }
 
@@ -44,7 +55,7 @@ async function isOutsideFolder(text: string, workdir: string, sentFolder: string
   if (!isAbsolute(expanded) && !/(^|[\\/])\.\.([\\/]|$)/.test(expanded)) return windowsPath.test(text);
   const path = resolve(workdir, expanded);
   const isInside = path === sentFolder || pathWithin(sentFolder, path) !== null;
-  // On the worker, an absolute path does not lead to the copy of the folder.
+  // On the worker, any other absolute path does not lead to the copy of the folder.
   if (isInside && !isAbsolute(expanded)) return false;
   // A folder that is not here may be on the worker.
   const found = await statIfPresent(path).catch(() => null);

@@ -17,7 +17,12 @@ import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import { stagedFile, stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { Clock } from '../../../../ports/clock.ts';
-import { packedFileBytesMax, type ContentStore, type StagingOptions } from '../../../../ports/content-store.ts';
+import {
+  packedFileBytesMax,
+  type BlobPin,
+  type ContentStore,
+  type StagingOptions,
+} from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
 import { pathKey } from '../../../files/ledger/runs.ts';
@@ -29,10 +34,11 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { filesOfItem, type SharedInput, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
 import { composed } from '../../../../os/composed-names.ts';
+import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 
 interface StorePlanOptions extends StagingOptions {
   readonly submitter: NodeId;
@@ -57,6 +63,8 @@ export async function storePlan(
   }: { readonly store: ContentStore; readonly manifests: ManifestStore; readonly clock: Clock },
   { submitter, storage = copyFirst, patterns = [], surroundings, onUncopied, ...options }: StorePlanOptions,
 ): Promise<ContentHash> {
+  const { submission, mode, rules, selecting } = plan.job;
+  const sharedInputs = await storeGeneratedFiles(plan.shared, store, options.hold);
   const unstableFiles = new Set<string>();
   const onUnstableFile = (path: string): void => {
     unstableFiles.add(path);
@@ -69,10 +77,10 @@ export async function storePlan(
       entries.filter((entry) => asStored(entry) === null),
       store.statReader,
       storing.onUnstableFile,
-      (file) => plan.awaitsWriters && isUsersFile(file),
+      (file) => submission.awaitsWriters === true && isUsersFile(file),
     );
 
-  const selected = await waitForWriters(plan.shared);
+  const selected = await waitForWriters(sharedInputs);
   const isInPlace = (entry: SelectedEntry): boolean =>
     isUsersFile(entry) ? storage.isSharedInPlace : storage.isStdinInPlace === true;
   const referenced = await referenceEntries(selected.filter(isInPlace), store, {
@@ -87,12 +95,12 @@ export async function storePlan(
       store,
       storing,
     )),
-    ...plan.shared.flatMap((entry) => asStored(entry) ?? []),
-    ...foldersToCreate(plan.folders),
+    ...sharedInputs.flatMap((entry) => asStored(entry) ?? []),
+    ...foldersToCreate(plan.destinations.folders),
   ];
 
   // An item of a project is among the shared files too, and is read once.
-  const inProject = plan.projectList === undefined ? new Map<string, StagedEntry>() : sharedByPath({ shared });
+  const inProject = mode.sharesTaskFiles ? sharedByPath({ shared }) : new Map<string, StagedEntry>();
   const unstoredFiles = plan.items
     .flatMap(filesOfItem)
     .filter(({ path, stored, awaited }) => stored === undefined && awaited === undefined && !inProject.has(path));
@@ -135,12 +143,13 @@ export async function storePlan(
     ...surroundings,
     ...(plan.workspace === undefined
       ? { shared }
-      : { shared: withVersions(shared, plan.shared, clock.wall()), workspace: plan.workspace }),
+      : { shared: withVersions(shared, plan.shared, clock.wall()), workspace: plan.workspace.details }),
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
-    isFollowed: plan.isFollowed,
-    ...(plan.apply && { returnsEdits: true }),
-    ...(plan.isStrict && { roots: await rootsOf(plan.sources.cwd) }),
-    ...(plan.projectList && { isProjectList: true }),
+    isFollowed: submission.isFollowed === true,
+    ...(rules.apply && { returnsEdits: true }),
+    ...(selecting.roots && { roots: selecting.roots }),
+    ...plan.evidence,
+    ...(mode.sharesTaskFiles && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
     ...(hasUncopied && storage.taskFiles !== 'copy-meanwhile' && { inPlace: true }),
     ...(plan.long === undefined ? {} : { long: plan.long }),
@@ -168,9 +177,23 @@ export async function storePlan(
   return hash;
 }
 
-/** The top of a disk stands for no task's folder: every path lies in it. */
-const rootsOf = async (cwd: string): Promise<readonly string[]> =>
-  [...new Set([cwd, await realFolder(cwd)])].filter((root) => root !== dirname(root));
+/** Puts the files that planning has made into the store. Returns all entries without their reasons, which no worker needs. */
+async function storeGeneratedFiles(
+  inputs: readonly SharedInput[],
+  store: ContentStore,
+  hold: BlobPin | undefined,
+): Promise<readonly SelectedEntry[]> {
+  const entries: SelectedEntry[] = [];
+  for (const { reason: _reason, ...entry } of inputs) {
+    if (entry.type === 'file' && entry.content !== undefined) {
+      const { hash, bytes } = unwrapResult(await store.putBytes(entry.content, hold));
+      entries.push({ ...entry, stored: { hash, at: 0, bytes } });
+    } else {
+      entries.push(entry);
+    }
+  }
+  return entries;
+}
 
 /** The folders in which patterns start to search. A list of plain paths names none. */
 async function startFoldersOf(patterns: readonly string[]): Promise<ReadonlySet<string>> {
@@ -218,8 +241,9 @@ const isFileAt = (absolute: string, folder: string, path: string): boolean =>
   absolute === `${folder}/${path}` || composed(join(absolute)) === composed(join(folder, path));
 
 /** Whether every input file is at its own path in the results folder, where a result of that name would replace it. */
-export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean {
-  const files = [...shared.filter((entry) => entry.type === 'file'), ...items.flatMap(filesOfItem)];
+export function holdsInputs(plan: SubmissionPlan): boolean {
+  const files = filesOfPlan(plan);
+  const folder = plan.job.resultsFolder;
   return (
     files.length > 0 &&
     files.every(({ path, absolute }) => path === stdinStagingPath || isFileAt(absolute, folder, path))
@@ -248,7 +272,7 @@ function lackingFolders(
  * location is not one of the user's files.
  */
 export async function sourcesOfInputs(plan: SubmissionPlan): Promise<SubmissionRecord['sentFrom']> {
-  const { cwd } = plan.sources;
+  const cwd = plan.job.folder.root;
   const folder = await realFolder(cwd);
   const except = new Map<string, string>();
   for (const { path, absolute, changedMs } of filesOfPlan(plan)) {

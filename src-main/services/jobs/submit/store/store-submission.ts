@@ -16,11 +16,11 @@ import type { Destination } from '../../../files/results/placing/destination.ts'
 import { linkedInputs } from '../../../files/results/placing/linked-inputs.ts';
 import { missingDiskOf, recordDisks } from '../check/missing-disks.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
 import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/emptied-workspaces.ts';
+import { exactMirrorsLevel } from '../../../../core/levels/feature-levels.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultLookupDependencies &
@@ -39,40 +39,42 @@ export async function storeSubmission(
     readonly destination: Destination | undefined;
   },
 ): Promise<ContentHash> {
-  const existing = await existingPartOf(plan.folder, options.destination?.existing);
-  const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
-  const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
-  const followed = plan.emptying && (await emptyingOf(peer, plan.emptying));
-  const workspace = plan.workspace && { workspace: { ...plan.workspace, followed } };
-  const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, submitter: peer.self });
+  const { resultsFolder: folder, mode, rules, selecting } = plan.job;
+  const areRootsObeyed = peer.replica.state().levels.level >= exactMirrorsLevel;
+  const { workspace, reuse } = plan;
+  const existing = await existingPartOf(folder, options.destination?.existing);
+  const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, folder) : undefined;
+  const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(folder));
+  const followed = workspace?.emptying && (await emptyingOf(peer, workspace.emptying));
+  const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
+  const manifest = await storePlan({ ...plan, workspace: published }, peer, { ...options, submitter: peer.self });
   const { sharedIn, sharedChunks } = (await peer.manifests.read(manifest)) ?? {};
-  const { folder, overwrite, resultsTo } = plan;
   const order = await peer.ledger.ordinals.next();
   await Promise.all([
     peer.submissions.write(manifest, {
       folder,
-      perTask: needsFolderPerTask(plan),
+      perTask: plan.isPerTask,
       named: true,
-      taskFolders: plan.taskFolders?.length === plan.taskCount ? [...plan.taskFolders] : undefined,
-      overwrite,
-      appended: plan.appended,
+      taskFolders: reuse.taskFolders?.length === plan.taskCount ? [...reuse.taskFolders] : undefined,
+      overwrite: submission.overwrite === true,
+      appended: plan.destinations.appended,
       heldInputs: holdsInputs(plan),
-      linkedInputs: await linkedInputs(plan.sources.cwd, plan.sources.inputs, plan.shared),
+      linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom: await sourcesOfInputs(plan),
-      apply: plan.apply,
-      isStrict: plan.isStrict,
-      outsideFolder: await outsideFolderOf(plan),
-      resultsStayed: plan.projectList?.resultsStayed,
-      uncompared: plan.projectList?.uncompared?.slice(),
-      superseded: plan.superseded?.length ? plan.superseded.map(([task, texts]) => [task, texts]) : undefined,
+      apply: rules.apply,
+      isStrict: rules.isStrict,
+      outsideFolder: await outsideFolderOf(plan, areRootsObeyed ? (selecting.roots ?? []) : []),
+      resultsStayed: workspace?.resultsStayed,
+      uncompared: workspace?.uncompared?.slice(),
+      superseded: reuse.superseded?.length ? reuse.superseded.map(([task, texts]) => [task, texts]) : undefined,
       unseen: plan.unseen?.slice(),
-      workflowStartedAt: plan.workflowStartedAt,
+      workflowStartedAt: submission.workflow?.startedAt,
       submittedAt: peer.clock.wall(),
       order,
       newOnly,
       isSingle: submission.each.type === 'once' && plan.taskCount === 1,
       umask: submission.umask,
-      resultsTo,
+      resultsTo: submission.resultsTo,
       sharedIn,
       sharedChunks: sharedChunks?.slice(),
       splits: plan.splits,
@@ -80,12 +82,12 @@ export async function storeSubmission(
       expectSmaller: submission.expectSmaller,
       existing,
       mount,
-      ...(plan.spec.workdir !== undefined && plan.projectList === undefined && { isProject: true }),
+      ...(mode.sendsFolder && !mode.sharesTaskFiles && { isProject: true }),
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= inlineResultListsTasksMin,
     }),
     recordDisks(peer.ledger, submission),
-    peer.submissions.writeRequest(manifest, { ...submission, reused: plan.reused }),
+    peer.submissions.writeRequest(manifest, { ...submission, reused: reuse.reused }),
   ]);
   return manifest;
 }

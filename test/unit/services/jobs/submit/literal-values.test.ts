@@ -1,23 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../shared/contract/submission.ts';
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
-import { fail } from '../../../../../shared/domain/failure.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { manifestSchema } from '../../../../../src-main/formats/manifest.ts';
-import type { FileStatReader } from '../../../../../src-main/ports/file-stats.ts';
 import { taskItemAt } from '../../../../../src-main/services/files/manifests/long-list.ts';
 import { parseJobFile } from '../../../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../../../src-main/services/job-files/write-job.ts';
 import { taskCommand } from '../../../../../src-main/services/jobs/run/attempt/task-command.ts';
-import { planSubmission } from '../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../../../../../src-main/services/jobs/submit/plan/task-values.ts';
+import { planOnDisk } from './plan-on-disk.ts';
 
 const parseLongList = (value: unknown) => manifestSchema.shape.long.safeParse(value).data ?? null;
 
 type Job = Omit<Submission, 'cwd'>;
 
-const plan = (job: Job) =>
-  planSubmission(submissionSchema.parse({ cwd: '/', ...job }), {} as FileStatReader, () => fail('not-found', 'none'));
+const plan = (job: Job) => planOnDisk({ cwd: '/', namedFiles: false, noOutput: job.outputs === undefined, ...job });
 
 /** The arguments of each task, joined by `|`. */
 async function commands(job: Job): Promise<string[]> {

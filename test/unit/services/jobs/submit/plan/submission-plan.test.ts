@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { fail, FailureError, ok, unwrapResult } from '../../../../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult } from '../../../../../../shared/domain/failure.ts';
 import { nodeId } from '../../../../../../shared/domain/ids.ts';
 import { english } from '../../../../../../shared/language/message.ts';
 import { openContentStore } from '../../../../../../src-main/adapters/disk/file-content-store.ts';
@@ -19,9 +19,8 @@ import {
 } from '../../../../../../src-main/services/files/results/placing/per-task-folders.ts';
 import type { CheckedSubmission } from '../../../../../../shared/contract/submission.ts';
 import { storePlan } from '../../../../../../src-main/services/jobs/submit/store/store-plan.ts';
-import { planSubmission } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { packLines } from '../../../../../../src-main/services/files/manifests/long-list.ts';
-import { testFileStats } from '../../../fakes.ts';
+import { planOnDisk } from '../plan-on-disk.ts';
 
 describe('a submission', () => {
   let folder: string;
@@ -46,11 +45,10 @@ describe('a submission', () => {
     retries: 0,
     policy: 'least-loaded',
     slots: 1,
+    namedFiles: false,
     ...change,
   });
-  const member = (text: string) =>
-    text === 'here' ? ok(nodeId('n1')) : text === 'there' ? ok(nodeId('n2')) : fail('not-found', `no member ${text}`);
-  const plan = (change: Partial<CheckedSubmission>) => planSubmission(submission(change), testFileStats, member);
+  const plan = (change: Partial<CheckedSubmission>) => planOnDisk(submission(change));
   const refusal = async (change: Partial<CheckedSubmission>): Promise<unknown> => {
     try {
       await plan(change);
@@ -162,7 +160,7 @@ describe('a submission', () => {
   it('may ask for one of several machines', async () => {
     expect((await plan({ on: ['here'] })).spec).toMatchObject({ on: 'n1' });
     expect((await plan({ on: ['there', 'here', 'here'] })).spec).toMatchObject({ on: null, among: ['n1', 'n2'] });
-    expect(await refusal({ on: ['here', 'nowhere'] })).toBe('not-found: no member nowhere');
+    expect(await refusal({ on: ['here', 'nowhere'] })).toMatch(/^not-found: .*nowhere/);
   });
 
   it('is refused, naming what is wrong', async () => {
@@ -196,7 +194,7 @@ describe('a submission', () => {
     expect(await refusal({ outputs: ['../x'] })).toContain('bad-input: The output ../x');
     expect(await refusal({ outputs: ['/etc/passwd'] })).toContain('bad-input: The output /etc/passwd');
     expect(await refusal({ cwd: 'relative' })).toContain('bad-input: The folder relative');
-    expect(await refusal({ on: 'nowhere' })).toBe('not-found: no member nowhere');
+    expect(await refusal({ on: 'nowhere' })).toMatch(/^not-found: .*nowhere/);
     expect(await refusal({ each: { type: 'range', from: 2, to: 1, step: 1 } })).toContain(
       'bad-input: The range 2 to 1',
     );

@@ -18,12 +18,13 @@ import { SubmissionRecords } from '../../../../../../src-main/services/files/res
 import { JobRecorder } from '../../../../../../src-main/services/jobs/submit/record/job-recorder.ts';
 import { jobsMax } from '../../../../../../src-main/core/machine/limits.ts';
 import { skipUpToDateTasks } from '../../../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
-import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import { taskCountOf, type Tasks } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger, undoStoreIn } from '../../../fakes.ts';
+import { fileModes } from '../../../../../../shared/domain/file-modes.ts';
 
 const session = sessionId('self#aa.1');
 const range = (count: number): CompactElementList => ({ type: 'range', from: 10, step: 2, count });
-const numbers = (from: number, count: number): SubmissionPlan['items'] =>
+const numbers = (from: number, count: number): Tasks['items'] =>
   Array.from({ length: count }, (_, at) => ({ file: null, line: null, index: from + at }));
 
 let home: string;
@@ -108,32 +109,31 @@ async function recordFinishedJob(
   }
 }
 
-const remainingPlan = (about: Partial<SubmissionPlan>): Promise<SubmissionPlan> =>
+type Remaining = Tasks & { readonly taskCount: number };
+
+const remainingPlan = (about: Partial<Tasks>, mayWrite = true): Promise<Remaining> =>
   skipUpToDateTasks(
     { ...peer(), recorder, clock: systemClock },
     {
+      stage: 'tasks',
+      job: { submission: {}, messages: null, mode: fileModes.files, resultsFolder: home } as Tasks['job'],
       spec: plainJob,
-      inputBytes: 0,
-      folder: home,
-      overwrite: false,
-      resultsTo: undefined,
       shared: [],
-      stdin: undefined,
-      isFollowed: false,
       items: [],
+      long: undefined,
+      destinations: { appended: undefined, folders: [] },
+      workspace: undefined,
+      unasked: { files: false, git: false },
+      isPerTask: false,
+      reuse: {},
+      withheld: undefined,
       remarks: [],
-      namedPaths: new Set(),
-      awaitsWriters: false,
-      apply: false,
-      isStrict: true,
-      sources: { cwd: home, inputs: [] },
-      workflowStartedAt: undefined,
-      taskCount: about.long?.count ?? about.items?.length ?? 0,
       ...about,
     },
-  );
+    mayWrite,
+  ).then((tasks) => ({ ...tasks, taskCount: taskCountOf(tasks) }));
 
-const elements = ({ items, long, taskCount }: SubmissionPlan): unknown[] =>
+const elements = ({ items, long, taskCount }: Remaining): unknown[] =>
   Array.from({ length: Math.min(taskCount, 4) }, (_, at) => {
     const { line, index } = long === undefined ? (items[at] ?? {}) : (taskItemAt({ items: [], long }, at) ?? {});
     return line ?? index;

@@ -5,6 +5,7 @@ import { english } from '../../../../../../shared/language/message.ts';
 import { chooseInputStorage } from '../../../../../../src-main/services/jobs/submit/store/input-storage.ts';
 import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { temporaryStore } from '../../../temporary-store.ts';
+import { fileModes } from '../../../../../../shared/domain/file-modes.ts';
 
 const gib = 1_024 ** 3;
 
@@ -13,7 +14,13 @@ async function choose(count: number, flags: Partial<CheckedSubmission>) {
   const { store, select } = await temporaryStore();
   const file = { ...(await select('in', '')), absolute: '/nowhere', bytes: gib };
   const items = Array.from({ length: count }, (_, index) => ({ file: { ...file, path: String(index) } }));
-  const plan = { spec: {}, shared: [], items, taskCount: count, inputBytes: count * gib } as unknown as SubmissionPlan;
+  const plan = {
+    job: { mode: fileModes.files },
+    shared: [],
+    items,
+    taskCount: count,
+    inputBytes: count * gib,
+  } as unknown as SubmissionPlan;
   const inputReader = { hasRoomFor: async (bytes: number) => bytes <= 10 * gib };
   return chooseInputStorage({ store, inputReader }, plan, flags as CheckedSubmission, store.hold()).then(
     ({ taskFiles }) => taskFiles,

@@ -1,18 +1,13 @@
 import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
-import type { Submission } from '../../shared/contract/submission.ts';
-import { isPackageFile } from '../../shared/domain/environment.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { isPackageFile } from '../../../../../shared/domain/environment.ts';
 
-type Paths = Pick<
-  Submission,
-  'outputs' | 'stdoutTo' | 'inputs' | 'exclude' | 'setupFiles' | 'with' | 'each' | 'outputFolder'
->;
-
-/** Makes the paths that a user has given in `cwd` relative to the top of its project. `workdir` is `cwd` within that. */
-export function inProject(
-  given: Paths,
-  cwd: string,
+/** Makes the paths of a submission relative to `root`, which becomes its `cwd`. `workdir` is the former `cwd` within that. */
+export function rebased(
+  given: CheckedSubmission,
   root: string,
-): { readonly paths: Paths; readonly workdir: string } {
+): { readonly submission: CheckedSubmission; readonly workdir: string } {
+  const { cwd } = given;
   const fromRoot = (path: string): string => relative(root, resolve(cwd, path)).replaceAll(sep, '/') || '.';
   const workdir = fromRoot('.');
   const absolute = (paths: readonly string[]): string[] => paths.map((path) => resolve(cwd, path));
@@ -27,17 +22,19 @@ export function inProject(
             `${flag}${isAbsolute(rest) ? rest : posix.join(start, rest.replaceAll(sep, '/'))}`,
         );
   const { outputs, stdoutTo, inputs, exclude, setupFiles, each, outputFolder } = given;
-  const paths = {
-    ...(outputs && { outputs: outputs.map(fromRoot) }),
+  const submission = {
+    ...given,
+    cwd: root,
+    outputs: outputs.map(fromRoot),
+    inputs: absolute(inputs),
     ...(stdoutTo !== undefined && { stdoutTo: fromRoot(stdoutTo) }),
     ...(outputFolder !== undefined && { outputFolder: resolve(cwd, outputFolder) }),
-    ...(inputs && { inputs: absolute(inputs) }),
     ...(exclude && {
       exclude: exclude.map((pattern) => (/^[^/!].*\/./.test(pattern) ? posix.join('/', workdir, pattern) : pattern)),
     }),
     ...(setupFiles && { setupFiles: absolute(setupFiles) }),
     ...(given.with && { with: given.with.map((value) => (isPackageFile(value) ? resolve(cwd, value) : value)) }),
-    ...(each?.type === 'files' && { each: { ...each, globs: each.globs.map(rooted) } }),
+    ...(each.type === 'files' && { each: { ...each, globs: each.globs.map(rooted) } }),
   };
-  return { paths, workdir };
+  return { submission, workdir };
 }

@@ -1,0 +1,75 @@
+/** The last stage of planning: adds what depends on the final tasks and files, such as totals, warnings and hints for the scheduler. */
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import type { UserFiles } from '../../../../ports/user-files.ts';
+import { secretWarnings } from '../check/secret-warnings.ts';
+import { findUnseenFiles } from '../check/unseen-files.ts';
+import { planDependencies, type JobLookupDependencies } from '../reuse/job-dependencies.ts';
+import { planEvidence } from './evidence.ts';
+import { filesOfPlan, inputBytesOf } from './planned-files.ts';
+import type { ProgramPlanningDependencies } from './program-planning.ts';
+import { taskCountOf, type SubmissionPlan, type Tasks } from './submission-plan.ts';
+
+export type FinishDependencies = JobLookupDependencies & ProgramPlanningDependencies;
+
+/** Throws a FailureError. */
+export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promise<SubmissionPlan> {
+  const { submission, messages } = tasks.job;
+  const dependencies = planDependencies(peer, tasks);
+  const assumedBytes = peer.programs.assumedPeakBytes(submission.uses ?? []);
+  const { spec, remarks: raceRemarks } = checkRace({
+    ...dependencies.spec,
+    ...(submission.repeatable === true && { repeatable: true }),
+    ...(assumedBytes > 0 && { assumedBytes }),
+  });
+  const inputBytes = inputBytesOf(tasks);
+  // The user has picked each file of an upload.
+  const isUpload = peer.jobUploads.contains(submission.cwd);
+  return {
+    ...tasks,
+    stage: 'plan',
+    spec,
+    taskCount: taskCountOf(tasks),
+    inputBytes,
+    stdin: messages === null ? submission.stdin?.type : 'file',
+    evidence: await planEvidence(tasks),
+    unseen: isUpload ? undefined : await findUnseenFiles(tasks),
+    remarks: [
+      ...(await databaseWarnings(tasks, peer.store.userFiles)),
+      ...(await secretWarnings(tasks)),
+      ...folderRemark(tasks, inputBytes),
+      ...tasks.remarks,
+      ...dependencies.remarks,
+      ...raceRemarks,
+    ],
+  };
+}
+
+/** Says which folder is sent, except before a command whose output is followed like that of a local one. */
+function folderRemark(tasks: Tasks, inputBytes: number): readonly Text[] {
+  const { mode, submission } = tasks.job;
+  if (!mode.sendsFolder || submission.isFollowed === true) return [];
+  const count = new Set(filesOfPlan(tasks).map(({ path }) => path)).size;
+  return [msg('submit.sendingFolder', { folder: readableName(submission.cwd), count, size: byteAmount(inputBytes) })];
+}
+
+/** Warns of databases whose copy may lack their latest changes. Only the usual names are looked at, since each costs system calls. */
+async function databaseWarnings(tasks: Tasks, files: UserFiles): Promise<readonly Text[]> {
+  const databases = filesOfPlan(tasks).filter(({ path }) => /\.(db|sqlite)3?$/i.test(path));
+  const areOpen = await files.areOpenDatabases(databases.map(({ absolute }) => absolute));
+  const open = databases.filter((_, index) => areOpen[index]).map(({ path }) => path);
+  return open.length === 0 ? [] : [msg('submit.databaseOpen', { names: formatNameList([...new Set(open)]) })];
+}
+
+/** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */
+function checkRace(asked: JobSpec): Pick<SubmissionPlan, 'spec' | 'remarks'> {
+  const { race, ...spec } = asked;
+  const option = traitsOf(asked).whyNoRace;
+  if (race !== true || option === null) return { spec: asked, remarks: [] };
+  return { spec, remarks: [msg('placement.raceOff', { option })] };
+}

@@ -1,0 +1,66 @@
+/** The second stage of planning: lists the job's elements, and selects the files that travel. */
+import { blameMissingDisk } from '../check/missing-disks.ts';
+import { commandWarnings } from '../check/command-warnings.ts';
+import { selectCurrentVersions } from '../reuse/current-inputs.ts';
+import { leaveOutOwnResults } from '../reuse/exclude-earlier-results.ts';
+import { limitSharedFiles } from '../reuse/project-list.ts';
+import { stabilizeUniqueNames } from '../reuse/stable-names.ts';
+import { listElements, type ElementDependencies } from '../select/list-elements.ts';
+import { readNamedFolders, selectRequestedInputs } from '../select/requested-inputs.ts';
+import { composeNames } from './composed-plan.ts';
+import { specWithPackages } from './package-plan.ts';
+import { plannerOf, type ProgramPlanningDependencies } from './program-planning.ts';
+import type { InputSet, ResolvedJob } from './submission-plan.ts';
+import { taskPlaceholderValues } from './task-values.ts';
+import { planWorkspace, type WorkspacePlanDependencies } from './workspace-plan.ts';
+import { isGitUnanswered, leaveOutSecrets, scopeOfJob } from '../steps/ask-questions.ts';
+
+export type InputSetDependencies = ElementDependencies & WorkspacePlanDependencies & ProgramPlanningDependencies;
+
+/** Returns `whole-folder` if the user's answer is that the job must be planned as a project. Throws a FailureError. */
+export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
+  const onDisk = await selectFromDisk(peer, job).catch((error: unknown) =>
+    blameMissingDisk(peer.ledger, job.submission, error),
+  );
+  if (onDisk === 'whole-folder') return onDisk;
+  const current = await selectCurrentVersions(peer, composeNames(await leaveOutSecrets(peer, onDisk)));
+  const wanted = job.rules.sendsOwnResults ? current : await leaveOutOwnResults(peer, current);
+  const limited = job.mode.sharesTaskFiles ? await limitSharedFiles(peer, wanted) : wanted;
+  // The `{unique}` names depend on which files remain.
+  return { ...limited, items: await stabilizeUniqueNames(peer, limited) };
+}
+
+/** The files as they lie in the folder, whichever job has made them. */
+async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
+  const { submission, selecting, template, packages } = job;
+  const elements = await listElements(peer, job);
+  const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
+  const named = await selectRequestedInputs(job, patterns, elements);
+  const scope = job.mode.sendsFolder ? 'named' : await scopeOfJob(peer, job, named);
+  if (scope === 'folder') return 'whole-folder';
+
+  const requested = await readNamedFolders(job, named);
+  const isUnasked = scope === 'unasked' && job.rules.isStrict && !job.rules.declaresInputs;
+  const [firstTask = { index: 0 }] = taskPlaceholderValues({ ...elements, items: elements.items.slice(0, 1) });
+  const spec = specWithPackages(job.requestedSpec, packages, firstTask);
+  const kept = job.mode.keepsWorkspace ? await planWorkspace(peer, job, spec, requested) : undefined;
+  return {
+    stage: 'inputs',
+    job,
+    spec: { ...spec, outputs: [...spec.outputs, ...(kept?.addedOutputs ?? [])] },
+    shared: kept?.shared ?? requested.shared,
+    items: requested.items,
+    long: elements.long,
+    destinations: requested.destinations,
+    workspace: kept?.workspace,
+    unasked: { files: isUnasked, git: isUnasked ? await isGitUnanswered(peer, job) : kept?.lacksGit === true },
+    remarks: [
+      ...(packages?.remarks ?? []),
+      ...(selecting.gitignore?.warnings ?? []),
+      ...commandWarnings(submission, template),
+      ...requested.remarks,
+      ...elements.remarks,
+      ...(kept?.remarks ?? []),
+    ],
+  };
+}

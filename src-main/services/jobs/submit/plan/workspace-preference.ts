@@ -1,0 +1,35 @@
+/** Chooses where a single command in a project should run, so that it finds the workspace of the command before. */
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Job } from '../../../../core/tasks/job.ts';
+import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
+import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
+
+/** A single command in a project prefers the machine on which the project last ran, or else the largest other one. */
+export function workspacePreference(
+  peer: OutlookDependencies,
+  outlook: PlacementOutlook,
+  { job, taskCount }: SubmissionPlan,
+): Pick<JobSpec, 'prefer'> {
+  const { workspace = '', prefer } = outlook.spec;
+  if (!job.mode.sendsFolder || prefer !== undefined || taskCount > 1) return {};
+  const lastMachines = lastJobIn(peer, workspace)?.where;
+  const ranLast = ({ node }: Worker): number => Number(lastMachines?.has(node) === true);
+  const memoryOf = ({ facts }: Worker): number => facts?.memoryBytes ?? 0;
+  const [best] = peer.jobs.view
+    .workers()
+    .filter((worker) => worker.node !== peer.self && whyIneligible(outlook, worker) === null)
+    .sort((a, b) => ranLast(b) - ranLast(a) || b.slots - a.slots || memoryOf(b) - memoryOf(a));
+  return best === undefined ? {} : { prefer: [best.node] };
+}
+
+/** This machine's last single command that has run in the workspace. */
+const lastJobIn = ({ replica, self }: OutlookDependencies, workspace: string): Job | undefined =>
+  replica
+    .state()
+    .tasks.jobs()
+    .find(
+      ({ spec, submitter, taskCount, where }) =>
+        spec.workspace === workspace && submitter === self && taskCount === 1 && where.size > 0,
+    );

@@ -1,0 +1,99 @@
+/**
+ * Completes what a client has submitted. `run`, `submit`, `here`, the window and the libraries all pass through here, and differ
+ * only in the fields that they set.
+ */
+import { isAbsolute, resolve } from 'node:path';
+import type { CheckedSubmission, Project, ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
+import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
+import { withListFileRead } from '../parse/read-task-list.ts';
+import { checkFirstOnly } from '../plan/first-task-only.ts';
+import type { ResultLookupDependencies } from '../record/recorded-results.ts';
+import { withCurrentList } from '../reuse/current-inputs.ts';
+import { containsHome, findProjectRoot, refuseHome } from '../select/project-files.ts';
+import { isStrict } from './file-rules.ts';
+import { readProjectDefaults, withDefaults, type ProjectDefaults } from './project-defaults.ts';
+import { rebased } from './project-paths.ts';
+
+/** Resolving its own result changes nothing, so that can be stored and submitted again. Throws a FailureError. */
+export async function resolveSubmission(
+  peer: ResultLookupDependencies,
+  given: CheckedSubmission,
+): Promise<ResolvedSubmission> {
+  if (!isAbsolute(given.cwd)) throw failureError('bad-input', msg('jobFile.folderNotAbsolute', { folder: given.cwd }));
+  const submission = await locateSubmission(await withListFileRead(await withCurrentList(peer, given)));
+
+  if (submission.argv.length === 0) throw usageError(msg('submit.noCommand'), msg('submit.giveCommand'));
+  checkAssignOption(submission);
+  checkFirstOnly(submission);
+  return submission;
+}
+
+/** The part of `resolveSubmission` that needs no results of earlier jobs. Throws a FailureError. */
+export async function locateSubmission(given: CheckedSubmission): Promise<ResolvedSubmission> {
+  const defaults = await defaultsFor(given);
+  return inShards(await inProject(decideScope(given, defaults), defaults));
+}
+
+async function defaultsFor(submission: CheckedSubmission): Promise<ProjectDefaults | null> {
+  const { cwd, project } = submission;
+  if (!isStrict(submission) || (await containsHome(cwd))) return null;
+  return readProjectDefaults(typeof project === 'object' ? cwd : await findProjectRoot(resolve(cwd)));
+}
+
+/** Decides whether the job sends its whole folder, or only the files that are named. */
+function decideScope(submission: CheckedSubmission, defaults: ProjectDefaults | null): CheckedSubmission {
+  const { project, onlyNamed, inputs, recipe, uses, split, isPiece, noCopy } = submission;
+  const isDecided = [project, onlyNamed, recipe, uses, split, isPiece, noCopy].some((field) => field !== undefined);
+  return isDecided || inputs.length > 0 ? submission : { ...submission, ...defaults?.scope };
+}
+
+/** Turns `project: true` into the object that it stands for, and adds the project's defaults. */
+async function inProject(
+  { project = false, fresh, ...given }: CheckedSubmission,
+  defaults: ProjectDefaults | null,
+): Promise<ResolvedSubmission> {
+  if (project === false) return given;
+  await refuseHome(given.cwd);
+  const located = project === true ? await locateProject(given) : { submission: given, project };
+  return {
+    ...withDefaults(located.submission, await defaults?.jobFor(given.argv)),
+    project: { ...located.project, ...(fresh === true && { isFresh: true }) },
+  };
+}
+
+async function locateProject(given: CheckedSubmission): Promise<{ submission: CheckedSubmission; project: Project }> {
+  const { submission, workdir } = rebased(given, await findProjectRoot(resolve(given.cwd)));
+  // A set-up runs where it was written: at the top if it is that of `skein.yaml`.
+  return { submission, project: { workdir, setupDir: given.setup === undefined ? '.' : workdir } };
+}
+
+function inShards({ shards, ...submission }: ResolvedSubmission): ResolvedSubmission {
+  if (shards === undefined) return submission;
+  const { argv, env, each, policy = 'spread' } = submission;
+  refuseTogether('--shards', { '--each-…': each.type !== 'once' });
+  const withCount = (text: string): string => text.replace(/(?<![${])\{count\}/g, String(shards));
+  return {
+    ...submission,
+    policy,
+    argv: argv.map(withCount),
+    env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, withCount(value)])),
+    each: { type: 'range', from: 1, to: shards, step: 1 },
+  };
+}
+
+/** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
+function checkAssignOption(submission: CheckedSubmission): void {
+  if (submission.assign !== 'balanced') return;
+  const feature = featureThatNeedsConsensus(submission);
+  if (feature !== null) throw usageError(msg('submit.balancedCannot', { what: feature }), msg('submit.omitBalanced'));
+}
+
+function featureThatNeedsConsensus({ lock, each, after = [] }: CheckedSubmission): Text | null {
+  if (each.type === 'messages') return msg('submit.takeMessages');
+  if (lock !== undefined) return msg('submit.takeLock');
+  if (after.length > 0) return msg('submit.waitForJobs');
+  return null;
+}

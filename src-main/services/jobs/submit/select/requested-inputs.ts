@@ -1,0 +1,133 @@
+/** Selects the files that a job's options and its command ask for. A job that sends its whole folder gets these on top. */
+import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { selectStdinFile } from '../../inputs/task-stdin.ts';
+import { unreturnedAppends } from '../guess/append-targets.ts';
+import { findNamedFiles, noNamedFiles } from '../guess/files-named-in-command.ts';
+import { findWrittenFiles } from '../guess/written-files.ts';
+import { filesOfPlan } from '../plan/planned-files.ts';
+import { because, taskCountOf, valuesOfItem, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
+import { selectInputs } from './input-files.ts';
+import type { Elements } from './list-elements.ts';
+
+export interface RequestedInputs extends Pick<InputSet, 'shared' | 'items' | 'destinations' | 'remarks'> {
+  /** The folders that the command names. They may be large, so they are read only once it is known that they travel. */
+  readonly namedFolders: readonly string[];
+}
+
+/** `patterns` are those of `--input`. Throws a FailureError. */
+export async function selectRequestedInputs(
+  job: ResolvedJob,
+  patterns: readonly string[],
+  elements: Elements,
+): Promise<RequestedInputs> {
+  const { submission, selecting, gathered, packages, mode, template } = job;
+  const declared = await selectInputs(patterns, 'shared', selecting);
+  const listed = [
+    ...because('declared', declared.entries),
+    ...because('gathered', withoutPaths(gathered, declared.entries)),
+  ];
+  const { written, named } = await readCommandOf(job, elements, listed);
+  const { stdin } = submission;
+  const stdinFiles =
+    stdin?.type === 'file' ? [unwrapResult(await selectStdinFile(stdin.path, selecting.statReader))] : [];
+
+  const own = [...listed, ...because('named', named.shared), ...because('stdin', stdinFiles)];
+  const items = elements.items.map((item, position) => {
+    const namedFiles = named.perTask[position] ?? [];
+    const folders = written.perTask[position]?.folders ?? [];
+    return { ...item, ...(namedFiles.length > 0 && { namedFiles }), ...(folders.length > 0 && { folders }) };
+  });
+  const files = filesOfPlan({ shared: own.filter(({ reason }) => reason !== 'gathered'), items });
+  const sentPaths = checkPathConflicts(files);
+  // A gathered result may share its path with another input, which it then replaces.
+  checkPathConflicts(gathered);
+
+  const isSent = (path: string): boolean => sentPaths.has(path);
+  const appended = written.appended.record(isSent);
+  return {
+    shared: [...own, ...because('packages', withoutPaths(packages?.entries ?? [], own))],
+    items,
+    namedFolders: named.folders,
+    destinations: { appended, folders: written.shared.folders },
+    remarks: [
+      ...named.remarks,
+      ...written.appended.remarks(isSent),
+      ...(mode.sendsFolder ? [] : unreturnedAppends(appended, template.outputs)),
+      ...declared.remarks,
+    ],
+  };
+}
+
+/** Adds the contents of the folders that the command names. Throws a FailureError. */
+export async function readNamedFolders(
+  { selecting }: ResolvedJob,
+  requested: RequestedInputs,
+): Promise<RequestedInputs> {
+  const { shared, namedFolders } = requested;
+  const { entries, remarks } = await selectInputs(namedFolders, 'shared', selecting);
+  return {
+    ...requested,
+    shared: [...shared, ...because('named', withoutPaths(entries, shared))],
+    remarks: [...requested.remarks, ...remarks],
+  };
+}
+
+/** Finds what the command writes to, and the files that it names besides `entries`. */
+async function readCommandOf(
+  { submission, selecting, template, folder, mode, rules, messages }: ResolvedJob,
+  elements: Elements,
+  entries: readonly SelectedEntry[],
+) {
+  // The messages of a queue are not searched for paths: other members write them, and must not be able to choose files of this machine.
+  const tasks = messages === null ? elements.items.map(valuesOfItem) : [];
+  const command = { argv: template.argv, outputs: template.outputs, tasks, sendsOwnResults: rules.sendsOwnResults };
+  const sendsNamedFiles = rules.namedFiles && !mode.sendsFolder;
+  // When pieces are joined, the old lines of a file that they append to would be repeated.
+  const sendsAppendedFiles = sendsNamedFiles && submission.split === undefined;
+  const written = await findWrittenFiles(
+    {
+      ...command,
+      env: submission.env,
+      workdir: folder.workdir,
+      sendsFolders: rules.namedFiles || mode.sendsFolder,
+      taskCount: sendsAppendedFiles ? taskCountOf(elements) : 0,
+    },
+    selecting,
+  );
+  const sendsFolders = rules.isStrict && !rules.declaresInputs;
+  const named = sendsNamedFiles
+    ? await findNamedFiles({ ...command, entries, written, sendsFolders }, selecting)
+    : noNamedFiles;
+  return { written, named };
+}
+
+function withoutPaths(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
+  if (entries.length === 0) return [];
+  const taken = new Set(others.map(({ path }) => path));
+  return [...new Map(entries.filter(({ path }) => !taken.has(path)).map((entry) => [entry.path, entry])).values()];
+}
+
+/**
+ * Throws if two different files would have the same path: a task's own files and the shared files are staged in one
+ * folder. Returns the source of each path.
+ */
+function checkPathConflicts(files: readonly SelectedFile[]): ReadonlyMap<string, string> {
+  const sourceByPath = new Map<string, string>();
+  for (const { path, absolute } of files) {
+    const other = sourceByPath.get(path) ?? absolute;
+    if (other !== absolute)
+      throw usageError(
+        msg('submit.pathsCollide', {
+          first: readableName(other),
+          second: readableName(absolute),
+          path: readableName(path),
+        }),
+        msg('submit.useCommonFolder'),
+      );
+    sourceByPath.set(path, absolute);
+  }
+  return sourceByPath;
+}

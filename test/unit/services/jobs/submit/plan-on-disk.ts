@@ -1,0 +1,33 @@
+/** Plans a job from real files, on a machine that has run no job before. */
+import { submissionSchema, type Submission } from '../../../../../shared/contract/submission.ts';
+import { nodeId } from '../../../../../shared/domain/ids.ts';
+import type { FileStatReader } from '../../../../../src-main/ports/file-stats.ts';
+import type { SubmissionPlan } from '../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import { resolveSubmission } from '../../../../../src-main/services/jobs/submit/resolve/resolve-submission.ts';
+import {
+  planJob,
+  type SubmissionPlanDependencies,
+} from '../../../../../src-main/services/jobs/submit/steps/plan-job.ts';
+import { testFileStats } from '../../fakes.ts';
+import { runTool } from '../../../../../src-main/adapters/process/local-tool.ts';
+
+const members = [
+  { id: nodeId('n1'), name: 'here' },
+  { id: nodeId('n2'), name: 'there' },
+];
+
+export async function planOnDisk(
+  submission: Submission,
+  statReader: FileStatReader = testFileStats,
+): Promise<SubmissionPlan> {
+  const peer = {
+    store: { statReader, userFiles: { areOpenDatabases: async () => [] } },
+    membership: { members: () => members, formerMembers: () => [], onceNamed: () => [] },
+    jobUploads: { resolveSubmission: async (asked: Submission) => asked, contains: () => false },
+    programs: { get: () => undefined, placeholders: [], assumedPeakBytes: () => 0 },
+    ledger: { files: { resultsAt: async () => new Map() }, disks: { unpluggedMountOf: async () => undefined } },
+    answers: { of: async () => [] },
+    runTool,
+  } as unknown as SubmissionPlanDependencies;
+  return planJob(peer, await resolveSubmission(peer, submissionSchema.parse(submission)), null);
+}

@@ -1,0 +1,150 @@
+import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
+import { locateSubmission } from '../../../../../../src-main/services/jobs/submit/resolve/resolve-submission.ts';
+import { planOnDisk } from '../plan-on-disk.ts';
+
+let root: string;
+let cwd: string;
+
+beforeEach(async () => {
+  root = await realpath(await mkdtemp(join(tmpdir(), 'skein-travels-')));
+  cwd = join(root, 'work');
+  await mkdir(cwd);
+});
+
+afterEach(() => rm(root, { recursive: true, force: true }));
+
+async function write(...paths: string[]): Promise<void> {
+  for (const path of paths) {
+    await mkdir(dirname(join(cwd, path)), { recursive: true });
+    await writeFile(join(cwd, path), 'x');
+  }
+}
+
+type Change = Partial<Submission>;
+
+const plan = (script: string, change: Change = {}) => planOnDisk({ argv: ['sh', '-c', script], cwd, ...change });
+const sent = async (script: string, change?: Change): Promise<string[]> =>
+  (await plan(script, change)).shared.flatMap(({ type, path }) => (type === 'file' ? path : [])).sort();
+
+it.each<[Change, boolean]>([
+  [{}, true],
+  [{ outputs: ['a'] }, true],
+  [{ outputFolder: '.' }, true],
+  [{ apply: false }, false],
+  [{ outputFolder: 'elsewhere' }, false],
+  [{ outputFolder: 'elsewhere', apply: true }, true],
+  [{ noOutput: true }, false],
+  [{ keepRunning: true }, false],
+  [{ interactive: 'pipe', createdFiles: false }, false],
+])('a job with %j changes the folder: %s', async (change, apply) => {
+  expect((await plan('true', change)).job.rules.apply).toBe(apply);
+});
+
+describe('what a command names', () => {
+  it('is sent, also if it is the declared result', async () => {
+    await write('a.db', 'other');
+    expect(await sent('sqlite3 a.db vacuum', { outputs: ['a.db'] })).toEqual(['a.db']);
+  });
+
+  it('includes its folders and the matches of its wildcards, once the user has chosen to send only that', async () => {
+    await write('a.csv', 'b.csv', 'scans/deep/one', 'private');
+    await expect(plan('cat *.csv')).rejects.toMatchObject({ failure: { code: 'needs-answer' } });
+    expect(await sent('cat *.csv', { onlyNamed: true })).toEqual(['a.csv', 'b.csv']);
+    expect(await sent('tar cf - scans', { onlyNamed: true })).toEqual(['scans/deep/one']);
+  });
+
+  it('needs no question if the folder holds nothing else', async () => {
+    await write('a.csv', 'b.csv', 'scans/one');
+    expect(await sent('tar cf - scans *.csv')).toEqual(['a.csv', 'b.csv', 'scans/one']);
+  });
+
+  it('may be an absolute path, also through a link', async () => {
+    await write('in/a.txt', 'other');
+    await symlink(cwd, join(root, 'link'), 'junction');
+    for (const folder of [cwd, join(root, 'link')]) {
+      const { shared, job } = await plan('', { argv: ['cat', join(folder, 'in', 'a.txt')] });
+      expect(shared.map(({ path }) => path)).toEqual(['in/a.txt']);
+      expect(job.selecting.roots).toEqual([...new Set([cwd, folder])]);
+    }
+  });
+});
+
+describe('the worker is told to watch', () => {
+  const evidence = async (script: string, change?: Change) => (await plan(script, change)).evidence;
+
+  it('the folders of which a task gets only a part', async () => {
+    await write('whole/a', 'part/a', 'part/b', 'unnamed/a');
+    expect((await evidence('cat whole/a part/a')).partialFolders?.toSorted()).toEqual(['.', 'part']);
+  });
+
+  it('a folder whose files go to different tasks', async () => {
+    await write('in/a', 'in/b');
+    expect(await evidence('wc {file}', { each: { type: 'files', globs: ['in/*'] } })).toEqual({
+      partialFolders: ['in'],
+    });
+  });
+
+  it('no folder that has only files of the system or dependencies besides', async () => {
+    await write('a', '.DS_Store', 'node_modules/x/y', '__pycache__/a.pyc');
+    expect(await evidence('cat a')).toEqual({});
+  });
+
+  it('for git, if the folder is in a repository', async () => {
+    await write('.git/HEAD');
+    expect(await evidence('git log')).toEqual({ lacksGit: true });
+  });
+
+  it.each<Change>([{ inputs: ['a'] }, { onlyNamed: true }, { unasked: { sendsSecrets: false } }])(
+    'nothing with %j',
+    async (change) => {
+      await write('a', 'b', '.git/HEAD');
+      expect(await evidence('cat a', change)).toEqual({});
+    },
+  );
+});
+
+describe('skein.yaml', () => {
+  const locate = async (yaml: string, change: Change) => {
+    await write('.git/HEAD', 'src/a');
+    await writeFile(join(cwd, 'skein.yaml'), yaml);
+    return locateSubmission(submissionSchema.parse({ argv: [], cwd: join(cwd, 'src'), ...change }));
+  };
+  const defaults = 'command: make\nretries: 2\non: there\nsetup: npm ci\noutput: dist\nenv: { A: file, B: file }\n';
+
+  it('gives a project its defaults, and the fields of the submission win', async () => {
+    const located = await locate(defaults, { project: true, retries: 0, outputs: ['a.o'], env: { B: 'flag' } });
+    expect(located).toMatchObject({
+      cwd,
+      argv: ['make'],
+      retries: 0,
+      on: 'there',
+      outputs: ['dist', 'src/a.o'],
+      env: { A: 'file', B: 'flag' },
+      project: { workdir: 'src', setupDir: '.' },
+    });
+    expect(await locateSubmission(located)).toEqual(located);
+  });
+
+  it('only answers the question about the folder for any other job', async () => {
+    const argv = ['./test'];
+    expect(await locate(defaults, { argv })).not.toHaveProperty('on');
+    expect(await locate(`${defaults}only-named: true`, { argv })).toMatchObject({ onlyNamed: true, outputs: [] });
+    expect(await locate(`${defaults}project: true`, { argv })).toMatchObject({ on: 'there', project: {} });
+    expect(await locate('project: true', { argv, onlyNamed: true })).not.toHaveProperty('project');
+  });
+
+  it('gives no defaults if it describes several runs', async () => {
+    expect(await locate(`${defaults}array: 1-3`, { argv: ['x'], project: true })).not.toHaveProperty('on');
+  });
+
+  it('may use the count of shards', async () => {
+    expect(await locate('command: test {index}/{count}', { project: true, shards: 3 })).toMatchObject({
+      argv: ['test', '{index}/3'],
+      each: { type: 'range', from: 1, to: 3 },
+    });
+  });
+});

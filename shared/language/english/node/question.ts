@@ -9,13 +9,13 @@ export const question = {
   'question.homeFlags':
     'Name the files that the command needs with --input, or add --only-named if it needs no others.',
   'question.hasIgnored': 'Git ignores some files in {folder}, but the command may need them.',
-  'question.patternSizes': 'Their patterns are {patterns}.',
+  'question.patternSizes': 'Found: {patterns}.',
   'question.patternFlags':
     'Add --gitignore to leave them all here, or send those that it needs: {flags}. To answer once for this folder: skein answers',
   'question.patternAndGitFlags':
     'Add --gitignore to leave them all here, or send those that it needs: {flags}. If it uses git: {gitFlag}. To answer once for this folder: skein answers',
   'question.hasSecrets': 'Files that look like secrets would be sent from {folder} to other machines.',
-  'question.secretSizes': 'They are {names}.',
+  'question.secretSizes': 'Found: {names}.',
   'question.secretFlags':
     'To leave them here, add {keep}. To send them, add {send}. To answer once for this folder: skein answers',
   'question.onlySecrets': 'All matching files look like secrets, and stay here.',

@@ -88,9 +88,15 @@ export async function selectWholeFolder(
   if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
 
   const tracked = git?.repositories.get(root);
-  const entries = (await toEntries(root, scan.found)).filter(
+  // A command that deletes `.DS_Store` files would otherwise succeed and do nothing.
+  const isNamed = (path: string): boolean => submission.argv.some((word) => word.includes(posix.basename(path)));
+  const namedSystemFiles = [...scan.ignored].filter(
+    ([path]) => scan.verdicts.get(path)?.excludedBy === 'system' && isNamed(path),
+  );
+  const found = (await toEntries(root, scan.found)).filter(
     ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(tracked?.tracked, path),
   );
+  const entries = [...found, ...(await toEntries(root, namedSystemFiles))];
   const nested = nestedRepositories(root, scan, git);
   const ignored = [...scan.ignored.keys()];
   return {

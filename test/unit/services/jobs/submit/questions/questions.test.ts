@@ -1,0 +1,358 @@
+import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { Answer } from '../../../../../../shared/contract/questions.ts';
+import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
+import { unwrapResult } from '../../../../../../shared/domain/failure.ts';
+import { english } from '../../../../../../shared/language/message.ts';
+import { openContentStore } from '../../../../../../src-main/adapters/disk/file-content-store.ts';
+import { runTool } from '../../../../../../src-main/adapters/process/local-tool.ts';
+import { systemClock } from '../../../../../../src-main/adapters/system/system-clock.ts';
+import type { ContentStore } from '../../../../../../src-main/ports/content-store.ts';
+import type { PlaceholderValues } from '../../../../../../src-main/services/common/placeholders.ts';
+import { openLedger } from '../../../../../../src-main/services/files/ledger/ledger.ts';
+import type { PlacedResult } from '../../../../../../src-main/services/files/ledger/runs.ts';
+import { emptyingOf } from '../../../../../../src-main/services/files/projects/emptied-workspaces.ts';
+import { ProjectIndexes } from '../../../../../../src-main/services/files/projects/project-indexes.ts';
+import { ProjectLogs } from '../../../../../../src-main/services/files/projects/project-logs.ts';
+import { RememberedAnswers } from '../../../../../../src-main/services/files/projects/remembered-answers.ts';
+import { OpenQuestionError } from '../../../../../../src-main/services/jobs/submit/questions/answers.ts';
+import { scopeOf } from '../../../../../../src-main/services/jobs/submit/questions/folder-question.ts';
+import { stayingSecrets } from '../../../../../../src-main/services/jobs/submit/questions/secret-question.ts';
+import { selectWholeFolder } from '../../../../../../src-main/services/jobs/submit/questions/whole-folder.ts';
+import { selectInputs } from '../../../../../../src-main/services/jobs/submit/select/input-files.ts';
+import { silentLogger } from '../../../fakes.ts';
+
+let top: string;
+let cwd: string;
+let store: ContentStore;
+let peer: ReturnType<typeof openPeer>;
+
+function openPeer(home: string) {
+  return {
+    store,
+    runTool,
+    ledger: openLedger({ clock: systemClock, home, store, logger: silentLogger }),
+    answers: new RememberedAnswers(home, silentLogger),
+    projectIndexes: new ProjectIndexes(store.statReader, systemClock),
+    projectLogs: new ProjectLogs({ home, store, clock: systemClock }),
+    jobUploads: { contains: () => false },
+  };
+}
+
+beforeAll(async () => {
+  const home = await mkdtemp(join(tmpdir(), 'skein-questions-'));
+  store = unwrapResult(await openContentStore(home));
+  return () => rm(home, { recursive: true, force: true });
+});
+beforeEach(async () => {
+  top = await realpath(await mkdtemp(join(tmpdir(), 'skein-questions-')));
+  cwd = join(top, 'work');
+  await mkdir(cwd);
+  await mkdir(join(top, 'home'), { mode: 0o700 });
+  peer = openPeer(join(top, 'home'));
+});
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await rm(top, { recursive: true, force: true });
+});
+
+async function write(files: string | Record<string, string>): Promise<void> {
+  const entries = typeof files === 'string' ? files.split(' ').map((path) => [path, 'x']) : Object.entries(files);
+  for (const [path = '', text = ''] of entries) {
+    await mkdir(dirname(join(cwd, path)), { recursive: true });
+    await writeFile(join(cwd, path), text);
+  }
+}
+
+const submissionOf = (options: Partial<Submission>) => submissionSchema.parse({ argv: ['true'], cwd, ...options });
+const resultAt = (path: string, wasInput = false) =>
+  ({ wasInput, entry: { path }, run: { submittedAt: 1 } }) as PlacedResult;
+
+/** The ledger lists these paths as results. */
+function deliver(paths: readonly string[], wasInput = false): void {
+  const results = paths.map((path) => resultAt(path, wasInput));
+  vi.spyOn(peer.ledger.files, 'inFolder').mockResolvedValue(results);
+  vi.spyOn(peer.ledger.files, 'resultsAt').mockResolvedValue(
+    new Map(results.map((result) => [join(cwd, result.entry.path), [result]])),
+  );
+}
+
+async function questionOf(work: Promise<unknown>): Promise<OpenQuestionError> {
+  const error = await work.catch((thrown: unknown) => thrown);
+  return error instanceof OpenQuestionError ? error : expect.unreachable(`no question, but ${String(error)}`);
+}
+
+describe('the whole folder, or only what is named', () => {
+  const wordsOf = (line: string) => (line.startsWith('$ ') ? ['sh', '-c', line.slice(2)] : line.split(' '));
+  const scope = (line: string, options: Partial<Submission> = {}, tasks: PlaceholderValues[] = [{ index: 0 }]) =>
+    scopeOf(peer, submissionOf({ argv: wordsOf(line), ...options }), {
+      tasks,
+      paths: () => tasks.flatMap(({ file }) => file ?? []),
+    });
+  const clutter = 'run.sh fit.py tool/__main__.py prog.awk paper.tex a.csv b.csv taxes.txt letters/a.txt';
+
+  it.each([
+    'uname -s',
+    'make',
+    'cat letters/a.txt',
+    'gzip run.sh',
+    'grep python fit.py',
+    'sed -i s/red/blue/ a.csv',
+    'timeout 5 cat ./run.sh',
+    'python3 -c pass a.csv',
+    'python3 -m json.tool a.csv',
+    'perl -pe s/a/b/ a.csv',
+    'awk {print} a.csv',
+    'echo letters',
+    'ls /usr',
+    '$ sort a.csv > b.csv',
+    '$ mkdir -p letters; cp a.csv letters/b.txt',
+    '$ cat *.none /etc/host*',
+  ])('asks nothing about an installed program on the files that it names: %s', async (line) => {
+    await write(clutter);
+    expect(await scope(line)).toBe('unasked');
+  });
+
+  it.each([
+    './run.sh',
+    'sh run.sh',
+    'bash -e run.sh',
+    'python3.12 -u fit.py a.csv',
+    'python3 -m fit',
+    'python3 -m tool',
+    'python3 -m pytest fit.py',
+    'env A=1 nice -n 5 python3 fit.py',
+    'timeout 5 ./run.sh',
+    'uv run fit.py',
+    'awk -f prog.awk a.csv',
+    'pdflatex paper.tex',
+    'tar cf - .',
+    'du -s letters',
+    'tool --data=letters/',
+    'zip all.zip *.csv',
+    '$ cat [ab].csv | wc -l',
+    '$ echo letters/*',
+    '$ true && . ./run.sh',
+    '$ sh < run.sh',
+  ])('asks if the command runs a file of the folder, or has a folder or a wildcard: %s', async (line) => {
+    await write(clutter);
+    const { question, failure } = await questionOf(scope(line));
+    expect(question).toMatchObject({ kind: 'folder', folder: cwd, items: [{ files: 9, bytes: 9, canTravel: true }] });
+    expect(english(failure.hint ?? '')).toMatch(/--project.*--only-named/);
+  });
+
+  it('looks at absolute paths, and at the values of placeholders', async () => {
+    await write(clutter);
+    await questionOf(scope(`sh ${cwd}/run.sh`));
+    const lines = ['none', 'letters'].map((line, index) => ({ index, line }));
+    await questionOf(scope('du {line}', {}, lines));
+    expect(await scope('gzip {file}', {}, [{ index: 0, file: 'letters/a.txt' }])).toBe('unasked');
+  });
+
+  it.each<Partial<Submission>>([
+    { inputs: ['a.csv'] },
+    { onlyNamed: true },
+    { namedFiles: false },
+    { repeatable: true },
+    { recipe: { name: 'r', title: 'R', values: {} }, uses: ['ffmpeg'] },
+    { unasked: { sendsSecrets: true } },
+  ])('asks nothing if the inputs are declared: %j', async (options) => {
+    await write(clutter);
+    expect(await scope('./run.sh', options)).toBe('named');
+  });
+
+  it('asks nothing if the folder holds nothing else that a task could miss', async () => {
+    await write('run.sh a.csv 1.raw 2.raw .DS_Store __pycache__/a.pyc node_modules/a.js .git/HEAD old.bak skein.yaml');
+    const options: Partial<Submission> = { each: { type: 'files', globs: ['*.raw'] }, exclude: ['*.bak'] };
+    const tasks = [{ index: 0, file: '1.raw' }];
+    expect(await scope('./run.sh a.csv {file}', options, tasks)).toBe('named');
+    await write('1.gain');
+    const { question } = await questionOf(scope('./run.sh a.csv {file}', options, tasks));
+    expect(question.items[0]?.examples).toEqual(['1.gain']);
+  });
+
+  it('follows the remembered answer, unless a flag or a stored plan has its own', async () => {
+    await write(clutter);
+    const answer = (travels: boolean): Answer[] => [{ subject: { type: 'folder' }, travels }];
+    await peer.answers.add(cwd, answer(true));
+    expect(await scope('./run.sh')).toBe('folder');
+    expect(await scope('uname')).toBe('unasked');
+    expect(await scope('./run.sh', { onlyNamed: true })).toBe('named');
+    expect(await scope('./run.sh', { answers: answer(false) })).toBe('named');
+    await peer.answers.forget(cwd);
+    await questionOf(scope('./run.sh'));
+  });
+
+  it('gives a stored plan its own results without a question, but asks about other new files', async () => {
+    await write('run.sh count.txt');
+    deliver(['count.txt']);
+    expect(await scope('./run.sh', { answers: [] })).toBe('folder');
+    await write('new.txt');
+    await questionOf(scope('./run.sh', { answers: [] }));
+  });
+
+  it('never offers a home folder', async () => {
+    await write(clutter);
+    vi.stubEnv('HOME', cwd);
+    vi.stubEnv('USERPROFILE', cwd);
+    await peer.answers.add(cwd, [{ subject: { type: 'folder' }, travels: true }]);
+    expect((await questionOf(scope('./run.sh'))).question.items).toMatchObject([{ canTravel: false }]);
+  });
+});
+
+async function select(options: Partial<Submission> = {}) {
+  const submission = submissionOf({ project: { workdir: '.' }, ...options });
+  const named = await selectInputs(submission.inputs, 'shared', { cwd, statReader: peer.store.statReader });
+  const folder = await selectWholeFolder(peer, submission, named.entries);
+  const files = [...folder.entries, ...named.entries].filter((entry) => entry.type === 'file');
+  const secrets = await stayingSecrets(peer, submission, files, new Set());
+  const sent = files.filter(({ absolute }) => !secrets.paths.has(absolute)).map(({ path }) => path);
+  return {
+    ...folder,
+    sent: [...new Set(sent)].filter((path) => path !== '.gitignore').sort(),
+    staying: folder.ignore.staying?.map(({ line }) => line).sort(),
+    remarks: [...folder.remarks, ...secrets.remarks].map((text) => english(text)),
+  };
+}
+
+describe('which ignored patterns travel', () => {
+  const pattern = (line: string, travels: boolean): Answer => ({
+    subject: { type: 'pattern', folder: '.', line },
+    travels,
+  });
+  beforeEach(async () => {
+    unwrapResult(await runTool(['git', 'init', '-q'], { cwd }));
+    await write({ '.gitignore': 'data/\n*.log\nbuild/\nnode_modules/\n.env\n', 'main.c': 'x' });
+  });
+
+  it('asks about the patterns that have files of the user, and offers .git with them', async () => {
+    await write('data/a.csv data/deep/b.csv run.log');
+    const { question, failure } = await questionOf(select());
+    expect(question.items).toMatchObject([
+      { label: 'data/', files: 2, bytes: 2, examples: ['data/a.csv', 'data/deep/b.csv'] },
+      { label: '*.log', files: 1 },
+      { label: '.git' },
+    ]);
+    expect(english(failure.hint ?? '')).toMatch(/--gitignore.*--input data --input run\.log.*--input \.git/);
+  });
+
+  it('never asks for .git alone, nor for dependencies, caches and the files of the system', async () => {
+    await write('node_modules/a.js env/pyvenv.cfg __pycache__/a.pyc .cache/CACHEDIR.TAG build/.DS_Store');
+    const { remarks, ...folder } = await select();
+    expect(folder).toMatchObject({ sent: ['main.c'], staying: [], lacksGit: true });
+    expect(remarks).toEqual([expect.stringMatching(/env, node_modules.*--setup/)]);
+    expect((await select({ setup: 'npm ci' })).remarks).toEqual([]);
+  });
+
+  it('sends what Skein has delivered, with all that was added to a folder that it created', async () => {
+    await write('data/a.csv');
+    const results = ['build/a.o', 'data/out.csv'].map((path) => ({ type: 'folder', path: dirname(path) }) as const);
+    await peer.projectLogs.recordArriving(
+      cwd,
+      results.map((folder) => ({ ...folder, mode: 0o755, modifiedMs: 0 })),
+    );
+    await write('build/a.o build/local.o run.log data/out.csv');
+    deliver(['run.log', 'data/out.csv']);
+    expect((await questionOf(select())).question.items).toMatchObject([{ label: 'data/' }, { label: '.git' }]);
+    await rm(join(cwd, 'data/a.csv'));
+    expect((await select()).sent).toEqual(['build/a.o', 'build/local.o', 'data/out.csv', 'main.c', 'run.log']);
+  });
+
+  it('does not count a file as delivered that a task has only edited', async () => {
+    await write('run.log');
+    deliver(['run.log'], true);
+    expect((await questionOf(select())).question.kind).toBe('ignored');
+  });
+
+  it.each<[Partial<Submission>, string[], string[] | undefined]>([
+    [{ inputs: ['data'] }, ['data/a.csv', 'data/b.csv'], ['*.log']],
+    [{ inputs: ['data/*'] }, ['data/a.csv', 'data/b.csv'], ['*.log']],
+    [{ inputs: ['data/a.csv'] }, ['data/a.csv'], ['*.log', 'data/']],
+    [{ gitignore: true }, [], ['*.log', '.env', 'build/', 'data/', 'node_modules/']],
+    [{ gitignore: true, inputs: ['run.log'] }, ['run.log'], ['.env', 'build/', 'data/', 'node_modules/']],
+    [{ exclude: ['data', '*.log'] }, [], []],
+    [{ answers: [pattern('data/', false), pattern('*.log', true)] }, ['run.log'], ['data/']],
+    [{ inputs: ['data'], answers: [pattern('build/', false)] }, ['data/a.csv', 'data/b.csv'], ['*.log', 'build/']],
+    [{ unasked: { sendsSecrets: false } }, [], undefined],
+  ])('takes %j as an answer', async (options, sent, staying) => {
+    vi.stubEnv('XDG_CONFIG_HOME', top);
+    await write('data/a.csv data/b.csv run.log');
+    expect(await select(options)).toMatchObject({ sent: [...sent, 'main.c'].sort(), staying });
+  });
+
+  it('remembers answers for each pattern and for .git, and asks about a new pattern', async () => {
+    await write('data/a.csv data/node_modules/a.js');
+    await peer.answers.add(cwd, [pattern('data/', true), { subject: { type: 'git' }, travels: true }]);
+    expect(await select()).toMatchObject({ sent: ['data/a.csv', 'main.c'], gitFolders: ['.git'], lacksGit: false });
+    expect(await select({ gitignore: true })).toMatchObject({ sent: ['main.c'], gitFolders: [], lacksGit: false });
+    await write('run.log');
+    expect((await questionOf(select())).question.items).toMatchObject([{ label: '*.log' }]);
+  });
+
+  it('asks only once about an ignored secret', async () => {
+    await write('.env');
+    expect((await questionOf(select())).question.kind).toBe('secrets');
+    expect((await select({ gitignore: true })).sent).toEqual(['main.c']);
+    expect((await select({ inputs: ['.env'] })).sent).toEqual(['.env', 'main.c']);
+  });
+});
+
+describe('whether secrets travel', () => {
+  const key = '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n';
+
+  it.each([
+    ['.env', 'A=1'],
+    ['Chrome Passwords.csv', 'bank,x'],
+    ['export/bitwarden_export_2026.json', '{}'],
+    ['api_key.txt', 'x'],
+    ['deploy', key],
+    ['server.pem', key],
+    ['.npmrc', '//registry.example.org/:_authToken=x'],
+  ])('asks about %s, unless --input names that very file', async (path, text) => {
+    await write({ [path]: text });
+    expect((await questionOf(select())).question).toMatchObject({ kind: 'secrets', items: [{ label: path }] });
+    await questionOf(select({ inputs: ['.'] }));
+    expect((await select({ inputs: [path] })).sent).toEqual([path]);
+    expect((await select({ exclude: [path] })).sent).toEqual([]);
+  });
+
+  it.each([
+    ['.env.example', 'A='],
+    ['passwords.py', 'x'],
+    ['authority.pem', '-----BEGIN CERTIFICATE-----\n'],
+    ['.npmrc', 'engine-strict=true'],
+  ])('does not ask about %s', async (path, text) => {
+    await write({ [path]: text });
+    expect((await select()).sent).toEqual([path]);
+  });
+
+  it('leaves one here that appears after the answer, and names it', async () => {
+    await write('.env');
+    await peer.answers.add(cwd, [{ subject: { type: 'secret', path: '.env' }, travels: true }]);
+    expect(await select()).toMatchObject({ sent: ['.env'], remarks: [] });
+    await write('id_rsa');
+    expect(await select()).toMatchObject({ sent: ['.env'], remarks: [expect.stringContaining('--input id_rsa')] });
+  });
+
+  it('never asks for a stored plan', async () => {
+    await write('.env');
+    expect(await select({ answers: [] })).toMatchObject({ sent: [], remarks: [expect.stringContaining('.env')] });
+    expect((await select({ unasked: { sendsSecrets: false } })).sent).toEqual([]);
+    expect((await select({ unasked: { sendsSecrets: true } })).sent).toEqual(['.env']);
+  });
+});
+
+describe('when workspaces are emptied', () => {
+  it('is once for --fresh, and once for a deleted result that an older worker would keep', async () => {
+    const emptiedAt = async (isFresh: boolean, mayKeep?: () => boolean) =>
+      (await emptyingOf(peer, { root: cwd, isFresh, mayKeep }))?.emptiedAt;
+    deliver(['build/a.o']);
+    expect(await emptiedAt(false)).toBeUndefined();
+    const first = await emptiedAt(false, () => true);
+    expect(first).toBeGreaterThan(0);
+    expect(await emptiedAt(false, () => true)).toBe(first);
+    expect(await emptiedAt(true)).toBeGreaterThan(first ?? Infinity);
+  });
+});

@@ -7,43 +7,27 @@ const slow = { timeout: 120_000 };
 const on = (name: string, command: string, flags = '') => `skein here --on ${name} ${flags} -- sh -c '${command}'`;
 
 describe('an ignored file that has come back', slow, () => {
-  it('is dropped everywhere once I have changed it, is named, and is never replaced unless it was sent', async () => {
+  it('is an ordinary file of the project, which every machine gets as I have it', async () => {
     const { sh } = await folder({ '.gitignore': '*.csv\n' });
-    const prepare = (name: string) => on(name, 'echo 900 > w.csv', '--output w.csv');
-    await sh(`${prepare('bob')}; ${prepare('cy')}; echo 9 > w.csv`);
-    for (const name of ['bob', 'cy'])
-      expect(await sh(`${on(name, 'cat w.csv || echo none')} 2>&1`)).toMatch(
-        /not sent: w\.csv\..*--input w\.csv.*none/s,
-      );
-    expect(await sh(`${prepare('bob')} 2>&1`)).toContain('w.csv was kept, because you have changed it');
-    expect(await sh(`cat w.csv; ${on('bob', 'cat w.csv || echo none')}`)).toBe('9\nnone');
-    expect(await sh(`${on('bob', 'cat w.csv; echo 10 > w.csv', '--input w.csv')} 2>&1; cat w.csv`)).toBe('9\n10');
+    expect(await sh(`${on('bob', 'echo 900 > w.csv')}; cat w.csv; ${on('cy', 'cat w.csv')}`)).toBe('900\n900');
+    expect(await sh(`echo 9 > w.csv; ${on('bob', 'cat w.csv; echo 10 >> w.csv')}; xargs < w.csv`)).toBe('9\n9 10');
+    expect(await sh(`rm w.csv; ${on('bob', 'ls')}; ${on('cy', 'ls')}`)).toBe('');
   });
 
-  it('stays while mine is the same, also after a new date, and goes where another machine has made a newer one', async () => {
-    const { sh } = await folder({ '.gitignore': '*.csv\n' });
-    await sh(`${on('bob', 'echo first > w.csv', '--output w.csv')}; touch w.csv`);
-    expect(await sh(`${on('bob', 'cat w.csv')} 2>&1`)).toBe('first');
-    await sh(on('cy', 'echo second > w.csv', '--output w.csv'));
-    expect(await sh(`${on('bob', 'cat w.csv || echo none')}; ${on('cy', 'cat w.csv')}`)).toBe('none\nsecond');
-  });
-
-  it('takes its deleted folder along, once, and leaves the caches that never came back', async () => {
-    const { sh } = await folder({ '.gitignore': 'public\ncache\n' });
-    await sh(on('bob', 'mkdir public cache; touch public/old public/unreturned cache/kept', '--output public/old'));
-    await sh('rm -r public');
+  it('makes its new folder travel with what I add to it, also after a restart', async () => {
+    const { sh } = await folder({ '.gitignore': 'public\n' });
+    await sh(`${on('bob', 'mkdir public; touch public/old')}; touch public/mine`);
     await machine('ada').stop();
     await machine('ada').start();
-    const list = 'find * -type f | sort | xargs';
-    expect(await sh(on('bob', `mkdir -p public; touch public/new; ${list}`))).toBe('cache/kept public/new');
-    expect(await sh(on('bob', list))).toBe('cache/kept public/new');
+    expect(await sh(on('cy', 'ls public | xargs; rm public/old'))).toBe('mine old');
+    expect(await sh('ls public')).toBe('mine');
+    expect(await sh(`rm -r public; ${on('bob', 'ls')}`)).toBe('');
   });
 
-  it('follows mine also if it was appended to', async () => {
-    const { sh } = await folder({ '.gitignore': '*.csv\n' });
-    await sh(`${on('bob', 'echo 900 >> w.csv', '--output w.csv')}; echo 9 > w.csv`);
-    expect(await sh(`${on('bob', 'cat w.csv || echo none')} 2>&1`)).toMatch(/not sent: w\.csv\..*none/s);
-    expect(await sh(`rm w.csv; ${on('bob', 'echo 1 >> w.csv', '--output w.csv')}; cat w.csv`)).toBe('1');
+  it('does not make my own files in its folder travel', async () => {
+    const { sh } = await folder({ '.gitignore': 'data\n', 'data/private': '' });
+    await sh(on('bob', 'mkdir data; touch data/result', '--gitignore --output data/result'));
+    expect(await sh(`${on('bob', 'true')} 2>&1 || echo exit $?`)).toMatch(/--input data.*exit 2$/s);
   });
 
   it('has each line once if the tasks of a list append to it', async () => {
@@ -57,51 +41,14 @@ describe('an ignored file that has come back', slow, () => {
     await sh(`${on('bob', 'mkdir site; touch site/page site/x.cache')}; ${on('cy', 'true')}; rm -r site`);
     expect(await sh(`${on('bob', 'ls')}; ls`)).toBe('');
   });
-
-  it('is named where a command lacks it, and can be restored if that command has replaced it', async () => {
-    const script = 'cat history.csv day > new; mv new history.csv\n';
-    const { sh } = await folder({ '.gitignore': '*.csv\n', 'add.sh': script, day: 'mon\n' });
-    const add = (name: string) => `skein here --on ${name} --output history.csv -- sh add.sh 2>&1`;
-    await sh(`${add('bob')}; echo tue > day`);
-    expect(await sh(`${on('cy', 'true')} 2>&1`)).toMatch(/ran without these ignored files.*: history\.csv\./);
-    expect(await sh(add('cy'))).toContain('not given your version');
-    expect(await sh('skein undo --yes > /dev/null 2>&1; cat history.csv')).toBe('mon');
-  });
-
-  it('is named if the command deletes it', async () => {
-    const { sh } = await folder({ '.gitignore': 'public\n' });
-    await sh(on('bob', 'mkdir -p public/old; touch public/old/page public/index', '--output public'));
-    expect(await sh(`${on('bob', 'rm -r public/old')} 2>&1`)).toContain('yours stay: public/old/page. To');
-  });
-
-  it('follows mine also if it was not ignored for a while', async () => {
-    const { sh } = await folder({ '.gitignore': 'out\n' });
-    await sh(on('bob', 'mkdir out; echo old > out/a', '--output out'));
-    await sh(`: > .gitignore; echo fixed > out/a; ${on('cy', 'true')}; echo out > .gitignore`);
-    expect(await sh(`${on('bob', 'cat out/a || echo none')} 2>&1`)).toMatch(/not sent: out\/a\..*none/s);
-  });
-
-  it('has the set-up run again if that had made it', async () => {
-    const { sh } = await folder({ '.gitignore': 'data\n' });
-    const run = on(
-      'bob',
-      'cat data/set',
-      `--output data --setup 'echo setting up; mkdir -p data; echo made > data/set'`,
-    );
-    await sh(run);
-    expect(await sh(`${run} 2>&1`)).toBe('made');
-    expect(await sh(`rm data/set; ${run} 2>&1`)).toMatch(/^setting up\nmade|^made\nsetting up/);
-    expect(await sh(`echo mine > data/set; ${run} 2>&1`)).toContain('setting up');
-    expect(await sh(`${run} 2>&1`)).not.toContain('setting up');
-  });
 });
 
 describe('a workspace', slow, () => {
   it('is empty after --fresh, on every machine and only once', async () => {
     const { sh } = await folder({ '.gitignore': '*.o\n', source: '' });
-    await sh(`${on('bob', 'touch old.o')}; ${on('cy', 'touch old.o')}`);
-    expect(await sh(on('bob', 'ls; touch new.o', '--fresh'))).toBe('source');
-    expect(await sh(`${on('bob', 'ls | xargs')}; ${on('cy', 'ls')}`)).toBe('new.o source\nsource');
+    await sh(`${on('bob', 'touch old.o', '--gitignore')}; ${on('cy', 'touch old.o', '--gitignore')}`);
+    expect(await sh(on('bob', 'ls; touch new.o', '--fresh --gitignore'))).toBe('source');
+    expect(await sh(`${on('bob', 'ls | xargs', '--gitignore')}; ${on('cy', 'ls', '--gitignore')}`)).toBe('new.o source\nsource');
   });
 
   it('follows a folder that I have deleted or spelled anew, with its ignored files', async () => {
@@ -114,7 +61,7 @@ describe('a workspace', slow, () => {
   it('keeps an ignored folder of which one file was once sent', async () => {
     const { sh } = await folder({ '.gitignore': 'build\n', 'build/config': '' });
     await sh(on('bob', 'touch build/cache', '--input build/config'));
-    expect(await sh(on('bob', 'ls build'))).toBe('cache');
+    expect(await sh(on('bob', 'ls build', '--gitignore'))).toBe('cache');
   });
 
   it('exists once for each slot, and once more', async () => {
@@ -133,11 +80,9 @@ describe('the system’s own files', slow, () => {
     expect(await sh(on('bob', 'LC_ALL=C ls -A | xargs', '--input Thumbs.db'))).toBe('Thumbs.db a.doc desktop.ini');
   });
 
-  it('are named if the command names them, with advice that works', async () => {
+  it('are sent if the command names them', async () => {
     const { sh } = await folder({ 'a/.DS_Store': '', '.DS_Store': '', 'a/b': '' });
-    const clean = (flags = '') => on('bob', 'find . -name .DS_Store -delete', `--apply ${flags}`);
-    const advice = /add (--input .*)$/.exec(await sh(`${clean()} 2>&1`))?.[1];
-    expect(await sh(`${clean(advice)}; find . -type f`)).toBe('./a/b');
+    expect(await sh(`${on('bob', 'find . -name .DS_Store -delete')}; find . -type f`)).toBe('./a/b');
   });
 
   it('match no wildcard, and make --new-only repeat nothing', async () => {

@@ -42,7 +42,9 @@
 {#snippet described(item: QuestionItem)}
   <span class="min-w-0 grow">
     <code>{item.label}</code>
-    {#if item.examples.length > 0}<span class="hint block truncate">{item.examples.join(', ')}</span>{/if}
+    {#if question.kind !== 'folder' && item.examples.length > 0}<span class="hint block truncate"
+        >{item.examples.join(', ')}</span
+      >{/if}
   </span>
   <span class="hint flex-none">{sizeOf(item)}</span>
 {/snippet}

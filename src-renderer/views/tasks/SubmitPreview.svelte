@@ -1,6 +1,7 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import Minus from '@lucide/svelte/icons/minus';
+  import { untrack } from 'svelte';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { FolderAnswers as RememberedAnswers, Question } from '../../../shared/contract/questions.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
@@ -31,6 +32,8 @@
       shown = null;
       return;
     }
+    // An outdated question could be answered for the wrong folder.
+    if (untrack(() => shown !== null && 'question' in shown)) shown = null;
     const abort = new AbortController();
     const timer = setTimeout(() => void ask(client, submission, abort.signal), quietMs);
     return () => {

@@ -51,6 +51,7 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     swarm = await LocalSwarm.found({ name: 'Home', machines: ['anna'], build });
     browser = await openBrowser();
     window = await RealWindow.open(browser, swarm.nodes[0]!.address);
+    await window.page.getByRole('button', { name: 'New job' }).waitFor();
   }, 240_000);
 
   afterAll(async () => {

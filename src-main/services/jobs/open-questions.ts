@@ -49,7 +49,8 @@ async function findOpenQuestion(
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   const located = await locateSubmission(given);
   const sendsFolder =
-    located.project !== undefined || (await scopeOf(peer, located, { tasks: [], paths: () => [] })) === 'folder';
+    located.project !== undefined ||
+    (await scopeOf(peer, located, { argv: located.argv, tasks: [], paths: () => [] })) === 'folder';
   const submission = sendsFolder ? await locateSubmission({ ...located, project: located.project ?? true }) : located;
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
     statReader: peer.store.statReader,

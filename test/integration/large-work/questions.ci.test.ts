@@ -51,6 +51,12 @@ describe('the questions about which files travel', slow, () => {
     expect(await sh(`skein answers --forget > /dev/null; ${list} 2> /dev/null || echo $?`)).toBe('2');
   });
 
+  it('send no folder that the user has declined, or that the command only prints', async () => {
+    const { sh } = await folder({ 'letters/a': '', taxes: '' });
+    expect(await sh('skein run --on bob --only-named -- find . -type f')).toBe('');
+    expect(await sh('skein run --dry-run -- echo letters')).toBe('echo letters');
+  });
+
   it('are answered by skein.yaml', async () => {
     const { sh } = await folder({ ...lab, 'skein.yaml': 'project: true\ninput: data\nexclude: .env\n' });
     expect(await sh(list)).toBe('./.gitignore ./data/a.csv ./list.sh ./skein.yaml');

@@ -39,7 +39,8 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   const scope = job.mode.sendsFolder ? 'named' : await scopeOfJob(peer, job, named);
   if (scope === 'folder') return 'whole-folder';
 
-  const requested = await readNamedFolders(job, named);
+  // If nobody was asked, the command only prints or creates the folders that it names.
+  const requested = scope === 'unasked' ? named : await readNamedFolders(job, named);
   const isUnasked = scope === 'unasked' && job.rules.isStrict && !job.rules.declaresInputs;
   const [firstTask = { index: 0 }] = taskPlaceholderValues({ ...elements, items: elements.items.slice(0, 1) });
   const spec = specWithPackages(job.requestedSpec, packages, firstTask);

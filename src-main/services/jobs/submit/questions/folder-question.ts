@@ -26,6 +26,8 @@ import { examplesMax, itemOf, LocalFiles, sizeOf } from './local-files.ts';
 /** The wildcards of only this many tasks are expanded. */
 const wildcardTasksMax = 100;
 const tasksPerTurn = 500;
+/** The examples are chosen among this many files. */
+const othersMax = 30;
 
 export interface FolderQuestionDependencies extends AnswerDependencies {
   readonly store: Pick<ContentStore, 'statReader'>;
@@ -35,6 +37,8 @@ export interface FolderQuestionDependencies extends AnswerDependencies {
 
 /** What a job gets if the folder does not travel. */
 export interface NamedJob {
+  /** The command, in which `{}` has its full name. */
+  readonly argv: readonly string[];
   /** The values of the placeholders. */
   readonly tasks: readonly PlaceholderValues[];
   /** The paths in the tasks' folders. */
@@ -57,7 +61,7 @@ export async function scopeOf(
 ): Promise<Scope> {
   if (declaresInputs(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
-  const reader = await findReader(answers, submission, job.tasks);
+  const reader = await findReader(answers, job);
   if (reader === null) return 'unasked';
   // The folders and wildcards of such a job are about the results that it is given.
   const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
@@ -78,16 +82,18 @@ export async function scopeOf(
   for await (const [path] of files.below([''])) {
     if (isSent(path)) continue;
     if (isStored && travels === undefined && (await isDelivered(peer, folder, [path]))[0]) hasResults = true;
-    else if (others.push(path) > examplesMax) break;
+    else if (others.push(path) === othersMax) break;
   }
   const canTravel = !(await containsHome(folder));
   if (others.length === 0) return hasResults && canTravel && submission.each.type === 'once' ? 'folder' : 'named';
   if (travels === true && canTravel) return 'folder';
 
+  // The user is least likely to have meant hidden files.
+  others.sort((one, other) => Number(one.startsWith('.')) - Number(other.startsWith('.')));
   const examples = others.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
   const size = await itemOf({ type: 'folder' }, canTravel ? files.below(['']) : []);
   const item = { ...size, label: readableName(basename(folder)), examples, canTravel };
-  const names = formatNameList(others.length > examplesMax ? [...examples, '…'] : examples);
+  const names = formatNameList(examples);
   const reason = msg(reasons[reader.kind], { word: readableName(reader.word), names });
   const values = { folder: readableName(folder), size: sizeOf(item) };
   throw new OpenQuestionError(
@@ -116,11 +122,7 @@ function declaresInputs(submission: CheckedSubmission): boolean {
   );
 }
 
-async function findReader(
-  { workdir, folder }: Answers,
-  { argv }: CheckedSubmission,
-  tasks: readonly PlaceholderValues[],
-): Promise<FolderReader | null> {
+async function findReader({ workdir, folder }: Answers, { argv, tasks }: NamedJob): Promise<FolderReader | null> {
   const readers = new FolderReaders(workdir, folder);
   const words = tokenizeCommand(argv);
   const [first] = tasks;
@@ -140,7 +142,7 @@ async function findReader(
 /** Returns a test for whether a path in the folder is sent anyway, or is none that a task could miss. */
 async function sentFilesOf(
   { workdir, folder }: Answers,
-  { argv, each, list, origin, stdin, with: packages = [] }: CheckedSubmission,
+  { each, list, origin, stdin, with: packages = [] }: CheckedSubmission,
   job: NamedJob,
   reader: FolderReader,
 ): Promise<(path: string) => boolean> {
@@ -149,7 +151,7 @@ async function sentFilesOf(
     [...definitions, ...packages].flatMap((path) => (path ? [realFolder(resolve(workdir, path))] : [])),
   );
   // A later step of a workflow cannot be planned yet, so its paths come from its words.
-  const named = tokenizeCommand(argv).flatMap(candidatePaths);
+  const named = tokenizeCommand(job.argv).flatMap(candidatePaths);
   // Each task gets only its own item, which is not enough for a command that has a folder or a wildcard.
   const countsItems = reader.kind === 'script';
   const items = new Set(countsItems ? [] : job.tasks.map(({ file }) => file));

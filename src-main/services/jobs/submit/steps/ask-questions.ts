@@ -13,10 +13,11 @@ import type { RequestedInputs } from '../select/requested-inputs.ts';
 
 export const scopeOfJob = (
   peer: FolderQuestionDependencies,
-  { submission, messages }: ResolvedJob,
+  { submission, template, messages }: ResolvedJob,
   requested: RequestedInputs,
 ): Promise<Scope> =>
   scopeOf(peer, submission, {
+    argv: template.argv,
     // Other members write the messages of a queue, and must not be able to choose files of this machine.
     tasks: messages === null ? requested.items.map(valuesOfItem) : [],
     paths: () => filesOfPlan(requested).map(({ path }) => path),

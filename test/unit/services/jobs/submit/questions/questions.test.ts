@@ -88,6 +88,7 @@ describe('the whole folder, or only what is named', () => {
   const wordsOf = (line: string) => (line.startsWith('$ ') ? ['sh', '-c', line.slice(2)] : line.split(' '));
   const scope = (line: string, options: Partial<Submission> = {}, tasks: PlaceholderValues[] = [{ index: 0 }]) =>
     scopeOf(peer, submissionOf({ argv: wordsOf(line), ...options }), {
+      argv: wordsOf(line),
       tasks,
       paths: () => tasks.flatMap(({ file }) => file ?? []),
     });

@@ -6,6 +6,7 @@ import type { ContentHash, NodeId } from './ids.ts';
 import { byteAmount } from './byte-sizes.ts';
 import { isCommandLauncher } from './command-launchers.ts';
 import { msg } from '../language/msg.ts';
+import { formatNameList } from './format-name-list.ts';
 
 /** What an owner's consent can cover: one job, everything a machine submits, or an executable. */
 export const consentSubjects = ['job', 'machine', 'program'] as const;
@@ -132,7 +133,8 @@ function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork
       : msg('placement.onlyAllowedCommand', { program, names: namesOf(similar) });
   }
   if (installs(work)) return msg('placement.onlyPrograms', { programs: formatAllowlist(only) });
-  if (!setsNoEnv(work)) return msg('placement.onlyWithoutVariables', { program });
+  if (!setsNoEnv(work))
+    return msg('placement.onlyWithoutVariables', { program, names: formatNameList(Object.keys(work.spec.env)) });
   return isChosen || work.given === undefined ? null : whyInputsNotAllowed(allowed, program, work.given);
 }
 

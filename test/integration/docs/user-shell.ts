@@ -51,8 +51,10 @@ export class UserShell {
     const logs = await mkdtemp(join(this.home, 'logs-'));
     const streams = ['stdout', 'stderr'].map((name) => join(logs, name));
     const descriptors = streams.map((file) => openSync(file, 'a'));
-    const env = { ...this.environment, SKEIN_HOME: skeinHome, HOMES: dirname(skeinHome) };
-    const child = spawn('bash', ['-c', `${prelude}set -x\n${script}`], {
+    const env = { ...this.environment, SKEIN_HOME: skeinHome };
+    // Not exported, or every job would inherit it.
+    const homes = `HOMES='${dirname(skeinHome)}'\n`;
+    const child = spawn('bash', ['-c', `${homes}${prelude}set -x\n${script}`], {
       cwd,
       env,
       stdio: ['ignore', ...descriptors],

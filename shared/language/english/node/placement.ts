@@ -101,7 +101,7 @@ export const placement = {
   'placement.ownerDeclined': 'its owner declined',
   'placement.onlyPrograms': 'runs only {programs} for others',
   'placement.onlyAllowedCommand': 'runs {program} for others only with the command of {names} that its owner allowed',
-  'placement.onlyWithoutVariables': 'runs {program} for others only without variables that the job sets',
+  'placement.onlyWithoutVariables': 'runs {program} for others only without variables, and the job has {names}',
   'placement.onlyWithoutStdin': 'runs {name} for others only without standard input',
   'placement.onlyWithoutLinks': 'runs {name} for others only without links among its files',
   'placement.onlyPlainNames': 'runs {name} for others only with plain names, not with “{text}”',

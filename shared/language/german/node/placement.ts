@@ -107,7 +107,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.onlyPrograms': 'führt für andere nur <t>{programs}</t> aus',
   'placement.onlyAllowedCommand':
     'führt {program} für andere nur so aus, wie es in <t>{names}</t> stand, als sein Besitzer das erlaubt hat',
-  'placement.onlyWithoutVariables': 'führt {program} für andere nur ohne Variablen des Auftrags aus',
+  'placement.onlyWithoutVariables': 'führt {program} für andere nur ohne Variablen aus, und der Auftrag hat {names}',
   'placement.onlyWithoutStdin': 'führt <t>{name}</t> für andere nur ohne Standardeingabe aus',
   'placement.onlyWithoutLinks': 'führt <t>{name}</t> für andere nur aus, wenn unter den Dateien keine Links sind',
   'placement.onlyPlainNames': 'führt <t>{name}</t> für andere nur mit einfachen Namen aus, nicht mit „{text}“',

@@ -272,10 +272,12 @@ async function printDetail(context: CliContext, detail: JobDetail, failures: rea
   const unfinished = Object.entries(status.counts)
     .filter(([name, count]) => count > 0 || name === 'running' || name === 'waiting')
     .map(([name, count]) => `${count} ${name}`);
+  const variables = [...Object.keys(detail.env), ...(detail.hiddenVariables ?? [])];
   const fields: [string, string][] = [
     ['job', `${job.id} ${job.name}`.trim()],
     ['state', `${formatTaskState(status.kind, context.paint)}${status.text === '' ? '' : ` · ${status.text}`}`],
     ['command', formatArgv(detail.argv)],
+    ...(variables.length > 0 ? [['variables', variables.join(', ')] as [string, string]] : []),
     ['submitted', `by ${job.submitter.name}, ${formatTimeAgo(job.submittedAt, now)}`],
     [
       'tasks',

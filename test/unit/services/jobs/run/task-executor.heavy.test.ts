@@ -218,7 +218,7 @@ describe('the executor', () => {
     for (const [change, reason] of [
       [{ argv: ['sh', '-c', 'ffmpeg'] }, 'runs only ffmpeg for others'],
       [{ argv: ['./ffmpeg'] }, 'runs only ffmpeg for others'],
-      [{ argv: ['ffmpeg'], env: { PATH: '.' } }, 'runs ffmpeg for others only without variables that the job sets'],
+      [{ argv: ['ffmpeg'], env: { PATH: '.' } }, 'runs ffmpeg for others only without variables, and the job has PATH'],
     ] as const) {
       const task = await assign(change, friend);
       await until('it is refused', () => task().attempts[0]?.outcome !== null);

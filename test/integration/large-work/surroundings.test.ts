@@ -54,6 +54,12 @@ describe('variables', () => {
   });
 });
 
+it('Python prints at once into the log of a background job, but not into a pipe', async () => {
+  const { sh } = await folder();
+  const python = `python3 -c 'import sys; print(sys.stdout.write_through)'`;
+  expect(await sh(`skein submit -k -- ${python}; skein run -- ${python}`)).toBe('True\nFalse');
+});
+
 it('submit takes piped input only with --stdin, and an empty pipe or a file without it', async () => {
   const { sh } = await folder({ list: 'file\n' });
   const script = `seq 3 | while read n; do skein submit -k -- echo $n || echo refused; done

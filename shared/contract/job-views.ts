@@ -93,6 +93,8 @@ export const jobSchema = z.object({
       error: textSchema,
       /** Sentences about results that were stored under an unexpected name. */
       remarks: z.array(textSchema),
+      /** The commands have succeeded, and the job has failed because some of their changes are not made here. */
+      isUnfinished: z.optional(z.boolean()),
       /** If the job has failed only because new ignored results wait for `results.apply`: the patterns that ignore them. */
       heldPatterns: z.optional(z.array(z.object({ folder: z.string(), line: z.string() }))),
       /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */

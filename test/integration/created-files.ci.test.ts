@@ -50,10 +50,10 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     expect(await listing()).toEqual(['a.txt', 'a.txt.copy', 'sub', 'sub/b.txt', 'sub/b.txt.copy']);
   });
 
-  it('nothing comes back with noOutput, for an API call without createdFiles, or when nothing was created', async () => {
+  it('nothing comes back with noOutput, with createdFiles turned off, or when nothing was created', async () => {
     const jobs = [
       await run('echo > made', { noOutput: true }),
-      await run('echo > made', { createdFiles: undefined }),
+      await run('echo > made', { createdFiles: false }),
       await run('true'),
     ];
     expect(jobs.map(({ state, delivery }) => [state, delivery])).toEqual(Array(3).fill(['succeeded', null]));
@@ -61,13 +61,26 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     await expect(run('true', { noOutput: true, outputs: ['x'] })).rejects.toThrow('cannot be used together');
   });
 
-  it('neither a file of the same name nor a changed input is overwritten, even with its mtime restored', async () => {
+  it('a changed input comes back even with its mtime restored, and a file that was not sent stays and fails the job', async () => {
     await writeFile(join(cwd, 'mine'), 'mine');
     await writeFile(join(cwd, 'input'), 'old');
     const script = 'echo new > mine; touch -r input date; printf new > input; touch -r date input; rm date';
-    const { id } = await run(script, { inputs: ['input'] });
-    const names = ['mine', `mine (from job ${id})`, 'input', `input (from job ${id})`];
-    expect(await Promise.all(names.map(read))).toEqual(['mine', 'new\n', 'old', 'new']);
+    const { id, state, reason } = await run(script, { inputs: ['input'], namedFiles: false });
+    expect(await Promise.all(['mine', `mine (from job ${id})`, 'input'].map(read))).toEqual(['mine', 'new\n', 'new']);
+    expect([state, reason]).toEqual(['failed', expect.stringContaining(`mine. To finish: skein apply ${id}`)]);
+    await ada.api.results.apply({ selector: String(id) });
+    expect([await listing(), await read('mine')]).toEqual([['input', 'mine'], 'new\n']);
+  });
+
+  it('a job that waits for another does not start if that could not make its changes', async () => {
+    await writeFile(join(cwd, 'mine'), 'mine');
+    const first = await ada.api.tasks.submit({
+      argv: ['sh', '-c', 'sleep 2; echo new > mine'],
+      cwd,
+      namedFiles: false,
+    });
+    const second = await run('echo > started', { after: [String(first.job)] });
+    expect([second.state, await listing()]).toEqual(['cancelled', ['mine', `mine (from job ${first.job})`]]);
   });
 
   it('tasks that create the same name lose nothing, even with overwrite', async () => {
@@ -89,9 +102,12 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     expect(await listing()).toEqual([`job ${id} (failed)`, `job ${id} (failed)/report`]);
   });
 
-  it('results above the limit stay on the worker, across its restart, until they are fetched', async () => {
+  it('large results of a job from before 0.9 stay on the worker, across its restart, until they are fetched', async () => {
     const count = createdFilesLimits.fileCount + 1;
-    const { id, delivery, endedAt } = await run(`seq ${count} | xargs touch`);
+    const { id, delivery, endedAt } = await run(`seq ${count} | xargs touch`, {
+      unasked: { sendsSecrets: false },
+      apply: false,
+    });
     expect(delivery).toMatchObject({ delivered: 0, deferred: { tasks: 1, on: [{ name: 'ben' }] } });
     expect(delivery?.deferred?.expiresAt).toBe((endedAt ?? 0) + deferredMs);
     expect(await listing()).toEqual([]);

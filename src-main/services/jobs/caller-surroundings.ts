@@ -39,7 +39,7 @@ const printsOnlyToLog = ({
 
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
-  { callerEnv, isOnTerminal, ...submission }: CheckedSubmission,
+  { callerEnv, ...submission }: CheckedSubmission,
   { login, hidesValues }: Options,
 ): Promise<Resolved> {
   const earlier = submission.surroundings;
@@ -51,7 +51,7 @@ async function resolveSurroundings(
     env: { ...earlier?.env, ...env },
     // Python flushes each line only to a terminal, and a task has none.
     optionalEnv: {
-      ...((isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
+      ...((submission.isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
       ...earlier?.optionalEnv,
       ...optionalEnv,
     },

@@ -66,7 +66,12 @@ export function createPlansService(
       const isWatch = asked.when.type === 'watch';
       const { submission, when } = isWatch ? await asWatch(asked) : asked;
       if (!isWatch) unwrapResult(parseFutureSchedule(when, clock.wall()));
-      const { ticket: _ticket, isFollowed: _isFollowed, ...request } = await withAnswers(submission);
+      const {
+        ticket: _ticket,
+        isFollowed: _isFollowed,
+        isOnTerminal: _isOnTerminal,
+        ...request
+      } = await withAnswers(submission);
       const warnings = await previewWarnings(
         preview,
         isWatch ? withSampleFile(request) : { ...request, skipOwnResults: true },

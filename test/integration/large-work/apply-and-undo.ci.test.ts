@@ -19,9 +19,9 @@ async function workIn(files: Record<string, string>) {
 }
 
 describe('a deletion', slow, () => {
-  it('is named without --apply, and carried out later even if the cache is gone', async () => {
+  it('is named with --no-apply, and carried out later even if the cache is gone', async () => {
     const { sh, said, list } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
-    expect(await said(`submit --each-file '*.txt' --wait -- gzip {file}`)).toMatch(
+    expect(await said(`submit --no-apply --each-file '*.txt' --wait -- gzip {file}`)).toMatch(
       /kept here: a.txt, b.txt\. To delete them: skein apply \d+/,
     );
     await sh('skein keep --free; skein apply last');
@@ -29,15 +29,15 @@ describe('a deletion', slow, () => {
   });
 
   it.each([
-    ['the new name is ignored', 'here --apply -- mv a.txt a.bak', /only copy.*a\.bak/],
+    ['the new name stays on the worker', 'here --gitignore -- mv a.txt a.bak', /only copy.*a\.bak.*exit 125/s],
     [
       '--output does not name the new file',
       `run --apply --output log -- sh -c 'mv a.txt moved; touch log'`,
       /only copy.*moved/,
     ],
     [
-      'its folder has moved to an ignored name',
-      `here --apply -- sh -c 'mv sub sub.bak; rm a.txt'`,
+      'its folder has moved to such a name',
+      `here --gitignore -- sh -c 'mv sub sub.bak; rm a.txt'`,
       /only copy.*sub\.bak/,
     ],
     ['it has moved out of the project', 'here --apply -- mv a.txt ..', /did not come back: \.\.\/a\.txt/],
@@ -46,7 +46,6 @@ describe('a deletion', slow, () => {
       `run --apply -- sh -c 'mv a.txt $(dirname $PWD)'`,
       /did not come back: \.\.\/a\.txt/,
     ],
-    ['the new name is taken', `run --apply -- sh -c 'mv a.txt t$(echo aken)'`, /only copy.*taken/],
     ['the results go elsewhere', 'run --apply --into out -- gzip a.txt', /only whole files/],
     [
       'the file was split',
@@ -61,15 +60,26 @@ describe('a deletion', slow, () => {
     expect(await sh('skein apply last || true; cat a.txt taken')).toBe('one\ntwo\nmine');
   });
 
+  it('fails the job if the new name is taken, and the command that it names finishes the move', async () => {
+    const { sh, said, list } = await workIn({ 'a.txt': 'a', taken: 'mine' });
+    const output = await said(`run -- sh -c 'mv a.txt t$(echo aken)'`);
+    expect(output).toMatch(/only copy.*taken.*exit 125$/s);
+    await sh(/To finish: (.*)/.exec(output)?.[1] ?? 'false');
+    expect([await list(), await sh('cat taken')]).toEqual([['taken'], 'a']);
+    expect(await sh('skein undo --yes > /dev/null; cat a.txt taken')).toBe('amine');
+  });
+
   it('waits for the lines that were made of the file', async () => {
     const { sh, said } = await workIn({ 'a.txt': 'a\n', 'b.txt': 'b\n', all: 'head\n' });
-    await sh(`skein submit --wait --each-file '*.txt' -- sh -c 'cat {file} >> all; rm {file}'; echo head > all`);
+    await sh(
+      `skein submit --no-apply --wait --each-file '*.txt' -- sh -c 'cat {file} >> all; rm {file}'; echo head > all`,
+    );
     expect(await said('apply last')).toMatch(/a\.txt\. It may be the only copy.*exit 1$/s);
   });
 
   it('spares a file that the task has moved onto a link to it', async () => {
     const { sh } = await workIn({ 'a.txt': 'a' });
-    expect(await sh('ln -s a.txt b.txt; skein run --apply -- mv a.txt b.txt; cat b.txt')).toBe('a');
+    expect(await sh('ln -s a.txt b.txt; skein run -- mv a.txt b.txt || cat b.txt')).toBe('a');
   });
 
   it('lets a watch take the same file again', async () => {
@@ -79,19 +89,23 @@ describe('a deletion', slow, () => {
     expect(await sh(`${drop}; ${drop}; skein plan remove ${plan} > /dev/null; cat all`)).toBe('head\na\na');
   });
 
-  it('says so if an edit arrives elsewhere than its original', async () => {
-    const { said } = await workIn({ keep: '', '../other/x.txt': 'x' });
-    expect(await said('submit --apply --wait --each-file ../other/x.txt -- sed -i s/x/y/ {file}')).toMatch(
-      /other\/x\.txt stays as it was/,
-    );
+  it('edits an input where it was read from, unless the originals are kept', async () => {
+    const { sh, said, list } = await workIn({ keep: '', '../other/x.txt': 'x' });
+    const edit = '--wait --each-file ../other/x.txt -- sed -i s/x/y/ {file}';
+    expect(await said(`submit --no-apply ${edit}`)).toMatch(/other\/x\.txt stays as it was/);
+    await sh(`rm x.txt; skein submit ${edit}`);
+    expect([await sh('cat ../other/x.txt'), await list()]).toEqual(['y', ['keep']]);
   });
 
   it('spares a file that has changed, one of the same name, and one behind a link', async () => {
     const { sh, said } = await workIn({ 'a.txt': 'a', 'x.txt': 'x', '../other/x.txt': 'x', '../other/y.txt': 'y' });
-    await sh('ln -s ../other link; skein run -- rm a.txt; echo new > a.txt');
+    await sh('ln -s ../other link; skein run --no-apply -- rm a.txt; echo new > a.txt');
     expect(await said('apply last')).toMatch(/a\.txt\. The file here has changed since.*exit 1$/s);
-    await sh(`skein submit --apply --wait --each-file ../other/x.txt link/y.txt -- rm {file}`);
+    expect(await said('submit --wait --each-file ../other/x.txt link/y.txt -- rm {file}')).toMatch(
+      /To finish.*exit 10$/s,
+    );
     expect(await sh('cat a.txt x.txt ../other/*')).toBe('new\nxxy');
+    expect(await sh('skein apply last > /dev/null; cat x.txt; ls ../other')).toBe('x');
   });
 });
 
@@ -165,17 +179,20 @@ describe('what tasks cannot see', slow, () => {
 });
 
 describe('undo', slow, () => {
-  it('brings back a file that the task never saw, and needs no copy of its own earlier result', async () => {
+  it('brings back a file that the task never saw, and an earlier result', async () => {
     const { sh, said } = await workIn({
       'out.txt': 'mine',
       'w.awk': 'BEGIN { srand(); print ENVIRON["SKEIN_TASK_ID"] > "out.txt" }',
     });
-    expect(await said('run --overwrite -- awk -f w.awk')).toMatch(/not given your version: out.txt.*skein undo \d+/);
+    expect(await said('run --only-named --overwrite -- awk -f w.awk')).toMatch(
+      /not given your version: out.txt.*skein undo \d+/,
+    );
     expect(await said('undo last')).toMatch(/restore out\.txt.*--yes.*exit 2$/s);
     expect(await sh('skein undo last --yes > /dev/null; cat out.txt')).toBe('mine');
     await sh('skein apply last');
-    expect(await said('run --overwrite -- awk -f w.awk')).not.toContain('skein undo');
-    expect(await said('undo last --yes')).toMatch(/out\.txt\. No copy was kept.*exit 1$/s);
+    const earlier = await sh('cat out.txt');
+    expect(await said('run --only-named -- awk -f w.awk')).toMatch(/Replaced here \(1\): out\.txt.*exit 0$/s);
+    expect(await sh('skein undo last --yes > /dev/null; cat out.txt')).toBe(earlier);
   });
 
   it('leaves what has changed since, and a result whose source is gone', async () => {
@@ -195,7 +212,7 @@ describe('undo', slow, () => {
     expect(await sh('cat ../b; skein apply last > /dev/null; stat -c %a d; chmod 755 d')).toBe('1\n555');
   });
 
-  it('gives an earlier result its name back, also after a restart and for a removed job', async () => {
+  it('brings an earlier result back, also after a restart and for a removed job', async () => {
     const { sh, list } = await workIn({ keep: '' });
     const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --wait -- sh -c 'echo 2 > $(echo r)'`);
     await sh(`skein remove ${job}`);
@@ -205,7 +222,7 @@ describe('undo', slow, () => {
     expect([await list(), await sh('cat r')]).toEqual([['keep', 'r'], '1']);
   });
 
-  it('is needed for a deletion, but not for a released replacement', async () => {
+  it('must be possible for every deletion and replacement', async () => {
     const { sh, said } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
     await sh('for name in a b; do head -c 3000000 /dev/zero >> $name.txt; done; skein keep 1M');
     try {
@@ -213,8 +230,8 @@ describe('undo', slow, () => {
       expect(await said(`run --apply -- sh -c 'echo new > a.txt' a.txt`)).toContain(
         'a.txt was kept, because there is no room',
       );
-      expect(await said(`here -- sh -c 'echo new > b.txt'`)).toContain('b.txt was replaced, and there was no room');
-      expect(await sh('wc -c < a.txt; cat b.txt')).toBe('3000001\nnew');
+      expect(await said(`here -- sh -c 'echo new > b.txt'`)).toMatch(/b\.txt was kept.*exit 125$/s);
+      expect(await sh('wc -c < a.txt; wc -c < b.txt')).toBe('3000001\n3000001');
     } finally {
       await sh('skein keep auto');
     }
@@ -231,17 +248,17 @@ describe('a list of tasks in a project', slow, () => {
       'lib/l.c': 'l',
       '.gitignore': '*.o',
     });
-    const build = `here --new-only --each-file '*.c' '../lib/*.c' --output '{noext}.o' -- sh -c 'cat {file} ../inc/h b.c ../.env > {noext}.o; true'`;
+    const build = `here --exclude ../.env --new-only --each-file '*.c' '../lib/*.c' --output '{noext}.o' -- sh -c 'cat {file} ../inc/h b.c ../.env > {noext}.o; true'`;
     const inSource = (command: string) => sh(`cd 'src [1]'; set +x; skein ${command} 2>&1`);
     await sh('git init -q');
     expect(await inSource(build)).toContain(`Sending the folder ${cwd} (5 files`);
     expect(await sh('cat */*.o')).toBe('lhbahbbhb');
     await sh('echo more >> "src [1]/a.c"; echo n > "src [1]/new.c"; rm lib/l.o');
-    expect(await inSource(build)).toMatch(/secret: \.\.\/\.env.*3 of 3 tasks succeeded/s);
+    expect(await inSource(build)).toMatch(/3 of 3 tasks succeeded/);
     await sh('echo 2 >> inc/h');
     expect(await inSource(build)).toContain('4 of 4 tasks succeeded');
     expect(await sh('skein submit -k --project --input .env -- cat .env')).toBe('A=1');
-    expect(await said('submit --wait --project --input . -- cat .env')).toMatch(/exit 10$/);
+    expect(await said('submit --wait --project --input . -- cat .env')).toMatch(/look like secrets.*exit 2$/s);
   });
 
   it('gives large items only to their tasks, and leaves large results here', async () => {
@@ -299,18 +316,8 @@ describe('the files that a plain job does not get', slow, () => {
 
   it('include edits of inputs that --output does not name', async () => {
     const { sh, said } = await workIn({ in: 'old' });
-    const edit = `run --input in --output out -- sh -c 'echo newer > in; touch out'`;
+    const edit = `run --no-apply --input in --output out -- sh -c 'echo newer > in; touch out'`;
     expect(await said(edit)).toContain('not returned, because --output does not name them: in.');
     expect(await sh('cat in')).toBe('old');
-  });
-
-  it('include ignored ones that a project changed', async () => {
-    const { said } = await workIn({ '.gitignore': 'build\n' });
-    const build = `here --on bob -- sh -c 'mkdir -p build/deep; date +%N > build/deep/app'`;
-    for (const _ of ['new', 'changed'])
-      expect(await said(build)).toContain(
-        'stayed on the other machine: build. To get them next time, add --output build',
-      );
-    expect(await said('here --on bob -- ls build')).not.toContain('stayed');
   });
 });

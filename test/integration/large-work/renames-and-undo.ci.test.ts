@@ -24,8 +24,8 @@ describe('a rename with --apply', slow, () => {
     await sh('chmod 2770 team; chmod 660 team/a');
     const before = await sh(rights);
     const inodes = await sh('stat -c %i team/a team/b');
-    expect(await said('here --apply -- mv team new')).toMatch(
-      /Renamed here too \(2\).*skein undo \d+.*kept here: team\./s,
+    expect(await said('here --gitignore -- mv team new')).toMatch(
+      /Renamed here too \(2\).*kept here: team\..*skein apply \d+ --force/s,
     );
     expect(await sh('stat -c %i new/a new/b')).toBe(inodes);
     expect(await sh('stat -c %a new new/a; ls team')).toBe('2770\n660\nc.tmp');
@@ -126,7 +126,8 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
   it('keeps a duplicate whose twin is gone', async () => {
     const { sh, said } = await workIn({ a: 'photo', z: 'photo' });
     const here = await sh('pwd');
-    expect(await said(`here --apply -- sh -c 'rm z ${here}/a'`)).toMatch(/kept here: z\. It may be the only copy/);
+    await sh(`echo 'rm z ${here}/a' > .remove`);
+    expect(await said('here -- sh .remove')).toMatch(/kept here: z\. It may be the only copy/);
     expect(await sh('cat z')).toBe('photo');
   });
 
@@ -170,7 +171,7 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
     await sh(
       `echo 'touch ${meeting}/$1; until test -e ${meeting}/a -a -e ${meeting}/b; do sleep 0.05; done; rm $1' > .remove`,
     );
-    await sh('for name in a b; do skein here --apply -- sh .remove $name & done; wait');
+    await sh('for name in a b; do skein here -- sh .remove $name & done; wait');
     expect(await sh('cat *')).toBe('photo');
   });
 
@@ -184,7 +185,9 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
 
   it('removes the folder that a task of a list has emptied and removed', async () => {
     const { sh } = await workIn({ 'in/x/a': 'a', 'in/y/b': 'b', 'in/y/other.txt': 'c' });
-    await sh(`skein submit --each-file 'in/*/?' --apply --wait -- sh -c 'mv $0 .; rmdir $(dirname $0)' {file}`);
+    await sh(
+      `skein submit --each-file 'in/*/?' --only-named --wait -- sh -c 'mv $0 .; rmdir $(dirname $0)' {file} || test $? = 10`,
+    );
     expect(await sh('find * | sort | xargs')).toBe('a b in in/y in/y/other.txt');
   });
 
@@ -199,7 +202,7 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
   it('gives a new folder no permissions of one that a task of a list has only emptied', async () => {
     const { sh } = await workIn({ 'inbox/a': 'a' });
     await sh(
-      `chmod 777 inbox; skein submit --each-file 'inbox/*' --apply --wait -- sh -c 'mkdir new; mv $0 new; rmdir inbox' {file}`,
+      `chmod 777 inbox; skein submit --each-file 'inbox/*' --only-named --wait -- sh -c 'mkdir new; mv $0 new; rmdir inbox' {file}`,
     );
     expect(await sh('stat -c %a new')).toBe('755');
   });

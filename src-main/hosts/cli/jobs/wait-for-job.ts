@@ -91,7 +91,9 @@ export async function reportJobOutcome(
   // The outcome is known, so a node that stops now must not change the exit code.
   const failures = await describeFailures(context, job).catch(() => []);
   if (failures.length > 0) context.note(['Failed:', ...failures].join('\n  '));
-  context.note(`Details: skein show ${job.id}; run them again: skein retry ${job.id}`);
+  // The failure of a job that is unfinished names the command that finishes it.
+  if (delivery?.isUnfinished !== true)
+    context.note(`Details: skein show ${job.id}; run them again: skein retry ${job.id}`);
 }
 
 /** Reports where a job's result files are and which are missing. */

@@ -20,6 +20,8 @@ export interface ResultDeliveryState {
   readonly error: Text;
   /** Sentences for the user about where results were placed. */
   readonly remarks: Text[];
+  /** The commands have succeeded, and the job has failed because some of their changes are not made here. */
+  readonly isUnfinished?: true;
   /** If the job has failed only because new ignored results wait for `skein apply`: the patterns that ignore them. */
   readonly heldPatterns?: IgnorePattern[];
   /** Large results that wait on their workers until they are fetched. */
@@ -104,6 +106,7 @@ export function describeDelivery(
       ...firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.notices.shown ?? [])]),
       ...describeChanges(id, record?.settlement),
     ],
+    ...(record?.settlement?.unfinished && { isUnfinished: true }),
     ...(heldPatterns && { heldPatterns }),
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };

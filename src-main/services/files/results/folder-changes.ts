@@ -127,6 +127,8 @@ export class FolderChanges {
       const policy = await this.#placer.policyOf(submitted);
       // Failing a task changes the job's progress, which must not count as a reason to settle it again.
       let progress = progressOf(job, record);
+      // If a command has failed, the job has failed for that. Its changes are looked at again after a retry.
+      const haveCommandsSucceeded = job.state === 'succeeded';
       const delivered = record.delivered.size;
       const fail = async (changes: UnfinishedChanges): Promise<void> => {
         const hasRejected = await this.#reject(id, changes);
@@ -140,14 +142,9 @@ export class FolderChanges {
           logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
           return unwritable(record.folder, policy);
         });
-      // The changes of a job that has failed anyway are looked at again after its retry.
-      const isSuccess = replica.state().tasks.job(id)?.state === 'succeeded';
-      if (isSuccess && settled.unfinished !== undefined) await fail(settled.unfinished);
-      await records.recordSettled(manifest, {
-        progress,
-        notices: [...settled.notices],
-        unfinished: settled.unfinished?.summary,
-      });
+      const open = haveCommandsSucceeded ? settled.unfinished : undefined;
+      if (open !== undefined) await fail(open);
+      await records.recordSettled(manifest, { progress, notices: [...settled.notices], unfinished: open?.summary });
     });
   }
 

@@ -35,7 +35,12 @@ export async function outsideFolderOf(
   obeyedRoots: readonly string[],
 ): Promise<string | undefined> {
   const words = pathWordsOf(spec.argv);
-  const values = Object.values(spec.env).map((text) => ({ text, role: 'argument' }) as const);
+  // The caller's shell may have many variables that have nothing to do with the command.
+  const isMeant = (name: string): boolean =>
+    name in job.submission.env || spec.argv.some((word) => word.includes(name));
+  const values = Object.entries(spec.env).flatMap(([name, text]) =>
+    isMeant(name) ? ({ text, role: 'argument' } as const) : [],
+  );
   const expanded = items
     .slice(0, itemsMax)
     .flatMap(({ index, line, named }) => expandWords(words, { index, line: line ?? undefined, named }));

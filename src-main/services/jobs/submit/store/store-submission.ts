@@ -34,7 +34,7 @@ export async function storeSubmission(
   peer: StoreDependencies,
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
-  { isFollowed: _isFollowed, newOnly = false, ...submission }: CheckedSubmission,
+  { isFollowed: _isFollowed, isOnTerminal, newOnly = false, ...submission }: CheckedSubmission,
   options: Omit<Parameters<typeof storePlan>[2], 'submitter'> & {
     readonly destination: Destination | undefined;
   },
@@ -63,6 +63,7 @@ export async function storeSubmission(
       sentFrom: await sourcesOfInputs(plan),
       apply: rules.apply,
       isStrict: rules.isStrict,
+      isOnTerminal,
       outsideFolder: await outsideFolderOf(plan, areRootsObeyed ? (selecting.roots ?? []) : []),
       resultsStayed: workspace?.resultsStayed,
       uncompared: workspace?.uncompared?.slice(),

@@ -32,6 +32,10 @@ const prototypes = {
   sigfillset: 'void *signals',
   pipe2: 'void *ends, int flags',
   close: 'int fd',
+  read: 'int fd, void *bytes, size_t count',
+  inotify_init1: 'int flags',
+  inotify_add_watch: 'int fd, void *path, uint32_t mask',
+  inotify_rm_watch: 'int fd, int watch',
   ioctl: 'int fd, unsigned long request, void *answer',
   waitpid: 'int pid, void *status, int options',
   prctl: 'int option, long a, long b, long c, long d',
@@ -46,6 +50,9 @@ export type Libc = Readonly<Record<keyof typeof prototypes, Call>>;
 
 /** Constants from the glibc and musl headers, for the architectures that Skein supports. */
 export const O_CLOEXEC = 0o2_000_000;
+export const O_NONBLOCK = 0o4_000;
+export const IN_ACCESS = 0x1;
+export const IN_Q_OVERFLOW = 0x40_00;
 export const POSIX_SPAWN_SETSIGDEF = 0x04;
 export const POSIX_SPAWN_SETSIGMASK = 0x08;
 export const POSIX_SPAWN_SETSID = 0x80;

@@ -40,6 +40,8 @@ export interface ProcessRequest {
   readonly rewrite?: PathRewrite;
   /** The folders that a sandboxed process may use, instead of `cwd`. */
   readonly folders?: readonly string[];
+  /** The real path of a folder. When the process has exited, those that it left are waited for while they write there or to its output. */
+  readonly awaitsWritersIn?: string | undefined;
   /** A reader will follow the output from its first byte, and reports its position with `acknowledgeOutput`. */
   readonly isFollowed?: boolean;
   /** The run time limit. Time spent suspended does not count. */
@@ -58,31 +60,33 @@ export interface ProcessRequest {
   readonly yields?: boolean;
 }
 
-export type ProcessExit = (
-  | { readonly type: 'exited'; readonly exitCode: number }
-  | { readonly type: 'signalled'; readonly signal: string }
-  | { readonly type: 'timed-out' }
-  /** `isShared`: the processes under the shared limit exceeded it together, though none did alone. */
-  | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }
-  /** `reason` is set if the caller did not request the kill. */
-  | {
-      readonly type: 'killed';
-      readonly reason?: string;
-      /** The process handled the signal and exited with code 0. */
-      readonly isGraceful?: boolean;
-    }
-) & {
-  /** Output dropped at the end of each stream because the disk was full. */
-  readonly dropped: DroppedOutput;
-  /** The output files are known to be empty. */
-  readonly isSilent?: boolean;
-  /** The peak memory observed; absent or 0 if it was not measured. */
-  readonly peakBytes?: number;
-  /** The process failed just after the system had killed one for lack of memory. */
-  readonly followsOomKill?: boolean;
-  /** The system seems to have killed it or a descendant for lack of memory, whatever the exit code says. */
-  readonly lostProcess?: boolean;
-};
+export type ProcessExit =
+  /** `killedWriter`: a process that it left was still writing when it was killed. */
+  (
+    | { readonly type: 'exited'; readonly exitCode: number; readonly killedWriter?: boolean }
+    | { readonly type: 'signalled'; readonly signal: string }
+    | { readonly type: 'timed-out' }
+    /** `isShared`: the processes under the shared limit exceeded it together, though none did alone. */
+    | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }
+    /** `reason` is set if the caller did not request the kill. */
+    | {
+        readonly type: 'killed';
+        readonly reason?: string;
+        /** The process handled the signal and exited with code 0. */
+        readonly isGraceful?: boolean;
+      }
+  ) & {
+    /** Output dropped at the end of each stream because the disk was full. */
+    readonly dropped: DroppedOutput;
+    /** The output files are known to be empty. */
+    readonly isSilent?: boolean;
+    /** The peak memory observed; absent or 0 if it was not measured. */
+    readonly peakBytes?: number;
+    /** The process failed just after the system had killed one for lack of memory. */
+    readonly followsOomKill?: boolean;
+    /** The system seems to have killed it or a descendant for lack of memory, whatever the exit code says. */
+    readonly lostProcess?: boolean;
+  };
 
 /** In bytes, for each stream. */
 export interface DroppedOutput {

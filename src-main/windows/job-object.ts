@@ -20,6 +20,8 @@ const ERROR_ACCESS_DENIED = 5;
 const limits = { kind: 9, bytes: 144, flags: 16, affinity: 48 };
 /** JOBOBJECT_BASIC_PROCESS_ID_LIST */
 const pidList = { kind: 3, count: 4, first: 8, pidsMax: 4_096 };
+/** JOBOBJECT_BASIC_AND_IO_ACCOUNTING_INFORMATION. Its times count in units of 100 nanoseconds. */
+const accounting = { kind: 8, bytes: 96, userTime: 0, kernelTime: 8, writtenBytes: 80, unitsPerMs: 10_000 };
 const adoptionRoundsMax = 10;
 
 // Load the bindings now, to avoid a delay between spawning a process and assigning it to a job object.
@@ -89,6 +91,17 @@ function membersOf(api: Win32, job: number): readonly number[] {
   const list = Buffer.alloc(pidList.first + 8 * pidList.pidsMax);
   api.QueryInformationJobObject(job, pidList.kind, list, list.length, null);
   return Array.from({ length: list.readUInt32LE(pidList.count) }, (_, at) => list.readUInt32LE(pidList.first + 8 * at));
+}
+
+/** What the processes in the job of a tree have done so far. */
+export function jobActivity(mark: string): { readonly cpuMs: number; readonly writtenBytes: number } {
+  const info = Buffer.alloc(accounting.bytes);
+  withJob(mark, (api, job) => api.QueryInformationJobObject(job, accounting.kind, info, info.length, null));
+  const field = (offset: number): number => Number(info.readBigUInt64LE(offset));
+  return {
+    cpuMs: (field(accounting.userTime) + field(accounting.kernelTime)) / accounting.unitsPerMs,
+    writtenBytes: field(accounting.writtenBytes),
+  };
 }
 
 /** Also true for a job that this process may not open, such as that of an elevated command line: it exists until its tree is gone. */

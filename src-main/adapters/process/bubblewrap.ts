@@ -59,20 +59,10 @@ async function wrapCommand(
   const ownPath = process.env['PATH'] ?? '';
   const devices = (await readdir('/dev')).filter((name) => gpuDevices.test(name)).map((name) => `/dev/${name}`);
   const names = network ? [await realpath('/etc/resolv.conf').catch(() => '/etc/resolv.conf')] : [];
+  // `--die-with-parent` would kill the processes that finish the command's work. The sandbox's first process belongs to the
+  // command's tree, and takes all others with it when that is killed.
   const options = [
-    ...[
-      '--unshare-all',
-      '--die-with-parent',
-      '--cap-drop',
-      'ALL',
-      '--proc',
-      '/proc',
-      '--dev',
-      '/dev',
-      '--ro-bind',
-      '/etc',
-      '/etc',
-    ],
+    ...['--unshare-all', '--cap-drop', 'ALL', '--proc', '/proc', '--dev', '/dev', '--ro-bind', '/etc', '/etc'],
     ...(network ? ['--share-net'] : []),
     ...[...systemFolders, ...systemParts, ...names].flatMap((path) => ['--ro-bind-try', path, path]),
     ...(await rootOnlyPaths()).flatMap(({ path, isFolder }) =>

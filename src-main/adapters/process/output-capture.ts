@@ -37,6 +37,15 @@ export class OutputCapture {
     this.#closed = Promise.all(this.#streams.map((stream) => this.#capture(stream)));
   }
 
+  get writtenBytes(): number {
+    return this.#streams.reduce((sum, { kept }) => sum + kept.writtenBytes, 0);
+  }
+
+  /** Whether a slow reader holds the output back. */
+  get isBlocked(): boolean {
+    return this.#streams.some(({ kept }) => kept.isBlocked);
+  }
+
   /** Records that a reader of the file `path` has read everything before `offset`. */
   acknowledge(path: string, offset: number): void {
     this.#streams.find(({ kept }) => kept.path === path)?.kept.acknowledge(offset);
@@ -46,16 +55,17 @@ export class OutputCapture {
   async finish(): Promise<{ readonly dropped: DroppedOutput; readonly isSilent: boolean }> {
     // Output blocked by a slow reader is still in the pipe.
     let mayBringMore = this.#streams.length > 0;
-    while (mayBringMore) mayBringMore = !(await this.#closesSoon()) && this.#streams.some(({ kept }) => kept.isBlocked);
+    while (mayBringMore) mayBringMore = !(await this.closesWithin(pipeCloseMs)) && this.isBlocked;
     for (const { pipe } of this.#streams) pipe.destroy();
     const [stdout = 0, stderr = 0] = this.#streams.map(({ kept }) => kept.close());
     this.#interleaving.close();
-    return { dropped: { stdout, stderr }, isSilent: this.#streams.every(({ kept }) => kept.writtenBytes === 0) };
+    return { dropped: { stdout, stderr }, isSilent: this.writtenBytes === 0 };
   }
 
-  #closesSoon(): Promise<boolean> {
+  /** Whether the last process lets go of the pipes within `ms`, and they have been read to their end. */
+  closesWithin(ms: number): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, pipeCloseMs, false);
+      const timer = setTimeout(resolve, ms, false);
       void this.#closed.then(() => {
         clearTimeout(timer);
         resolve(true);

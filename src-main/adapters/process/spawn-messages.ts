@@ -71,7 +71,7 @@ export type HelperCommand =
   | HelperLeaseCommand;
 
 export type HelperExit =
-  | { readonly type: 'exited'; readonly exitCode: number }
+  | { readonly type: 'exited'; readonly exitCode: number; readonly killedWriter?: boolean }
   | { readonly type: 'signalled'; readonly signal: string }
   | { readonly type: 'timed-out' }
   | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }

@@ -4,6 +4,7 @@ import { english, type Text } from '../../../shared/language/message.ts';
 import { chooseCpuAffinity } from './cpu-affinity.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { lateSweepMs, sweepLater } from './late-sweep.ts';
+import { waitForLateWriters } from './late-writers.ts';
 import { lowerPriority, lowerSession } from './low-priority.ts';
 import { preferAsOomVictim } from './oom-score.ts';
 import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
@@ -14,7 +15,7 @@ import { createPosixSpawner } from './posix-spawn.ts';
 import { PausableTimeout } from './pausable-timeout.ts';
 import type { HelperExit, HelperReport, StartProcessCommand } from './spawn-messages.ts';
 import { spawnWithNode, type SpawnedProcess } from './spawned-process.ts';
-import { isJobRunning, killJob } from '../../windows/job-object.ts';
+import { isJobRunning, jobMembers, killJob } from '../../windows/job-object.ts';
 import { firstLine } from '../../windows/resolve-command.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
@@ -207,15 +208,37 @@ export class SupervisedProcess {
         this.kill(timeoutGraceMs, { type: 'timed-out' }),
       );
     }
-    const own = await this.#child.exit;
+    const exited = await this.#child.exit;
+    clearTimeout(watchTimer);
+    const own = exited.type === 'exited' && (await this.#leavesWriter()) ? { ...exited, killedWriter: true } : exited;
     this.#exited = true;
     this.#limit?.setRunning(false);
-    clearTimeout(watchTimer);
     clearTimeout(this.#killTimer);
     this.#memory?.stop();
     const exit = this.#killReason ?? own;
     const isGraceful = own.type === 'exited' && own.exitCode === 0 && process.platform !== 'win32';
     await this.#finish(exit.type === 'killed' && isGraceful ? { ...exit, isGraceful } : exit);
+  }
+
+  /** Waits for the processes that finish the exited one's work, under the same limits. Returns whether one is still writing. */
+  async #leavesWriter(): Promise<boolean> {
+    const { awaitsWritersIn: folder, input } = this.#command;
+    if (folder === undefined || this.#killReason !== null || spawner?.mayHaveOrphans() === false) return false;
+    const { tree } = this;
+    const members = async (): Promise<readonly number[]> => {
+      if (this.#killReason !== null) return [];
+      return process.platform === 'win32' ? jobMembers(tree.mark) : membersOf(tree, await scan()).map(({ pid }) => pid);
+    };
+    const outcome = await waitForLateWriters({
+      folder,
+      members,
+      mark: tree.mark,
+      ranMs: performance.now() - this.#sinceMs,
+      output: this.#output ?? this.#watch(),
+      hasInput: input.type === 'fed',
+      isSuspended: () => this.#isSuspended,
+    });
+    return outcome === 'writing';
   }
 
   /**

@@ -10,6 +10,14 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.endedAs': '<t>{state}</t>',
   'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',
   'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',
+  'run.listedFolder':
+    'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Enter what it needs under --input',
+  'run.listedSubfolder':
+    'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Enter that folder under --input',
+  'run.askedForGit':
+    'the command asked git for the repository, which was not sent, so nothing was changed here. Enter .git under --input',
+  'run.askedForGitWithoutFolder':
+    'the command asked git for the repository, which was not sent, so nothing was changed here. Send the whole folder, and enter .git under --input',
   'swarm.noMajority': 'No majority for {seconds} s.',
   'node.onlyJobsContinue': 'Jobs go on; locks, queues and values wait.',
   'disk.fullButRunning': 'Disk full in {folder}: <t>{space}</t>. This machine takes no new work.',

@@ -22,6 +22,18 @@ export const run = {
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',
   'run.changesNotReturned': 'not all changes could be returned. {reason}',
+  'run.listedFolder':
+    'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Send the whole folder with --project, or add --only-named if these files are enough',
+  'run.listedSubfolder':
+    'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Send that folder with --input or everything with --project, or add --only-named if these files are enough',
+  'run.askedForGit':
+    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --input .git, or add --gitignore to run without it',
+  'run.askedForGitWithoutFolder':
+    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --project --input .git, or add --only-named to run without it',
+  'run.writerKilled':
+    'a process that the command left running was still writing and had to be stopped, so its files may be incomplete. Let the command wait for it, or end it',
+  'run.rootPathNotAllowed':
+    'it runs only certain commands, and those must name the files of your folder by relative paths',
   'run.diskFilledUp': 'the disk filled up while the task ran, so its files may be incomplete',
   'run.keepsFillingDisk': 'the disk filled up in {count} runs; the task seems to need more space than there is',
   'run.workerDiskFull': 'the disk of its machine is full',

@@ -25,6 +25,18 @@ export const run: Record<keyof typeof english, string> = {
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
   'run.changesNotReturned': 'nicht alle Änderungen konnten zurückgegeben werden. {reason}',
+  'run.listedFolder':
+    'der Befehl hat seinen Ordner aufgelistet, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage unter --input ein, was er braucht',
+  'run.listedSubfolder':
+    'der Befehl hat den Ordner {path} aufgelistet, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage diesen Ordner unter --input ein',
+  'run.askedForGit':
+    'der Befehl hat git nach dem Repository gefragt, das nicht gesendet wurde; hier wurde nichts geändert. Trage .git unter --input ein',
+  'run.askedForGitWithoutFolder':
+    'der Befehl hat git nach dem Repository gefragt, das nicht gesendet wurde; hier wurde nichts geändert. Sende den ganzen Ordner, und trage .git unter --input ein',
+  'run.writerKilled':
+    'ein Prozess, den der Befehl zurückgelassen hat, schrieb noch und musste beendet werden; seine Dateien sind vielleicht unvollständig. Lass den Befehl auf ihn warten oder ihn beenden',
+  'run.rootPathNotAllowed':
+    'er führt nur bestimmte Befehle aus, und die müssen die Dateien deines Ordners mit relativen Pfaden nennen',
   'run.diskFilledUp': 'die Platte lief während der Aufgabe voll, ihre Dateien sind vielleicht unvollständig',
   'run.keepsFillingDisk': 'die Platte lief bei {count} Läufen voll; die Aufgabe braucht wohl mehr Platz, als frei ist',
   'run.workerDiskFull': 'die Platte ihres Rechners ist voll',

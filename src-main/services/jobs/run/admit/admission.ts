@@ -28,6 +28,7 @@ import type { Replica } from '../../../replica/replica.ts';
 import { JobSignatures } from '../../log/job-signature.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
+import { rootPathsOf } from '../attempt/root-paths.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
 import type { SandboxPolicy } from './sandbox-policy.ts';
@@ -94,7 +95,19 @@ export class Admission {
     const { self, programs, checkAvailability } = this.#options;
     if (work.submitter === self) return rejected(this.#rejectionReason(work));
     const given = taskParameters(work.spec, manifest, item, programs.placeholders);
-    return rejected(this.#rejectionReason(work, given)) ?? this.#unavailable(work, await checkAvailability());
+    const reason = this.#rejectionReason(work, given) ?? this.#whyNoRootPaths(work.spec, manifest, item);
+    return rejected(reason) ?? this.#unavailable(work, await checkAvailability());
+  }
+
+  /** Whether the submitter may turn a path into one in the task's folder. It could replace a script that the owner has approved. */
+  mayMapRoots({ submitter }: AttemptWork): boolean {
+    return submitter === this.#options.self || !restrictsCommands(this.#options.policy().limits);
+  }
+
+  #whyNoRootPaths({ argv }: JobSpec, manifest: JobManifest, item: TaskItem): Text | null {
+    if (!restrictsCommands(this.#options.policy().limits)) return null;
+    const words = argv.flatMap((word) => [word, ...placeholderValuesIn(word, item)]);
+    return words.some((word) => rootPathsOf(manifest).occursIn(word)) ? msg('run.rootPathNotAllowed') : null;
   }
 
   /** Calls `leave` if the rules change against a running task. Returns a function that stops watching. */

@@ -21,6 +21,7 @@ export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal)
   const peak = peakBytes === 0 ? {} : { peakBytes };
   switch (exit.type) {
     case 'exited':
+      if (exit.killedWriter === true && exit.exitCode === 0) return broken(msg('run.writerKilled'), false).outcome;
       return { type: 'exited', exitCode: spec.isSearch === true && exit.exitCode === 1 ? 0 : exit.exitCode, ...peak };
     case 'signalled':
       return { type: 'signalled', signal: exit.signal, ...peak };

@@ -7,7 +7,7 @@ export class Cancellation {
   }
 
   toString(): string {
-    return 'it is cancelled in the log';
+    return 'cancelled';
   }
 }
 

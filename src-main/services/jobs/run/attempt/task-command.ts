@@ -9,6 +9,13 @@ import {
 } from '../../../common/placeholders.ts';
 import { shellScriptsIn } from '../../../common/shell-scripts.ts';
 import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
+import type { RootPaths } from './root-paths.ts';
+
+/** The task's folder, which replaces the submitter's in absolute paths. */
+export interface TaskCopy {
+  readonly roots: RootPaths;
+  readonly folder: string;
+}
 
 /**
  * The command of one task as it is started: placeholders are replaced, and quoted where a shell will parse them. Throws `bad-input`
@@ -18,8 +25,9 @@ export function taskCommand(
   argv: readonly string[],
   values: PlaceholderValues,
   platform: NodeJS.Platform = process.platform,
+  copy?: TaskCopy,
 ): readonly string[] {
-  return wrapNonUtf8Arguments(quotedCommand(argv, values, platform === 'win32' ? 'always' : 'never'), platform);
+  return wrapNonUtf8Arguments(quotedCommand(argv, values, platform === 'win32' ? 'always' : 'never', copy), platform);
 }
 
 /** The task's command with placeholders replaced and quoted, before it is adapted to a platform. */
@@ -27,11 +35,14 @@ export const quotedCommand = (
   argv: readonly string[],
   values: PlaceholderValues,
   joinsCmd: CmdJoining,
+  copy?: TaskCopy,
 ): readonly string[] =>
   fillCommand((mark) => {
+    const inWord = (text: string) => copy?.roots.replace(text, () => mark({ text: copy.folder, isPath: true })) ?? text;
+    const inValue = (text: string) => copy?.roots.replace(text, () => copy.folder) ?? text;
     const expand: Expand = (text, element) =>
-      expandPlaceholders(text, element, (value, name) =>
-        mark({ text: value, isPath: isPathPlaceholder(name, element) }),
+      expandPlaceholders(inWord(text), element, (value, name) =>
+        mark({ text: inValue(value), isPath: isPathPlaceholder(name, element) }),
       );
     return values.more === undefined ? argv.map((word) => expand(word, values)) : expandBatch(argv, values, expand);
   }, joinsCmd);

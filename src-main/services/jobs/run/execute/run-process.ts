@@ -30,8 +30,10 @@ import { broken, notStarted } from '../attempt/attempt-outcomes.ts';
 import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
 import { taskCommand } from '../attempt/task-command.ts';
 import { taskEnvironment } from '../attempt/task-environment.ts';
+import { watchForEvidence } from '../evidence/watch-evidence.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
+import { withLocalBehaviour } from './local-behaviour.ts';
 import { runVerified, type VerifiedExit } from './verified-run.ts';
 import { windowsScriptFailure } from './windows-script-check.ts';
 
@@ -40,7 +42,7 @@ const outputBytesMax = 64 * 1_024 * 1_024;
 
 /** The dependencies of an attempt's execute phase. */
 export interface ExecuteContext extends AttemptContext {
-  readonly admission: Pick<Admission, 'refuseBeforeStart'>;
+  readonly admission: Pick<Admission, 'refuseBeforeStart' | 'mayMapRoots'>;
   readonly programs: ProgramRegistry;
   /** Whether the process helper kills the process when this machine's lease runs out. */
   readonly isLeased: boolean;
@@ -80,7 +82,6 @@ export async function runProcess(
   const refusal = await context.admission.refuseBeforeStart(work, manifest, item);
   if (refusal !== null) return refusal;
 
-  const argv = await context.programs.adaptCommand(taskCommand(spec.argv, item), launcher.versionOf);
   // The task can pass this number to other systems, so that they can refuse an earlier attempt or holder of the lock.
   const fencingToken = lock?.token ?? work.key.token;
   // Another machine's task runs at idle priority. So does this machine's own, if the other tasks of its job have input
@@ -88,7 +89,7 @@ export async function runProcess(
   const isSendingTaskInputs = work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0;
   const hasIdlePriority = work.submitter !== context.self || isSendingTaskInputs;
   const baseRequest: ProcessRequest = {
-    argv,
+    argv: taskCommand(spec.argv, item),
     cwd: context.folder.work,
     env: { ...taskEnvironment(work, task, context.self, fencingToken, context.folder), ...variables },
     stdoutPath: context.folder.stdout,
@@ -102,7 +103,9 @@ export async function runProcess(
     outlivesLease: !context.isLeased,
     yields: hasIdlePriority,
   };
-  const request = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
+  const prepared = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
+  const asLocal = await withLocalBehaviour(spec, task, prepared, { mapsRoots: context.admission.mayMapRoots(work) });
+  const request = { ...asLocal, argv: await context.programs.adaptCommand(asLocal.argv, launcher.versionOf) };
 
   // These matter for a task that converts a piece of a split file. `isWhole` says that it got the whole file after all.
   // `probed` is what the submitter found out about the piece's format when it cut the file.
@@ -163,16 +166,18 @@ async function supervise(
 
   const stdin = await resolveProcessStdin(manifest, taskPaths, () => stdinSource.parts());
   const stdinFile = typeof stdin === 'string' ? stdin : null;
+  const evidenceWatch = await watchForEvidence(spec, task, request, context);
   const client = manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work) : null;
   const streams =
     client !== null && interactive !== undefined ? connectedTo(client, stoppedOrLockLost) : { input: stdin };
   const started = await launcher.runner.start({
-    ...request,
+    ...(evidenceWatch?.request ?? request),
     ...streams,
     ...(interactive === 'terminal' && { hasTerminal: true }),
   });
   if (!started.ok) {
     client?.close();
+    await evidenceWatch?.finish();
     return notStarted(started.failure, work, item);
   }
   // The first call reports to the job's log. The second sets the finer status that is only displayed.
@@ -194,7 +199,9 @@ async function supervise(
   const stopListening = onAnyAbort([attemptStopped, lock?.lost, client?.interrupt.signal], kill);
   const checkpointing = checkpoints?.follow(forCheckpoints, stoppedOrLockLost);
   const stopTracking = launcher.trackProcess(forMachineOwner, argv);
+  evidenceWatch?.onEvidence(kill);
   const exit = await started.value.exit;
+  const evidence = (await evidenceWatch?.finish()) ?? null;
 
   // The task's status now shows that its results are being sent back.
   context.setActivity('returning');
@@ -210,6 +217,10 @@ async function supervise(
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   stopListening();
   await checkpointing;
+  if (evidence !== null) {
+    await folder.markReturned();
+    return finalFailure(evidence);
+  }
 
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
   const mayContinueLater = stoppedOrLockLost.aborted ? maySaveState() : !isDone;

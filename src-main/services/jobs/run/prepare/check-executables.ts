@@ -1,16 +1,17 @@
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
-import type { JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { JobManifest, JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { executableNameOf } from '../../../../core/tasks/job.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { missingRequirement, notStarted } from '../attempt/attempt-outcomes.ts';
 import { namesInstalledExecutable } from '../attempt/executable-name.ts';
+import { rootPathsOf } from '../attempt/root-paths.ts';
 import { taskEnvironment } from '../attempt/task-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { findMissingExecutable } from './required-executables.ts';
 
-type Task = Parameters<typeof taskEnvironment>[1];
+type Task = Parameters<typeof taskEnvironment>[1] & { readonly manifest: JobManifest };
 
 /** How the attempt ends if an executable is missing; otherwise null. */
 export async function checkExecutables(
@@ -38,6 +39,7 @@ async function isExecutableMissing(work: AttemptWork, task: Task, context: Prepa
   const { argv } = work.spec;
   const found = context.jobsWithProgram;
   if (found.has(work.spec) || !namesInstalledExecutable(argv, task.item)) return false;
+  if (rootPathsOf(task.manifest).occursIn(argv[0] ?? '')) return false;
   const { PATH } = taskEnvironment(work, task, context.self, work.key.token, context.folder);
   if (await context.launcher.hasProgram(argv[0] ?? '', PATH)) found.add(work.spec);
   return !found.has(work.spec);

@@ -56,8 +56,8 @@ export async function prepareTask(
     ...jobEnvironment(await context.variablesOf(manifest, signal), item),
   };
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const missingOnMachine =
-    environment === null ? await checkExecutables(work, { item, jobEnv }, allInputs, context) : null;
+  const task = { item, jobEnv, manifest };
+  const missingOnMachine = environment === null ? await checkExecutables(work, task, allInputs, context) : null;
   if (missingOnMachine !== null) return missingOnMachine;
 
   const folder = openTaskFolder(work, manifest, own, context);
@@ -68,10 +68,10 @@ export async function prepareTask(
     using entered = environment === null ? undefined : await folder.enter(environment, signal);
     const { launcher } = entered ?? context;
     if (entered !== undefined) {
-      const missingInEnvironment = await checkExecutables(work, { item, jobEnv }, allInputs, { ...context, launcher });
+      const missingInEnvironment = await checkExecutables(work, task, allInputs, { ...context, launcher });
       if (missingInEnvironment !== null) return missingInEnvironment;
     }
     return await run(launcher);
   };
-  return { manifest, item, jobEnv, own, folder, complete };
+  return { ...task, own, folder, complete };
 }

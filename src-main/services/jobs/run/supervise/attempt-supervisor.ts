@@ -133,13 +133,12 @@ export class AttemptSupervisor {
       this.#ended.delete(attemptId(change.key));
       this.#running
         .get(attemptId(change.key))
-        ?.stop.abort(this.#endReason(store, change.key, `it is ${change.state} in the log`));
+        ?.stop.abort(this.#cancellationOf(store, change.key) ?? `it is ${change.state} in the log`);
     }
   }
 
-  /** Why an attempt that has ended in its log must stop. */
-  #endReason({ state }: JobStore, { job, index }: AttemptKey, otherwise: string): Cancellation | string {
-    if (state.tasks.task(job, index)?.state !== 'cancelled') return otherwise;
+  #cancellationOf({ state }: JobStore, { job, index }: AttemptKey): Cancellation | null {
+    if (state.tasks.task(job, index)?.state !== 'cancelled') return null;
     return new Cancellation(AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(cancelledUploadMs)]));
   }
 
@@ -149,7 +148,7 @@ export class AttemptSupervisor {
     for (const { work, stop, ...running } of this.#running.values()) {
       if (running.store !== store) continue;
       if (!isAttemptOpen(store, work.key))
-        stop.abort(this.#endReason(store, work.key, 'it is no longer assigned to this machine'));
+        stop.abort(this.#cancellationOf(store, work.key) ?? 'it is no longer assigned to this machine');
       else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
       else if (isSurplusReplica(store, work)) stop.abort(replaced);
       else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);

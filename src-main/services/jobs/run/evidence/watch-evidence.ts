@@ -1,0 +1,118 @@
+/**
+ * Watches for evidence that a task needs more than it was sent: it lists a folder of which it has only a part, or asks git for a
+ * repository that stayed on the submitter. Its results could then differ from the local ones.
+ */
+import { mkdir } from 'node:fs/promises';
+import { join, posix, relative, sep } from 'node:path';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import type { JobManifest, JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { accessTimeShowsListings, type ListingWatch, watchListings } from '../../../../os/folder-listings.ts';
+import { isOwnPath, removeTree } from '../../../../os/own-folders.ts';
+import type { ProcessRequest } from '../../../../ports/process-runner.ts';
+import { ConcurrencyLimiter } from '../../../common/concurrency.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
+import type { AttemptContext, Variables } from '../attempt/attempt-context.ts';
+import type { TaskFolder } from '../folder/task-folder.ts';
+import { GitTrace } from './git-trace.ts';
+import { keepPythonFromListing } from './python-imports.ts';
+
+const pollMs = 1_000;
+
+interface WatchedTask {
+  readonly manifest: JobManifest;
+  readonly own: readonly StagedEntry[];
+  readonly folder: Pick<TaskFolder, 'path' | 'mode'>;
+}
+
+export interface EvidenceWatch {
+  /** The request with which the process must be started. */
+  readonly request: ProcessRequest;
+  /** Calls `listener` once there is evidence, so that a long task does not run to its end in vain. */
+  onEvidence(listener: () => void): void;
+  /** Call as soon as the process has ended, before Skein reads the folder itself. Returns why the task fails, or null. */
+  finish(): Promise<Text | null>;
+}
+
+let accessTimeTrial: Promise<boolean> | undefined;
+
+/** Call just before the process starts. Returns null if there is nothing to watch for. */
+export async function watchForEvidence(
+  spec: JobSpec,
+  task: WatchedTask,
+  request: ProcessRequest,
+  { folder: attempt, clock }: Pick<AttemptContext, 'folder' | 'clock'>,
+): Promise<EvidenceWatch | null> {
+  const partialFolders = partialFoldersOf(task, spec);
+  const lacksGit = task.manifest.lacksGit === true;
+  // A person at a terminal sees what is there, and must not lose the session to an `ls` or to the prompt's git status.
+  if ((partialFolders.length === 0 && !lacksGit) || spec.interactive === 'terminal') return null;
+
+  const directory = join(attempt.root, 'evidence');
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  const root = await realFolder(task.folder.path);
+  const cwd = join(root, relative(task.folder.path, request.cwd));
+  const git = lacksGit ? new GitTrace(join(directory, 'git-events'), root, cwd) : null;
+  // A set-up may have put a link in the place of a folder.
+  const folders = partialFolders
+    .filter((path) => isOwnPath(join(task.folder.path, path)))
+    .map((path) => join(root, path));
+  let python: Variables = {};
+  let listings: ListingWatch | null = null;
+  if (folders.length > 0) {
+    python = await keepPythonFromListing(folders, directory, request.env);
+    accessTimeTrial ??= accessTimeShowsListings(join(directory, 'trial')).catch(() => false);
+    listings = watchListings(folders, { usesAccessTime: await accessTimeTrial });
+  }
+
+  const checks = new ConcurrencyLimiter(1);
+  const check = (): Promise<Text | null> =>
+    checks.run(async () => {
+      const listed = listings?.listedFolder();
+      if (listed !== undefined) return listingMessage(relative(root, listed).replaceAll(sep, '/'));
+      if ((await git?.wasAskedForRepository()) !== true) return null;
+      return task.folder.mode.sendsFolder ? msg('run.askedForGit') : msg('run.askedForGitWithoutFolder');
+    });
+  let stopPolling = (): void => undefined;
+  return {
+    request: {
+      ...request,
+      env: { ...request.env, ...python, ...git?.variables },
+      folders: [...(request.folders ?? [request.cwd]), directory],
+    },
+    onEvidence(listener) {
+      const poll = async (): Promise<void> => {
+        if ((await check()) !== null) listener();
+      };
+      stopPolling = clock.onTick(pollMs, () => void succeeds(poll()));
+    },
+    async finish() {
+      stopPolling();
+      try {
+        return await check();
+      } finally {
+        listings?.stop();
+        await succeeds(removeTree(directory));
+      }
+    },
+  };
+}
+
+const listingMessage = (path: string): Text =>
+  path === '' ? msg('run.listedFolder') : msg('run.listedSubfolder', { path: readableName(path) });
+
+const partialFolderSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+/** Those of the job's partial folders that this task has. Skein itself lists a state folder for its checkpoints. */
+function partialFoldersOf({ manifest: { partialFolders, shared }, own }: WatchedTask, { state }: JobSpec): string[] {
+  if (partialFolders === undefined) return [];
+  const partial = partialFolderSets.get(partialFolders) ?? new Set(partialFolders);
+  partialFolderSets.set(partialFolders, partial);
+  const paths = [...shared, ...own].map(({ type, path }) => (type === 'folder' ? `${path}/` : path));
+  const isState = (path: string): boolean =>
+    state !== undefined && !posix.relative(`/${state}`, `/${path}`).startsWith('..');
+  return ['.', ...parentsOf(paths)].filter((path) => partial.has(path) && !isState(path));
+}

@@ -1,0 +1,45 @@
+/** Adapts a task's process so that it behaves as it would in the submitter's folder. */
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { ProcessRequest } from '../../../../ports/process-runner.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { rootPathsOf } from '../attempt/root-paths.ts';
+import { taskCommand } from '../attempt/task-command.ts';
+import type { PreparedTask } from '../prepare/prepare-task.ts';
+
+/** Paths into the submitter's folder lead to the task's copy, and the reverse in its output. Late writers are waited for. */
+export async function withLocalBehaviour(
+  spec: JobSpec,
+  { manifest, item, jobEnv, folder }: PreparedTask,
+  request: ProcessRequest,
+  { mapsRoots }: { readonly mapsRoots: boolean },
+): Promise<ProcessRequest> {
+  if (!expectsEveryChange(manifest)) return request;
+  const real = await realFolder(folder.path);
+  const [root = real] = manifest.roots ?? [];
+  // Only text for people is rewritten, and no stream that a program reads or that becomes a result.
+  const printsText = spec.interactive === undefined && spec.stdoutTo === undefined;
+  const adapted = {
+    ...(printsText && { rewrite: { from: real, to: root } }),
+    ...request,
+    // If Skein's home lies inside a Git repository, Git must not mistake that for the submitter's.
+    env: { ...(manifest.lacksGit === true && { GIT_CEILING_DIRECTORIES: dirname(real) }), ...request.env },
+    awaitsWritersIn: real,
+  };
+  if (!mapsRoots) return adapted;
+
+  const roots = rootPathsOf(manifest);
+  const [program = '', ...args] = taskCommand(spec.argv, item, process.platform, { roots, folder: folder.path });
+  const [unmappedProgram = ''] = request.argv;
+  const variables = Object.entries(jobEnv)
+    .filter(([, value]) => roots.occursIn(value))
+    .map(([name, value]) => [name, roots.replace(value, () => folder.path)] as const);
+  return {
+    ...adapted,
+    // A program that was not sent may be installed here under the same path, as in the user's home folder.
+    argv: [program !== unmappedProgram && !existsSync(program) ? unmappedProgram : program, ...args],
+    env: { ...adapted.env, ...Object.fromEntries(variables) },
+  };
+}

@@ -1,0 +1,42 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { accessTimeShowsListings, watchListings } from '../../../src-main/os/folder-listings.ts';
+import { makeTemporaryFolder, removeTree } from '../../../src-main/os/own-folders.ts';
+
+async function watched(options: Parameters<typeof watchListings>[1]) {
+  const root = await makeTemporaryFolder('listings');
+  mkdirSync(join(root, 'whole'));
+  for (const name of ['a', 'b']) writeFileSync(join(root, name), name);
+  const hasAccessTimes = await accessTimeShowsListings(join(root, 'trial'));
+  const watch = watchListings([root], { ...options, usesAccessTime: options.usesAccessTime && hasAccessTimes });
+  onTestFinished(async () => {
+    watch.stop();
+    await removeTree(root);
+  });
+  return { root, watch, hasAccessTimes };
+}
+
+it.skipIf(process.platform !== 'linux').each([
+  ['inotify', { usesAccessTime: false }],
+  ['the access time', { usesAccessTime: true, usesInotify: false }],
+])('tells a listing from other uses of a folder by %s', async (_, options) => {
+  const { root, watch, hasAccessTimes } = await watched(options);
+  execFileSync('sh', ['-c', 'cat a > c; mv c d; ls -l b whole; rm d'], { cwd: root });
+  expect(watch.listedFolder()).toBeUndefined();
+  execFileSync('sh', ['-c', 'echo *'], { cwd: root });
+  expect(watch.listedFolder()).toBe(!options.usesAccessTime || hasAccessTimes ? root : undefined);
+});
+
+it.skipIf(process.platform !== 'linux')('still notices a listing after inotify has lost events', async () => {
+  const { root, watch, hasAccessTimes } = await watched({ usesAccessTime: true });
+  const flood = (): void => {
+    for (let count = 0; count < 20_000; count++) readFileSync(join(root, count % 2 === 0 ? 'a' : 'b'));
+  };
+  flood();
+  expect(watch.listedFolder()).toBeUndefined();
+  flood();
+  readdirSync(root);
+  expect(watch.listedFolder()).toBe(hasAccessTimes ? root : undefined);
+});

@@ -1,0 +1,86 @@
+import { spawnSync } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { fileModes } from '../../../../../../shared/domain/file-modes.ts';
+import { jobId } from '../../../../../../shared/domain/ids.ts';
+import type { JobManifest } from '../../../../../../shared/domain/task.ts';
+import { codeOf } from '../../../../../../shared/language/message-codes.ts';
+import { makeTemporaryFolder, removeTree } from '../../../../../../src-main/os/own-folders.ts';
+import { attemptFolder } from '../../../../../../src-main/services/files/task-folders/attempt-folder.ts';
+import { watchForEvidence } from '../../../../../../src-main/services/jobs/run/evidence/watch-evidence.ts';
+import { ManualClock, plainJob } from '../../../fakes.ts';
+
+const files = {
+  'helper.py': 'value = 1',
+  'tool.py': 'import json, sys, helper, package.part, space.part; print(helper.value, sys.path[0].endswith("work"))',
+  'package/__init__.py': '',
+  'package/part.py': '',
+  'space/part.py': '',
+  'startup/sitecustomize.py': 'print("mine")',
+};
+
+/** Runs a script in a folder that is partial and lacks its repository. Returns its output and the evidence. */
+async function run(script: string, variables: Record<string, string> = {}) {
+  const home = await makeTemporaryFolder('evidence');
+  onTestFinished(async () => void (await removeTree(home)));
+  const folder = attemptFolder(home, { job: jobId(1), index: 0, attempt: 1 });
+  for (const [path, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder.work, path)), { recursive: true });
+    await writeFile(join(folder.work, path), text);
+  }
+  const shared = [{ type: 'folder', path: 'space', mode: 0o755, modifiedMs: null }] as const;
+  const manifest: JobManifest = {
+    version: 1,
+    submission: '',
+    shared,
+    items: [],
+    partialFolders: ['.', 'space'],
+    lacksGit: true,
+  };
+  const env = { PATH: process.env['PATH'] ?? '', GIT_CEILING_DIRECTORIES: home, ...variables };
+  const request = {
+    argv: [],
+    cwd: folder.work,
+    env,
+    stdoutPath: '',
+    stderrPath: '',
+    outputBytesMax: 0,
+    timeoutMs: null,
+  };
+  const task = { manifest, own: [], folder: { path: folder.work, mode: fileModes.project } };
+  const watch = await watchForEvidence(plainJob, task, request, { folder, clock: new ManualClock() });
+  const { stdout, stderr } = spawnSync('sh', ['-c', script], {
+    cwd: folder.work,
+    env: watch?.request.env,
+    encoding: 'utf8',
+  });
+  return { output: (stdout + stderr).trim(), evidence: codeOf(await watch?.finish()) };
+}
+
+describe.skipIf(process.platform !== 'linux')('evidence that a task lacks files', () => {
+  it.each([
+    ['ls', 'run.listedFolder'],
+    ['cat space/*', 'run.listedSubfolder'],
+    ['python3 -m unittest', 'run.listedFolder'],
+    ['python3 -c "import glob; glob.glob(\'*.csv\')"', 'run.listedFolder'],
+    ['git describe 2>/dev/null || true', 'run.askedForGit'],
+    ['git diff --quiet 2>/dev/null', 'run.askedForGit'],
+    ['git -C space status', 'run.askedForGit'],
+    ['ls package; cat helper.py > copy', undefined],
+    ['git --version; git config user.name; git diff --no-index helper.py tool.py', undefined],
+    ['git -C .. status; git init -q new; git -C new log', undefined],
+  ])('for `%s` is %s', async (script, evidence) => expect(await run(script)).toMatchObject({ evidence }));
+
+  it.each([
+    ['python3 tool.py', '1 True'],
+    ['python3 -m tool', '1 True'],
+    ['echo "value = 2" > made.py; python3 -c "import made; print(made.value)"', '2'],
+    ['python3 -c "import importlib.metadata as m; print(list(m.distributions(name=\'none\')))"', '[]'],
+  ])('does not include the imports of `%s`', async (script, output) =>
+    expect(await run(script)).toEqual({ output, evidence: undefined }),
+  );
+
+  it("leaves Python's own start-up module in force", async () =>
+    expect(await run('python3 -c pass', { PYTHONPATH: 'startup' })).toEqual({ output: 'mine', evidence: undefined }));
+});

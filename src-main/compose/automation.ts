@@ -5,7 +5,7 @@ import { fetchDeferredResults } from '../services/files/copies/fetch-deferred-re
 import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
 import { JobUploads } from '../services/files/inputs/job-uploads.ts';
 import { JobHooks } from '../services/jobs/hooks/job-hooks.ts';
-import { ledgerTasksOf } from '../services/jobs/submit/reuse/upstream-steps.ts';
+import { ledgerTasksOf } from '../services/jobs/submit/record/upstream-steps.ts';
 import { InputReadProgress } from '../services/jobs/submit/store/input-read-progress.ts';
 import { submitJob } from '../services/jobs/submit/submit-job.ts';
 import { jobView } from '../services/jobs/views/jobs-view.ts';

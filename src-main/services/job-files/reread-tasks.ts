@@ -4,7 +4,7 @@ import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { readListFile } from '../../os/read-list-file.ts';
 import { isMissing } from '../files/paths/existence.ts';
-import { withListFileRead } from '../jobs/submit/parse/read-task-list.ts';
+import { withListFileRead } from './read-task-list.ts';
 import { parseJobFile } from './read-job.ts';
 
 interface Reread {

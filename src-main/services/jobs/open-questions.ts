@@ -10,7 +10,7 @@ import { scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
 import { selectInputs } from './submit/select/input-files.ts';
-import { locateSubmission } from './submit/resolve/resolve-submission.ts';
+import { locateSubmission } from './submit/stages/resolve-submission.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
 
 export async function openQuestions(

@@ -23,7 +23,7 @@ import { missingExecutables, outlookWarnings, probePlacementOutlook } from './vi
 import { jobObstacle, whyNotOn } from './views/job-obstacle.ts';
 import { workersOf } from './views/jobs-view.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
-import { resolveSubmission } from './submit/resolve/resolve-submission.ts';
+import { resolveSubmission } from './submit/stages/resolve-submission.ts';
 
 const previewPaths = 100;
 const previewTasks = 5;

@@ -7,7 +7,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { MutableJob } from '../../core/tasks/mutable-job.ts';
 import type { TaskTableView } from '../../core/tasks/task-table.ts';
 import type { SourceJob, StoredPlan } from '../../formats/job-records.ts';
-import { selectWholeJob } from '../jobs/submit/reuse/upstream-steps.ts';
+import { selectWholeJob } from '../jobs/submit/record/upstream-steps.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { PlanStore } from './plan-store.ts';
 

@@ -8,7 +8,7 @@ import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { joined } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
-import { rangeLength } from '../jobs/submit/select/list-elements.ts';
+import { rangeLength } from '../jobs/submit/plan/list-elements.ts';
 
 /** A workflow step: a job that may depend on others. */
 export interface NewStep {

@@ -63,7 +63,7 @@ describe('files that a command names', () => {
     [['echo', 'cat f.h', 'x'.repeat(5_000), `sub/${'x'.repeat(5_000)}`, 'f.h/x'], []],
     [
       ['sh', '-c', 'cat f.h|wc <in.txt >out.txt 2>> make'],
-      ['f.h', 'in.txt', 'make'],
+      ['f.h', 'in.txt', 'make', 'out.txt'],
     ],
     [
       ['bash', '-ec', `make && X=1 ./build.sh "a b.txt" # f.h`],
@@ -78,13 +78,22 @@ describe('files that a command names', () => {
       ['sh', '-c', 'cat - f.h <<END\nsee in.txt\nEND\nwc out.txt'],
       ['f.h', 'out.txt'],
     ],
-    [['sh', '-c', `timeout 5 sh -c 'cat f.h > out.txt'`], ['f.h']],
+    [
+      ['sh', '-c', `timeout 5 sh -c 'cat f.h > out.txt'`],
+      ['f.h', 'out.txt'],
+    ],
     [
       ['sh', 'build.sh', '-c', 'f.h'],
       ['build.sh', 'f.h'],
     ],
-    [['cmd', '/c', 'type "a b.txt" > out.txt'], ['a b.txt']],
-    [['cmd.exe', '/C', 'type', 'a b.txt', '>', 'out.txt'], ['a b.txt']],
+    [
+      ['cmd', '/c', 'type "a b.txt" > out.txt'],
+      ['a b.txt', 'out.txt'],
+    ],
+    [
+      ['cmd.exe', '/C', 'type', 'a b.txt', '>', 'out.txt'],
+      ['a b.txt', 'out.txt'],
+    ],
     [['pwsh', '-Command', "Get-Content 'f.h' | sort"], ['f.h']],
   ])('are found in %j', async (argv, files) => {
     expect(await sent({ argv })).toEqual(files);
@@ -116,7 +125,7 @@ describe('files that a command names', () => {
     };
     const lines = (...all: string[]): Change => ({ each: { type: 'lines', lines: all } });
     expect(await inputsOf({ argv: ['gzip'], ...lines('a b.txt', 'none', 'f.h') })).toEqual(['a b.txt', '', 'f.h']);
-    expect(await inputsOf({ argv: ['sh', '-c', '{}'], ...lines('wc f.h > out.txt') })).toEqual(['f.h']);
+    expect(await inputsOf({ argv: ['sh', '-c', '{}'], ...lines('wc f.h > out.txt') })).toEqual(['f.h,out.txt']);
     const rows = { type: 'rows', text: 'from,to\nf.h,new\n' } as const;
     expect(await inputsOf({ argv: ['sh', '-c', 'cp {from} {to}'], each: rows })).toEqual(['f.h']);
     const numbers: Change['each'] = { type: 'numbers', numbers: [1, 2] };
@@ -178,6 +187,7 @@ describe('a folder as input', () => {
     ]);
     await write({ '.gitignore': 'node_modules\nout/', 'out/big': Buffer.alloc(2 * 1_024 ** 2) });
     expect(await remarks({ inputs: ['.'] })).toEqual([expect.stringMatching(/out \(2\.0 MiB\).*: --gitignore$/)]);
+    await rm(join(cwd, '.git'), { recursive: true });
     expect(await remarks({ inputs: ['.'], gitignore: true })).toEqual([]);
     expect(await remarks({ inputs: ['node_modules/x/index.js', 'out'] })).toEqual([]);
   });

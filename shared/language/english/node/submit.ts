@@ -29,7 +29,6 @@ export const submit = {
   'submit.noEligibleMachine': 'No machine may run it.',
   'submit.listPeers': 'See them with “skein peer list”.',
   'submit.notSentEarlierResult': 'Not sent, because an earlier run made it: {names}. If the command reads it: {flags}',
-  'submit.earlierResultsGetTasks': 'Results of an earlier run get tasks too: {names}. To leave them out: --new-only',
   'submit.notSentSecret': 'Not sent, because it looks like a secret: {names}. To send it: {flags}',
   'submit.notSentFolder': 'Not sent, because it is a folder: {names}. To send it: {flags}',
   'submit.notSentOutput': 'Not sent, because --output names it: {names}. If the command reads it: {flags}',

@@ -32,8 +32,6 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.listPeers': 'Die Seite „Rechner“ zeigt sie.',
   'submit.notSentEarlierResult':
     'Nicht mitgeschickt, weil ein früherer Lauf es erzeugt hat: {names}. Falls der Befehl es liest, trag es unter --input ein.',
-  'submit.earlierResultsGetTasks':
-    'Auch Ergebnisse eines früheren Laufs bekommen Aufgaben: {names}. Zum Weglassen schalte --new-only ein.',
   'submit.notSentSecret':
     'Nicht mitgeschickt, weil es wie ein Geheimnis aussieht: {names}. Zum Mitschicken trag es unter --input ein.',
   'submit.notSentFolder':

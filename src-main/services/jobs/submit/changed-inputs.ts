@@ -15,13 +15,13 @@ import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { appendRuleFor } from '../../files/results/placing/appended-results.ts';
-import { withListFileRead } from './parse/read-task-list.ts';
+import { withListFileRead } from '../../job-files/read-task-list.ts';
 import { inputDifferences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
 import { ResultIndex } from './record/result-index.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
 import { planJob, type SubmissionPlanDependencies } from './steps/plan-job.ts';
-import { resolveSubmission } from './resolve/resolve-submission.ts';
+import { resolveSubmission } from './stages/resolve-submission.ts';
 
 const pathsShown = 10;
 

@@ -28,7 +28,7 @@ import {
   type SubmitOptions,
   type SubmitRequest,
 } from './steps/submit-request.ts';
-import { resolveSubmission } from './resolve/resolve-submission.ts';
+import { resolveSubmission } from './stages/resolve-submission.ts';
 
 type Submitted = Awaited<ReturnType<SkeinServices['tasks']['submit']>>;
 

@@ -15,7 +15,7 @@ import {
   candidatePaths,
   expandWords,
   isRedirectTarget,
-  tokenizeCommand,
+  tokenizeWithTargets,
   type CommandWord,
 } from './command-tokenizer.ts';
 import { CommandPathResolver, type WithheldReason } from './command-path-resolver.ts';
@@ -80,6 +80,11 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
       if ((await paths.find(file.path, task.file, false)) !== null) files.set(file.path, file);
     const folders = [...(job.written?.shared.folders ?? []), ...(needed?.folders ?? [])];
     for (const word of words) {
+      if (word.role === 'written' && job.sendsOwnResults === true) {
+        // A result replaces a file of the user's only if its task was given that file.
+        const found = await paths.find(word.text, task.file, false);
+        if (found !== null && !('reason' in found)) files.set(found.path, found);
+      }
       if (isRedirectTarget(word)) continue;
       if (word.role === 'glob' && task.file === undefined) {
         const matches = await paths.expand(word.text);
@@ -105,7 +110,7 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
 
   const [first] = job.tasks;
   const varies = ({ text }: CommandWord): boolean => first !== undefined && expandPlaceholders(text, first) !== text;
-  const words = tokenizeCommand(job.argv);
+  const words = tokenizeWithTargets(job.argv);
   const fixed = words.filter((word) => !varies(word));
   const sharedWords = job.sendsFolders === true ? await expandGlobs(fixed, paths) : fixed;
   const shared = await filesOf(sharedWords, { index: first?.index ?? 0 }, job.written?.shared);

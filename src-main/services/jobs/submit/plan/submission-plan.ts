@@ -3,7 +3,7 @@
  *
  * `ResolvedJob` (what is asked) → `InputSet` (which files travel) → `Tasks` (what runs) → `SubmissionPlan` (what is stored)
  *
- * `steps/plan-job.ts` runs them. No stage writes anything for a preview.
+ * Each has a file in `stages`, and `steps/plan-job.ts` runs them. No stage writes anything for a preview.
  */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
@@ -29,7 +29,7 @@ import type { CommandTemplate } from '../parse/command-template.ts';
 import type { ParsedTable } from '../parse/table-parser.ts';
 import type { FileRules } from '../resolve/file-rules.ts';
 import type { JobFolder } from '../resolve/job-folder.ts';
-import type { UpstreamStep } from '../reuse/upstream-steps.ts';
+import type { UpstreamStep } from '../record/upstream-steps.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import type { PackagePlan } from './package-plan.ts';

@@ -5,14 +5,13 @@ import { failureError, unwrapResult, usageError, type Result } from '../../../..
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { jobFields, specFieldsOf } from '../../../../../shared/domain/job-fields.ts';
 import { parseStopAfter } from '../../../../../shared/domain/stop-after.ts';
-import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { JobMessages, JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { jobSpecBytesMax } from '../../../../core/machine/limits.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
 import type { CommandTemplate } from '../parse/command-template.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
-import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { checkActivatedEnvironment } from '../../variables/activated-environment.ts';
 
 /** Throws a FailureError that names what is wrong. */
@@ -20,7 +19,7 @@ export function specOf(
   submission: CheckedSubmission,
   { argv, outputs }: CommandTemplate,
   resolveMember: (text: string) => Result<NodeId>,
-  claimedMessages: ClaimedMessages | null,
+  messages: JobMessages | null,
 ): JobSpec {
   checkActivatedEnvironment(submission);
   checkOutputs(submission.outputs);
@@ -46,7 +45,7 @@ export function specOf(
     ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
     ...(submission.priority === undefined ? {} : { priority: submission.priority }),
     ...(submission.assign === undefined || submission.assign === 'coordinator' ? {} : { assign: submission.assign }),
-    ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
+    ...(messages && { messages }),
   };
   checkSpecSize(spec);
   return spec;

@@ -23,7 +23,7 @@ import { findSuperseded, ResultIndex, withoutRenameSuffix } from '../record/resu
 import { isUpdatedInPlace, withheldRemark } from './exclude-earlier-results.ts';
 import { gatheredFiles } from './gather-results.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
-import { findUpstreamSteps } from './upstream-steps.ts';
+import { findUpstreamSteps } from '../record/upstream-steps.ts';
 
 /**
  * Updates a plan's inputs for this run: results of upstream steps replace older files of the same name, and leftovers

@@ -12,7 +12,7 @@ import { isUnmodifiedResult, type TaskResult } from '../../../files/ledger/runs.
 import { sortedNaturally } from '../../../files/paths/natural-order.ts';
 import { appendRuleFor } from '../../../files/results/placing/appended-results.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
-import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
+import { requireFetched, type UpstreamStep } from '../record/upstream-steps.ts';
 
 /**
  * The results of the gathered steps, under the names that their tasks gave them: step by step, and in natural order within each.

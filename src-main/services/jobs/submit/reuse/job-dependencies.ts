@@ -15,7 +15,7 @@ import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts
 import type { Replica } from '../../../replica/replica.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
 import type { Tasks } from '../plan/submission-plan.ts';
-import { selectWholeJob } from './upstream-steps.ts';
+import { selectWholeJob } from '../record/upstream-steps.ts';
 import { inputBytesOf } from '../plan/planned-files.ts';
 
 export interface JobLookupDependencies {

@@ -16,8 +16,8 @@ import { hasWildcard } from '../record/expected-outputs.ts';
 import { throwResultsForgotten, throwResultGone, submissionRecordOf } from './gather-results.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
-import type { Producer as StepProducer, StepResults } from './step-results.ts';
-import type { UpstreamStep } from './upstream-steps.ts';
+import type { Producer as StepProducer, StepResults } from '../record/step-results.ts';
+import type { UpstreamStep } from '../record/upstream-steps.ts';
 
 type StepResult = StepResults['files'][number];
 

@@ -1,13 +1,13 @@
 /** The first step of a submission, which previews and dry runs share. `plan/submission-plan.ts` describes its stages. */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
-import { finishPlan } from '../plan/finish-plan.ts';
-import { selectInputSet, type InputSetDependencies } from '../plan/input-set.ts';
+import { finishPlan } from '../stages/finish-plan.ts';
+import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { planTasks, type TasksDependencies } from '../plan/tasks.ts';
-import { resolveJob } from '../resolve/resolve-job.ts';
+import { planTasks, type TasksDependencies } from '../stages/plan-tasks.ts';
+import { resolveJob } from '../stages/resolve-job.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
-import { locateSubmission } from '../resolve/resolve-submission.ts';
+import { locateSubmission } from '../stages/resolve-submission.ts';
 
 export interface SubmissionPlanDependencies extends InputSetDependencies, TasksDependencies {}
 

@@ -3,7 +3,7 @@ import { submissionSchema, type Submission } from '../../../../../shared/contrac
 import { nodeId } from '../../../../../shared/domain/ids.ts';
 import type { FileStatReader } from '../../../../../src-main/ports/file-stats.ts';
 import type { SubmissionPlan } from '../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
-import { resolveSubmission } from '../../../../../src-main/services/jobs/submit/resolve/resolve-submission.ts';
+import { resolveSubmission } from '../../../../../src-main/services/jobs/submit/stages/resolve-submission.ts';
 import {
   planJob,
   type SubmissionPlanDependencies,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
-import { locateSubmission } from '../../../../../../src-main/services/jobs/submit/resolve/resolve-submission.ts';
+import { locateSubmission } from '../../../../../../src-main/services/jobs/submit/stages/resolve-submission.ts';
 import { planOnDisk } from '../plan-on-disk.ts';
 
 let root: string;

@@ -5,15 +5,15 @@ import { selectCurrentVersions } from '../reuse/current-inputs.ts';
 import { leaveOutOwnResults } from '../reuse/exclude-earlier-results.ts';
 import { limitSharedFiles } from '../reuse/project-list.ts';
 import { stabilizeUniqueNames } from '../reuse/stable-names.ts';
-import { listElements, type ElementDependencies } from '../select/list-elements.ts';
-import { readNamedFolders, selectRequestedInputs } from '../select/requested-inputs.ts';
-import { composeNames } from './composed-plan.ts';
-import { specWithPackages } from './package-plan.ts';
-import { plannerOf, type ProgramPlanningDependencies } from './program-planning.ts';
-import type { InputSet, ResolvedJob } from './submission-plan.ts';
-import { taskPlaceholderValues } from './task-values.ts';
-import { planWorkspace, type WorkspacePlanDependencies } from './workspace-plan.ts';
-import { isGitUnanswered, leaveOutSecrets, scopeOfJob } from '../steps/ask-questions.ts';
+import { listElements, type ElementDependencies } from '../plan/list-elements.ts';
+import { readNamedFolders, selectRequestedInputs } from '../plan/requested-inputs.ts';
+import { composeNames } from '../plan/composed-names.ts';
+import { specWithPackages } from '../plan/package-plan.ts';
+import { plannerOf, type ProgramPlanningDependencies } from '../plan/program-planning.ts';
+import type { InputSet, ResolvedJob } from '../plan/submission-plan.ts';
+import { taskPlaceholderValues } from '../plan/task-values.ts';
+import { planWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
+import { isGitUnanswered, leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
 
 export type InputSetDependencies = ElementDependencies & WorkspacePlanDependencies & ProgramPlanningDependencies;
 

@@ -12,15 +12,15 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import { withCombinations } from '../parse/combinations.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
-import { withFilePlaceholders } from '../plan/file-placeholders.ts';
-import type { InputSet, ResolvedJob } from '../plan/submission-plan.ts';
-import { withUniqueNames } from '../plan/unique-names.ts';
+import { withFilePlaceholders } from './file-placeholders.ts';
+import type { InputSet, ResolvedJob } from './submission-plan.ts';
+import { withUniqueNames } from './unique-names.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { fromWorkdir } from '../resolve/job-folder.ts';
-import { findEarlierResults } from './earlier-results.ts';
-import { handedFiles } from './handed-files.ts';
-import { selectInputs, selectOriginals, skippedFilesRemarks } from './input-files.ts';
-import { outsideEntryMover } from './project-files.ts';
+import { findEarlierResults } from '../select/earlier-results.ts';
+import { handedFiles } from '../select/handed-files.ts';
+import { selectInputs, selectOriginals, skippedFilesRemarks } from '../select/input-files.ts';
+import { outsideEntryMover } from '../select/project-files.ts';
 
 export type Elements = Pick<InputSet, 'items' | 'long' | 'remarks'>;
 

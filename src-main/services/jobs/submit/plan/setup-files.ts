@@ -7,8 +7,8 @@ import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
-import type { ResolvedJob } from '../plan/submission-plan.ts';
-import { selectInputs } from './input-files.ts';
+import type { ResolvedJob } from './submission-plan.ts';
+import { selectInputs } from '../select/input-files.ts';
 
 /** The files in which package managers list dependencies. */
 const dependencyList =

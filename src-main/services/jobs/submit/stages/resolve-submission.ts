@@ -8,14 +8,14 @@ import { failureError, usageError } from '../../../../../shared/domain/failure.t
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
-import { withListFileRead } from '../parse/read-task-list.ts';
+import { withListFileRead } from '../../../job-files/read-task-list.ts';
 import { checkFirstOnly } from '../plan/first-task-only.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { withCurrentList } from '../reuse/current-inputs.ts';
 import { containsHome, findProjectRoot, refuseHome } from '../select/project-files.ts';
-import { isStrict } from './file-rules.ts';
-import { readProjectDefaults, withDefaults, type ProjectDefaults } from './project-defaults.ts';
-import { rebased } from './project-paths.ts';
+import { isStrict } from '../resolve/file-rules.ts';
+import { readProjectDefaults, withDefaults, type ProjectDefaults } from '../resolve/project-defaults.ts';
+import { rebased } from '../resolve/project-paths.ts';
 
 /** Resolving its own result changes nothing, so that can be stored and submitted again. Throws a FailureError. */
 export async function resolveSubmission(

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
-import { filesOfPlan, namedFilesOf } from '../plan/planned-files.ts';
-import { valuesOfItem, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
+import { filesOfPlan, namedFilesOf } from './planned-files.ts';
+import { valuesOfItem, type InputSet, type ResolvedJob } from './submission-plan.ts';
 import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { scopeOf, type FolderQuestionDependencies, type Scope } from '../questions/folder-question.ts';
 import { stayingSecrets } from '../questions/secret-question.ts';
-import type { RequestedInputs } from '../select/requested-inputs.ts';
+import type { RequestedInputs } from './requested-inputs.ts';
 
 export const scopeOfJob = (
   peer: FolderQuestionDependencies,

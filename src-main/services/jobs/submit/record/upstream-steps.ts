@@ -9,7 +9,7 @@ import type { Job } from '../../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../../core/tasks/mutable-job.ts';
 import { parseJobSelector } from '../../../common/name-resolution.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
-import { RecordedResults, type ResultLookupDependencies } from '../record/recorded-results.ts';
+import { RecordedResults, type ResultLookupDependencies } from './recorded-results.ts';
 import { readStepResults, type StepResults } from './step-results.ts';
 
 type Link = Workflow['upstream'][number];

@@ -6,8 +6,8 @@ import { filesOf } from '../../../../formats/staged-entries.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { DoneTask } from '../../../files/ledger/done-tasks.ts';
 import { runIdOf, type TaskResult } from '../../../files/ledger/runs.ts';
-import { ExpectedOutputs } from '../record/expected-outputs.ts';
-import { locateResult, RecordedResults, type ResultLookupDependencies } from '../record/recorded-results.ts';
+import { ExpectedOutputs } from './expected-outputs.ts';
+import { locateResult, RecordedResults, type ResultLookupDependencies } from './recorded-results.ts';
 
 /** A job that made some of a step's results, or may still make them. */
 export interface Producer {

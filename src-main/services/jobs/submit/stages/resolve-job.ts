@@ -23,13 +23,14 @@ import { checkSplit } from '../plan/split-files.ts';
 import type { ResolvedJob } from '../plan/submission-plan.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { gatheredFiles, withoutSharedLogs } from '../reuse/gather-results.ts';
-import { findUpstreamSteps } from '../reuse/upstream-steps.ts';
+import { findUpstreamSteps } from '../record/upstream-steps.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { handedFiles } from '../select/handed-files.ts';
-import { fileRulesOf } from './file-rules.ts';
-import { findRoots, fromWorkdir, inWorkdir, jobFolderOf, type JobFolder } from './job-folder.ts';
-import { specOf } from './job-spec.ts';
+import { fileRulesOf } from '../resolve/file-rules.ts';
+import { fromWorkdir, inWorkdir, jobFolderOf, type JobFolder } from '../resolve/job-folder.ts';
+import { specOf } from '../resolve/job-spec.ts';
 import { checkResultsFolder } from '../../../files/results/placing/results-folder-errors.ts';
+import { findRoots } from '../guess/find-roots.ts';
 
 export interface ResolveDependencies
   extends ResultLookupDependencies, EachMachineDependencies, ProgramPlanningDependencies {}
@@ -60,7 +61,7 @@ export async function resolveJob(
   // The output patterns of a job that sends its folder only add to the files that its tasks change.
   const returnsChanges = mode.sendsFolder || (rules.createdFiles && submission.outputs.length === 0);
   const requestedSpec = {
-    ...specOf(submission, template, (name) => resolveMember(peer.membership, name), messages),
+    ...specOf(submission, template, (name) => resolveMember(peer.membership, name), messages?.claimed ?? null),
     ...workspace,
     ...(setup !== undefined && { setup }),
     ...(returnsChanges && submission.noOutput !== true && { createdFiles: true }),

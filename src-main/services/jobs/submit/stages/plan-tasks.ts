@@ -1,13 +1,18 @@
 /** The third stage of planning: turns the elements into the tasks that will run. */
 import { sentRemark } from '../guess/files-named-in-command.ts';
 import { skipUpToDateTasks, type UpToDateDependencies } from '../reuse/skip-up-to-date.ts';
-import { inBatches } from './batches.ts';
-import { forEachMachine, realignMachines, type EachMachineDependencies } from './each-machine.ts';
-import { keepFirstTask } from './first-task-only.ts';
-import { namedFilesOf } from './planned-files.ts';
-import { planByProgram, plannerOf, type ProgramPlanningDependencies, type Submitting } from './program-planning.ts';
-import type { InputSet, Tasks } from './submission-plan.ts';
-import { needsFolderPerTask } from './task-values.ts';
+import { inBatches } from '../plan/batches.ts';
+import { forEachMachine, realignMachines, type EachMachineDependencies } from '../plan/each-machine.ts';
+import { keepFirstTask } from '../plan/first-task-only.ts';
+import { namedFilesOf } from '../plan/planned-files.ts';
+import {
+  planByProgram,
+  plannerOf,
+  type ProgramPlanningDependencies,
+  type Submitting,
+} from '../plan/program-planning.ts';
+import type { InputSet, Tasks } from '../plan/submission-plan.ts';
+import { needsFolderPerTask } from '../plan/task-values.ts';
 
 export interface TasksDependencies extends UpToDateDependencies, EachMachineDependencies, ProgramPlanningDependencies {}
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
-import { parseEachOptions, type EachOptions, type ListSource } from '../../../../../shared/contract/each-options.ts';
-import { readListFile } from '../../../../os/read-list-file.ts';
+import { submissionSchema, type CheckedSubmission } from '../../../shared/contract/submission.ts';
+import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
+import { readListFile } from '../../os/read-list-file.ts';
 
 /**
  * Reads the list file that a submission names, and returns the submission with its current lines or rows. Throws

@@ -10,10 +10,10 @@ import type { UserFiles } from '../../../../ports/user-files.ts';
 import { secretWarnings } from '../check/secret-warnings.ts';
 import { findUnseenFiles } from '../check/unseen-files.ts';
 import { planDependencies, type JobLookupDependencies } from '../reuse/job-dependencies.ts';
-import { planEvidence } from './evidence.ts';
-import { filesOfPlan, inputBytesOf } from './planned-files.ts';
-import type { ProgramPlanningDependencies } from './program-planning.ts';
-import { taskCountOf, type SubmissionPlan, type Tasks } from './submission-plan.ts';
+import { planEvidence } from '../plan/evidence.ts';
+import { filesOfPlan, inputBytesOf } from '../plan/planned-files.ts';
+import type { ProgramPlanningDependencies } from '../plan/program-planning.ts';
+import { taskCountOf, type SubmissionPlan, type Tasks } from '../plan/submission-plan.ts';
 
 export type FinishDependencies = JobLookupDependencies & ProgramPlanningDependencies;
 

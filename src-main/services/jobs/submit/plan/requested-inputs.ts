@@ -7,9 +7,9 @@ import { selectStdinFile } from '../../inputs/task-stdin.ts';
 import { unreturnedAppends } from '../guess/append-targets.ts';
 import { findNamedFiles, noNamedFiles } from '../guess/files-named-in-command.ts';
 import { findWrittenFiles } from '../guess/written-files.ts';
-import { filesOfPlan } from '../plan/planned-files.ts';
-import { because, taskCountOf, valuesOfItem, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
-import { selectInputs } from './input-files.ts';
+import { filesOfPlan } from './planned-files.ts';
+import { because, taskCountOf, valuesOfItem, type InputSet, type ResolvedJob } from './submission-plan.ts';
+import { selectInputs } from '../select/input-files.ts';
 import type { Elements } from './list-elements.ts';
 
 export interface RequestedInputs extends Pick<InputSet, 'shared' | 'items' | 'destinations' | 'remarks'> {

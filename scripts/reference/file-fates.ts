@@ -23,10 +23,10 @@ const tableOf = (rules: typeof resultRules): string =>
 export const fileFatesPage = (): string =>
   blocks(
     'One function decides about each file, for `run`, `submit` and `here` alike. It compares what the task was given, what it returned and what is in your folder now. The first row that holds decides.',
-    'Whatever is replaced or deleted is [kept for seven days](../undo.md). A result that is saved beside a file, or a file that stays, fails the job unless you chose that with `--no-apply` or `--into`.',
+    'Whatever is replaced or deleted is [kept for seven days](undo.md). A result that is saved beside a file, or a file that stays, fails the job unless you chose that with `--no-apply` or `--into`.',
     '## A file that the task returned',
     tableOf(resultRules),
     '## An input that the task deleted or renamed',
-    'This happens when the job has ended, or with `--no-apply` when you run `skein apply`. A [renamed file](../undo.md#renames) is moved where these rules would delete it. `skein apply --force` also deletes a file that has changed, one whose results are missing, and a folder that is not empty.',
+    'This happens when the job has ended, or with `--no-apply` when you run `skein apply`. A [renamed file](undo.md#renames) is moved where these rules would delete it. `skein apply --force` also deletes a file that has changed, one whose results are missing, and a folder that is not empty.',
     tableOf(deletionRules),
   );

@@ -112,6 +112,8 @@ describe.skipIf(process.platform === 'win32')('the docs', () => {
     const stub = `#!/bin/sh\necho "\${0##*/} $*" >> '${calls}'\n`;
     const folder = await shell.folderWith(Object.fromEntries(scriptsIn(all).map((name) => [name, stub])));
     await cp(fixtures, folder, { recursive: true });
+    // On a terminal, the reader would be asked this once.
+    await desk.api.files.storeAnswers({ folder, answers: [{ subject: { type: 'folder' }, travels: true }] });
     await Promise.all([writeFile(calls, ''), writeFile(join(shell.home, 'given-jobs'), '')]);
     const earlier = await jobIds();
 

@@ -140,10 +140,10 @@ export const setups: readonly Setup[] = [
     after: `skein wait $JOB; on laptop ${acceptAll}`,
   },
   { for: /\b(81|JOB)\b/, before: 'job --wait -- true' },
-  { for: /^skein submit .*old.* --apply /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
+  { for: /^skein submit .*old.* gzip /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
   {
     for: /^skein undo( --yes)?\s*(#|$)/,
-    before: "job --each-file 'old/*.log' --apply --wait -- gzip {file}",
+    before: "job --each-file 'old/*.log' --wait -- gzip {file}",
     after: 'test -e old/may.log; test ! -e old/may.log.gz',
   },
   { for: /^skein show last/, before: 'job --wait -- true', after: 'grep succeeded "$OUT"' },

@@ -8,7 +8,7 @@ import { hasReliableCtime } from '../../src-main/adapters/disk/blobs/change-mark
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore, FileFingerprints, UnpackOptions } from '../../src-main/ports/content-store.ts';
-import { walkFolder } from '../../src-main/services/common/folder-entries.ts';
+import { listFolderEntries } from '../../src-main/services/common/folder-entries.ts';
 import { removeTree, makeTemporaryFolder } from '../../src-main/os/own-folders.ts';
 import { attemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
 import { readManifest } from '../../src-main/services/files/manifests/manifest-codec.ts';
@@ -77,8 +77,7 @@ async function applyMutations(
   done: readonly { at: number; what: keyof typeof mutations }[],
 ): Promise<void> {
   for (const { at, what } of done) {
-    const paths: string[] = [];
-    for await (const entry of walkFolder(folder)) paths.push(join(folder, entry.path));
+    const paths = await pathsBelow(folder);
     const path = paths[at % Math.max(1, paths.length)] ?? join(folder, 'new');
     // Errors are ignored: names that are not valid text are lost here, and earlier mutations may have removed the file.
     await mutations[what](path).catch(() => undefined);
@@ -148,3 +147,11 @@ it('a reused work folder looks like a fresh one, whatever the previous task did 
   );
   if (hasReliableCtime(root)) expect(found).toBeGreaterThan(written / 3);
 }, 60_000);
+
+/** Each folder comes before its contents. Follows no link. */
+async function pathsBelow(folder: string, within = ''): Promise<string[]> {
+  const paths: string[] = [];
+  for (const { path, isFolder } of await listFolderEntries(folder, within))
+    paths.push(join(folder, path), ...(isFolder ? await pathsBelow(folder, `${path}/`) : []));
+  return paths;
+}

@@ -19,14 +19,3 @@ export async function listFolderEntries(folder: string, within = ''): Promise<re
     isFile: entry.isFile(),
   }));
 }
-
-/**
- * Lists a folder recursively, each folder before its contents. Unlike Node's `recursive` option, this handles non-UTF-8
- * names and never follows symlinks, which could form a cycle or lead to the whole disk.
- */
-export async function* walkFolder(folder: string, within = ''): AsyncGenerator<FolderEntry> {
-  for (const entry of await listFolderEntries(folder, within)) {
-    yield entry;
-    if (entry.isFolder) yield* walkFolder(folder, `${entry.path}/`);
-  }
-}

@@ -131,9 +131,9 @@ export class AttemptSupervisor {
       if (change.type === 'attempt-assigned') this.#adopt(store, change.key);
       if (change.type !== 'attempt-ended') continue;
       this.#ended.delete(attemptId(change.key));
-      this.#running
-        .get(attemptId(change.key))
-        ?.stop.abort(this.#cancellationOf(store, change.key) ?? `it is ${change.state} in the log`);
+      const running = this.#running.get(attemptId(change.key));
+      if (running === undefined) continue;
+      running.stop.abort(this.#cancellationOf(store, change.key) ?? `it is ${change.state} in the log`);
     }
   }
 

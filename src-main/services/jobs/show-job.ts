@@ -39,13 +39,15 @@ export async function showJob(
 
   const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
   const record = peer.replica.state().tasks.record(job.id);
-  const isOwnFailedJob = job.submitter === peer.self && job.counts.failed > 0;
-  const unseen = isOwnFailedJob ? (await peer.submissions.read(job.manifest))?.unseen : undefined;
+  const submitted = job.submitter === peer.self && job.counts.failed + job.counts.cancelled > 0 ? await peer.submissions.read(job.manifest) : null;
+  // A job that is unfinished has not failed for lack of an input.
+  const hasCommandFailed = job.counts.failed > 0 && submitted?.settlement?.unfinished === undefined;
+  const unseen = hasCommandFailed ? submitted?.unseen : undefined;
   const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;
   const notices = [
     ...(unseen === undefined ? [] : [describeUnseen(unseen)]),
     ...peer.hooks.failuresOf(job.manifest),
-    ...unreturnedNotices(job, detail.tasks),
+    ...unreturnedNotices(job, detail.tasks, submitted?.isStrict === true),
     ...memoryNotices(record),
     ...describeLeftOut(job, nameOf),
     ...describeSoleFailing(record, nameOf),

@@ -261,12 +261,12 @@ describe('a list of tasks in a project', slow, () => {
     expect(await said('submit --wait --project --input . -- cat .env')).toMatch(/look like secrets.*exit 2$/s);
   });
 
-  it('gives large items only to their tasks, and leaves large results here', async () => {
+  it('gives large items only to their tasks, and replaces their earlier results', async () => {
     const { sh, said } = await workIn({ note: '' });
     await sh('for name in a b; do head -c 40000000 /dev/urandom > $name.raw; done');
     const copy = `here --each-file '*.raw' -- sh -c 'ls > {stem}.seen; date +%N | cat - {file} > {stem}.out'`;
     expect(await said(copy)).toContain('each task gets only its own');
-    expect(await said(copy)).toMatch(/not sent: b\.out\./);
+    expect(await said(copy)).toMatch(/Replaced here \(4\).*exit 0$/s);
     expect(await sh('echo $(grep raw a.seen) $(ls)')).toBe('a.raw a.out a.raw a.seen b.out b.raw b.seen note');
   });
 
@@ -303,12 +303,12 @@ describe('a list of tasks in a project', slow, () => {
 });
 
 describe('the files that a plain job does not get', slow, () => {
-  it('are named by submit and after a failure, but not by a run that succeeds in a script', async () => {
+  it('are named after a failure, but not by a run that succeeds in a script', async () => {
     const { said } = await workIn({ 'named.txt': '', 'other.txt': '' });
     const hint = /do not see other\.txt\. .*skein here/;
     expect(await said('run -- cat named.txt')).not.toMatch(hint);
     expect(await said('run -- grep x named.txt')).toMatch(hint);
-    expect(await said('submit -- grep x named.txt')).toMatch(hint);
+    await said('submit -- grep x named.txt');
     expect(await said('wait last')).toMatch(hint);
     expect(await said('submit --input named.txt -- true')).not.toMatch(hint);
     expect(await said(`submit --each-file '*.txt' -- true`)).not.toContain('do not see');

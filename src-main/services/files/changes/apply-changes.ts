@@ -35,7 +35,8 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
   const redo = (isSelected: (name: string) => boolean) => (isRequested ? redoChanges(run, isSelected) : []);
 
   return run.untilSettled(async () => {
-    const edits = await applyEdits(run, { isRequested, isForced });
+    const editedNames = new Set(run.history.edits.keys());
+    const edits = [...(await applyEdits(run, [...editedNames], { isRequested, isForced }))];
     const edited = new Set(edits.flatMap(({ path, beside }) => [path, beside]));
     const moveTargets = new Set(movesIn(run.history).map(({ to }) => to));
     const redone = await redo((name) => !edited.has(name) && !moveTargets.has(name));
@@ -45,7 +46,12 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
     await redo((name) => moveTargets.has(name));
     const hasWrittenResults = await writeUnmovedResults(run, writeResults);
     const hasWrittenHeld = await writeHeldResults(run, isRequested, writeResults);
-    if (hasWrittenResults || hasWrittenHeld) run.history = await FolderHistory.read(run.log);
+    if (hasWrittenResults || hasWrittenHeld) {
+      run.history = await FolderHistory.read(run.log);
+      // Those results may have been saved beside other files, which the user has not been told yet.
+      const names = [...run.history.edits.keys()].filter((name) => !editedNames.has(name));
+      for (const edit of await applyEdits(run, names, { isRequested: false, isForced: false })) edits.push(edit);
+    }
 
     await finishFolders(run, redone);
     await removeBesideFiles(run, edits);

@@ -2,6 +2,10 @@
  * The first phase of `applyChanges`. Delivery saves a result beside the user's file if it may not replace that. This module gives
  * the user's file the result's content, and then removes the file beside it.
  */
+import { dirname } from 'node:path';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { access, constants } from '../paths/read-only-fs.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import type { ByteRange } from '../history/versions.ts';
@@ -16,12 +20,11 @@ interface Request {
   readonly isForced: boolean;
 }
 
-/** Returns the edits that are now in the user's files, including those that an earlier run applied. */
-export async function applyEdits(run: ChangeRun, request: Request): Promise<readonly Edit[]> {
+/** Applies the edits of these files. Returns the edits that are now in the user's files, including those that an earlier run applied. */
+export async function applyEdits(run: ChangeRun, names: readonly string[], request: Request): Promise<readonly Edit[]> {
   const { paths, edits } = run.history;
   const editsOf = (name: string): Edit[] =>
     [...(edits.get(name)?.values() ?? [])].sort((one, other) => one.task - other.task);
-  const names = [...edits.keys()];
   await run.read(names, (name) => editsOf(name).flatMap(({ given, after }) => [given, after]));
   const areOpen = await run.store.userFiles.areOpenDatabases(names.map(run.log.pathOf));
 
@@ -37,7 +40,7 @@ export async function applyEdits(run: ChangeRun, request: Request): Promise<read
       continue;
     }
 
-    const obstacle = obstacleTo(run, first, fileEdits, request) ?? (areOpen[index] === true ? 'in-use' : null);
+    const obstacle = (await obstacleTo(run, first, fileEdits, request)) ?? (areOpen[index] === true ? 'in-use' : null);
     const edited = obstacle ?? (await editedVersion(run, first, fileEdits));
     if (typeof edited === 'string') {
       run.report.leave(name, edited);
@@ -51,7 +54,7 @@ export async function applyEdits(run: ChangeRun, request: Request): Promise<read
 }
 
 /** Why the `edits` of a file may not be applied now; null if they may. */
-function obstacleTo(run: ChangeRun, first: Edit, edits: readonly Edit[], request: Request): LeftReason | null {
+async function obstacleTo(run: ChangeRun, first: Edit, edits: readonly Edit[], request: Request): Promise<LeftReason | null> {
   const { path, given, reason } = first;
   // The edits of several tasks can be merged only if each of them appends.
   const canMerge = edits.length === 1 || edits.every(({ isAppend }) => isAppend);
@@ -61,9 +64,17 @@ function obstacleTo(run: ChangeRun, first: Edit, edits: readonly Edit[], request
   if (reason !== undefined && !request.isRequested) return reason;
   const { stat } = run.found(path);
   if (stat === undefined || stat?.type === 'folder') return 'blocked';
+  if (reason === 'blocked' && !(await isWritable(dirname(run.log.pathOf(path))))) return 'blocked';
   const isAsExpected = run.hasVersion(path, given) && reason !== 'changed';
   if (isAsExpected || request.isForced) return null;
   return reason === 'blocked' ? 'blocked' : 'changed';
+}
+
+/** Whether files can be created in a folder, or in its closest ancestor that exists. */
+async function isWritable(folder: string): Promise<boolean> {
+  if (await succeeds(access(toFsPath(folder), constants.W_OK | constants.X_OK))) return true;
+  const exists = await succeeds(access(toFsPath(folder), constants.F_OK));
+  return !exists && dirname(folder) !== folder && isWritable(dirname(folder));
 }
 
 /** The version that the edits give the file, or why it cannot be built. */

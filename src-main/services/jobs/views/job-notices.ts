@@ -2,6 +2,7 @@
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
@@ -49,9 +50,10 @@ export function memoryNotices(job: MutableJob | undefined): Text[] {
 }
 
 /** Says where the files are that a command in a project wrote before it was cancelled or lost. */
-export function unreturnedNotices({ spec }: Job, tasks: Unrendered<JobDetail>['tasks']): Text[] {
-  if (spec.workdir === undefined || !returnsFiles(spec)) return [];
-  const stopped = tasks.filter(({ state }) => state === 'cancelled' || state === 'lost');
+export function unreturnedNotices({ spec }: Job, tasks: Unrendered<JobDetail>['tasks'], isStrict: boolean): Text[] {
+  if (!fileModeOf(spec).runsInWorkspace || !returnsFiles(spec)) return [];
+  // The cancelled tasks of a strict job return their files.
+  const stopped = tasks.filter(({ state }) => state === 'lost' || (state === 'cancelled' && !isStrict));
   const machines = stopped.flatMap(({ attempts }) =>
     attempts.flatMap(({ startedAt, node }) => (startedAt === null ? [] : node.name)),
   );

@@ -15,6 +15,7 @@ import { shortHash } from '../../ledger/runs.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
 import { withLinkFallback } from '../../manifests/symlink-fallback.ts';
 import { realFolder } from '../../paths/real-path.ts';
+import { parentsOf } from '../../paths/relative-paths.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { Step } from '../../writer/steps.ts';
 import { appendRuleFor } from './appended-results.ts';
@@ -112,6 +113,19 @@ export class ResultFolder {
     );
     await this.#placeFiles(located, steps);
     await this.#finishFolders(folders, paths);
+    await this.#logDivertedFolders(folders, entries, paths);
+  }
+
+  /** An empty folder that could not get its name has no files whose lines would say so. */
+  async #logDivertedFolders(folders: ReadonlyMap<string, StagedFolder>, entries: readonly StagedEntry[], paths: ResultPaths): Promise<void> {
+    const { changes, policy, hasFailed } = this.#source;
+    const diverted = [...folders].filter(([path, entry]) => path !== paths.ownPathOf(entry));
+    if (!policy.isStrict || hasFailed || diverted.length === 0) return;
+    const filled = parentsOf(entries.map(({ path }) => path));
+    const lines = diverted
+      .filter(([, entry]) => !filled.has(entry.path))
+      .map(([beside, entry]) => changes.savedBeside(entry, { path: paths.ownPathOf(entry), beside, given: null, reason: 'blocked' }));
+    await changes.report(lines);
   }
 
   /** A link that leads out of the folder is created only by `skein apply`. */

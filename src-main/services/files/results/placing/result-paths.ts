@@ -90,8 +90,12 @@ export class ResultPaths {
   }
 
   /** Returns the local path of a folder among the results, and creates the folder if it is missing. */
-  folderFor(path: string): Promise<string> {
-    return this.#ensureFolder(this.#sanitize(path));
+  async folderFor(path: string): Promise<string> {
+    const name = this.#sanitize(path);
+    const wanted = join(await this.#ensureFolder(posix.dirname(name)), posix.basename(name));
+    // A read-only folder diverts only the files that would go into it.
+    const found = await lstat(toFsPath(wanted)).catch(() => null);
+    return found?.isDirectory() === true && !this.#isProtected(wanted) ? wanted : this.#ensureFolder(name);
   }
 
   /** Creates the result's parent folders. Returns null for a link that would lead out of the results folder. */
@@ -121,7 +125,7 @@ export class ResultPaths {
   }
 
   /** The path of a result if nothing is in its way. */
-  ownPathOf({ path }: StagedFile | StagedLink): string {
+  ownPathOf({ path }: { readonly path: string }): string {
     return join(this.#root, sanitizePath(path, this.#rules.platform));
   }
 
@@ -169,14 +173,18 @@ export class ResultPaths {
     if (cached !== undefined) return cached;
     const parent = await this.#ensureFolder(posix.dirname(name));
     const wanted = join(parent, posix.basename(name));
-    // A worker must not be able to add a git hook or an SSH key by itself.
-    const isRepository =
-      repositoryFolderName.test(basename(wanted)) && (parent === this.#root || !this.created.has(parent));
-    const isProtected = this.#rules.policy.returnsCreatedFiles && (isRepository || this.#isHomeSetting(wanted));
+    const isProtected = this.#isProtected(wanted);
     const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
     const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
     this.#folders.set(name, folder);
     return folder;
+  }
+
+  /** A worker must not be able to add a git hook or an SSH key by itself. */
+  #isProtected(folder: string): boolean {
+    const parent = dirname(folder);
+    const isRepository = repositoryFolderName.test(basename(folder)) && (parent === this.#root || !this.created.has(parent));
+    return this.#rules.policy.returnsCreatedFiles && (isRepository || this.#isHomeSetting(folder));
   }
 
   async #useFolderBeside(wanted: string, name: string, isProtected: boolean): Promise<string> {

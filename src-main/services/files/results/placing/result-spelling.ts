@@ -1,3 +1,4 @@
+import { fileModeOf } from '../../../../../shared/domain/file-modes.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import { DiskSpelling } from '../../paths/disk-spelling.ts';
@@ -12,7 +13,7 @@ const spellings = new WeakMap<SubmissionRecord, Spelling>();
  * sent under normalised Unicode names, so the names of other jobs pass unchanged.
  */
 export function spellingOf({ spec, record }: { readonly spec: JobSpec; readonly record: SubmissionRecord }): Spelling {
-  if (spec.workdir === undefined) return asSent;
+  if (!fileModeOf(spec).sendsFolder) return asSent;
   const spelling = spellings.get(record) ?? new DiskSpelling(record.folder);
   spellings.set(record, spelling);
   return spelling;

@@ -94,7 +94,7 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     await mkdir(join(cwd, '.git'));
     const { id, delivery } = await run(`mkdir .git; echo > .git/hook; echo > .done; ln -s '${ben.home}' home`);
     expect(await listing()).toEqual(['.done', '.git', `.git (from job ${id})`, `.git (from job ${id})/hook`]);
-    expect(delivery?.remarks).toContain('home points out of the folder and is left out.');
+    expect(delivery?.remarks).toContain('home is a link that points outside its folder and was skipped.');
   });
 
   it('the files of a failed task go to a folder marked as failed', async () => {

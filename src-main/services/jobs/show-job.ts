@@ -39,7 +39,10 @@ export async function showJob(
 
   const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
   const record = peer.replica.state().tasks.record(job.id);
-  const submitted = job.submitter === peer.self && job.counts.failed + job.counts.cancelled > 0 ? await peer.submissions.read(job.manifest) : null;
+  const submitted =
+    job.submitter === peer.self && job.counts.failed + job.counts.cancelled > 0
+      ? await peer.submissions.read(job.manifest)
+      : null;
   // A job that is unfinished has not failed for lack of an input.
   const hasCommandFailed = job.counts.failed > 0 && submitted?.settlement?.unfinished === undefined;
   const unseen = hasCommandFailed ? submitted?.unseen : undefined;

@@ -8,6 +8,7 @@ import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { joined } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
+import { fileRulesOf } from '../jobs/submit/resolve/file-rules.ts';
 import { rangeLength } from '../jobs/submit/plan/list-elements.ts';
 
 /** A workflow step: a job that may depend on others. */
@@ -54,7 +55,8 @@ export function resolveStepDependencies(
   const hasNoResults = (text: string): boolean => {
     const step = steps[indexByName.get(text) ?? -1]?.submission;
     if (step === undefined) return isJob(text) && !jobOf(text).hasResults;
-    return step.noOutput === true || !(returnsFiles(step) || step.stdoutTo !== undefined);
+    const { createdFiles } = fileRulesOf(step, false);
+    return step.noOutput === true || !(returnsFiles({ ...step, createdFiles }) || step.stdoutTo !== undefined);
   };
   const withoutResults = gathered.find(hasNoResults);
   if (withoutResults !== undefined)

@@ -9,9 +9,10 @@ import { access, constants } from '../paths/read-only-fs.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import type { ByteRange } from '../history/versions.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
-import { applyLine, stepTo } from './change-steps.ts';
+import { applyLine, byDepth, stepTo } from './change-steps.ts';
 
 type Edit = LineOf<'edited'>;
 
@@ -54,7 +55,12 @@ export async function applyEdits(run: ChangeRun, names: readonly string[], reque
 }
 
 /** Why the `edits` of a file may not be applied now; null if they may. */
-async function obstacleTo(run: ChangeRun, first: Edit, edits: readonly Edit[], request: Request): Promise<LeftReason | null> {
+async function obstacleTo(
+  run: ChangeRun,
+  first: Edit,
+  edits: readonly Edit[],
+  request: Request,
+): Promise<LeftReason | null> {
   const { path, given, reason } = first;
   // The edits of several tasks can be merged only if each of them appends.
   const canMerge = edits.length === 1 || edits.every(({ isAppend }) => isAppend);
@@ -100,6 +106,26 @@ export async function removeBesideFiles(run: ChangeRun, applied: readonly Edit[]
     ({ path, beside, after }) => beside !== path && run.history.paths.has(beside) && run.hasVersion(beside, after),
   );
   await run.takeSteps(surplus.map(({ task, beside }) => stepTo(beside, run.found(beside), null, applyLine(task))));
+  await removeEmptyFolders(
+    run,
+    surplus.filter(({ reason }) => reason !== undefined),
+  );
+}
+
+/** Removes the folders that delivery has created only to hold these diverted results. */
+async function removeEmptyFolders(run: ChangeRun, diverted: readonly Edit[]): Promise<void> {
+  const needed = parentsOf(diverted.map(({ path }) => path));
+  const folders = [...parentsOf(diverted.map(({ beside }) => beside))].filter((name) => !needed.has(name));
+  for (const level of byDepth(folders, (name) => name)) {
+    await run.read(level);
+    const steps: Step[] = [];
+    for (const name of level) {
+      const created = run.history.paths.get(name);
+      if (created?.original === null && (await run.entriesOf(name))?.length === 0)
+        steps.push(stepTo(name, run.found(name), null, applyLine(created.task)));
+    }
+    await run.takeSteps(steps);
+  }
 }
 
 /** The edited version with the permissions that the user's file has now, unless the task has changed the permissions itself. */
@@ -110,15 +136,18 @@ function withCurrentMode(current: Version | null, given: Version | null, edited:
 
 /** Builds a file from `start`, the input and the text that each task has appended. Returns its version, or why it cannot be built. */
 async function mergeAppends(
-  { writer }: ChangeRun,
+  run: ChangeRun,
   edits: readonly Edit[],
   start: readonly ByteRange[],
 ): Promise<Version | LeftReason> {
+  const { writer } = run;
+  await run.read(edits.map(({ beside }) => beside));
   const parts = [...start];
   let mode = 0;
-  for (const { path: name, given, after, reason } of edits) {
+  for (const { path: name, given, after, beside, reason } of edits) {
     if (given?.type !== 'file' || after.type !== 'file') return 'conflict';
-    const [path] = await writer.pathsOfCopies([{ name, version: after }]);
+    const [copy] = await writer.pathsOfCopies([{ name, version: after }]);
+    const path = copy ?? (run.hasVersion(beside, after) ? run.log.pathOf(beside) : undefined);
     if (path === undefined) return 'expired';
     // Every edit of an input begins with that input, which is taken only from the first.
     const offset = parts.length === 0 || reason !== undefined ? 0 : given.bytes;

@@ -35,7 +35,8 @@ export async function applyMoves(run: ChangeRun, policy: DeletionPolicy): Promis
   });
   await moveFiles(run, orderMoves(run, moves));
   // A failed move is not reported here. Its result is written next, and its source is reported if it cannot be deleted.
-  run.report.forget(new Set(allowed.flatMap(({ from, to }) => [from, to])));
+  const ends = allowed.flatMap(({ from, to }) => [from, to]);
+  run.report.forget(new Set(ends.filter((name) => !run.history.edits.has(name))));
 }
 
 /** Writes as new files the results whose moves did not happen, once per task. Returns whether it tried to write any. */

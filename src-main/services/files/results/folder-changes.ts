@@ -238,9 +238,14 @@ export class FolderChanges {
 
     // A later `skein apply` must know that all commands succeeded, also if the job fails for its changes or is no longer listed.
     if (hasJobSucceeded() && changeRun.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
+    const previewApply = async () => {
+      const preview = this.#newRun(log, await FolderHistory.read(log), { isPreview: true });
+      await applyChanges(preview, { isRequested: true, hasJobSucceeded: () => Promise.resolve(hasJobSucceeded()) });
+      return preview.report.left;
+    };
     return {
       notices: [...noticesOf('superseded', superseded), ...this.#summarize(id, changeRun)],
-      unfinished: conflicts ?? (policy.isStrict ? findUnfinished(changeRun, policy) : undefined),
+      unfinished: conflicts ?? (policy.isStrict ? await findUnfinished(changeRun, policy, previewApply) : undefined),
     };
   }
 

@@ -1,6 +1,7 @@
 /** Finds what a strict job has not carried out although the user wanted it, and which command finishes it. */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { LeftReason, Unfinished } from '../../../formats/change-log.ts';
+import type { LeftPath } from '../changes/change-report.ts';
 import type { ChangeRun } from '../changes/change-run.ts';
 import { hasRepeatedHeader, namesMax } from '../changes/summarize-changes.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
@@ -18,10 +19,15 @@ interface OpenChange {
   readonly reason: LeftReason;
 }
 
-const reasonsForForce: ReadonlySet<LeftReason> = new Set(['changed', 'not-empty', 'results-missing']);
-
-/** Call after `applyChanges`, or a preview of it. Returns undefined if nothing is open. */
-export function findUnfinished({ history, report }: ChangeRun, policy: DeliveryPolicy): UnfinishedChanges | undefined {
+/**
+ * Call after `applyChanges`, or a preview of it. `previewApply` returns what `skein apply` would leave. Returns undefined if nothing
+ * is open.
+ */
+export async function findUnfinished(
+  { history, report }: ChangeRun,
+  policy: DeliveryPolicy,
+  previewApply: () => Promise<readonly LeftPath[]>,
+): Promise<UnfinishedChanges | undefined> {
   const wanted = wantedChanges(history, policy);
   const open: OpenChange[] = report.left.flatMap(({ name, reason }) => {
     const task = wanted.get(name);
@@ -31,17 +37,22 @@ export function findUnfinished({ history, report }: ChangeRun, policy: DeliveryP
     if (hasRepeatedHeader(path)) open.push({ name, task: path.task, reason: 'conflict' });
   if (open.length === 0) return undefined;
 
-  // `skein apply` places the results that wait, and the deletions that depend on them then go ahead.
-  const waitsForResults = history.held.size > 0 || open.some(({ name }) => history.edits.has(name));
-  const needsForce = ({ reason }: OpenChange): boolean =>
-    reasonsForForce.has(reason) && !(reason === 'results-missing' && waitsForResults);
   const conflicts = open.filter(({ reason }) => reason === 'conflict');
   if (conflicts.length > 0) return unfinished('undo', conflicts);
-  const changes = unfinished(open.some(needsForce) ? 'force' : 'apply', open);
+  const changes = unfinished(needsForce(await previewApply(), history) ? 'force' : 'apply', open);
   if (!open.every(({ reason }) => reason === 'foreign' || reason === 'large')) return changes;
   const patterns = [...history.held.values()].flatMap((line) => line.patterns);
   const heldPatterns = [...new Map(patterns.map((pattern) => [JSON.stringify(pattern), pattern])).values()];
   return { ...changes, summary: { ...changes.summary, heldPatterns } };
+}
+
+function needsForce(left: readonly LeftPath[], { edits, held }: FolderHistory): boolean {
+  // A deletion that only waits for such results goes ahead once they are in place.
+  const waitsForResults = held.size > 0 || left.some(({ name }) => edits.has(name));
+  return left.some(
+    ({ reason }) =>
+      reason === 'changed' || reason === 'not-empty' || (reason === 'results-missing' && !waitsForResults),
+  );
 }
 
 export function unfinished(

@@ -139,8 +139,7 @@ async function findingsOf(
   const givenVersion = task.givenVersion(entry.path);
   const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, task.store));
   const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), task.store);
-  // This uses the change time (ctime), so a new hard link to the file counts as a change too.
-  const isRecent = stat !== null && stat.changedMs > task.submittedAt && !changes.isAsJobLeftIt(path, found);
+  const isRecent = isSavedSince(stat, task.submittedAt) && !changes.isAsJobLeftIt(path, found);
   const sibling = changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
 
@@ -178,6 +177,9 @@ async function findingsOf(
   };
   return { ...result, facts, found, producer, added, isGivenVersion };
 }
+
+/** This uses the change time (ctime), so a new hard link to the file counts as a change too. */
+export const isSavedSince = (stat: PathState['stat'], time: number): boolean => (stat?.changedMs ?? -Infinity) > time;
 
 /** A file that the command has not written has no new lines. */
 const appendRuleOf = (entry: StagedEntry, appends: Appends | undefined) =>

@@ -19,7 +19,7 @@ import { parentsOf } from '../../paths/relative-paths.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { Step } from '../../writer/steps.ts';
 import { appendRuleFor } from './appended-results.ts';
-import { examine, type Findings } from './file-facts.ts';
+import { examine, type Findings, isSavedSince } from './file-facts.ts';
 import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
 import { type Placement, type ResultFate, ResultSteps, type StepRules } from './result-steps.ts';
@@ -117,14 +117,20 @@ export class ResultFolder {
   }
 
   /** An empty folder that could not get its name has no files whose lines would say so. */
-  async #logDivertedFolders(folders: ReadonlyMap<string, StagedFolder>, entries: readonly StagedEntry[], paths: ResultPaths): Promise<void> {
+  async #logDivertedFolders(
+    folders: ReadonlyMap<string, StagedFolder>,
+    entries: readonly StagedEntry[],
+    paths: ResultPaths,
+  ): Promise<void> {
     const { changes, policy, hasFailed } = this.#source;
     const diverted = [...folders].filter(([path, entry]) => path !== paths.ownPathOf(entry));
     if (!policy.isStrict || hasFailed || diverted.length === 0) return;
     const filled = parentsOf(entries.map(({ path }) => path));
     const lines = diverted
       .filter(([, entry]) => !filled.has(entry.path))
-      .map(([beside, entry]) => changes.savedBeside(entry, { path: paths.ownPathOf(entry), beside, given: null, reason: 'blocked' }));
+      .map(([beside, entry]) =>
+        changes.savedBeside(entry, { path: paths.ownPathOf(entry), beside, given: null, reason: 'blocked' }),
+      );
     await changes.report(lines);
   }
 
@@ -134,8 +140,9 @@ export class ResultFolder {
     if (!policy.isStrict || hasFailed) return;
     const [found] = await readPaths(store.userFiles, [path]);
     const given = found?.version ?? null;
+    const reason = isSavedSince(found?.stat, this.#source.submittedAt) ? 'changed' : 'link-outside';
     if (!isSameVersion(given, changes.versionOf(link)))
-      await changes.report([changes.savedBeside(link, { path, beside: path, given, reason: 'link-outside' })]);
+      await changes.report([changes.savedBeside(link, { path, beside: path, given, reason })]);
   }
 
   /**

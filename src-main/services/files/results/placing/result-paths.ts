@@ -183,7 +183,8 @@ export class ResultPaths {
   /** A worker must not be able to add a git hook or an SSH key by itself. */
   #isProtected(folder: string): boolean {
     const parent = dirname(folder);
-    const isRepository = repositoryFolderName.test(basename(folder)) && (parent === this.#root || !this.created.has(parent));
+    const isRepository =
+      repositoryFolderName.test(basename(folder)) && (parent === this.#root || !this.created.has(parent));
     return this.#rules.policy.returnsCreatedFiles && (isRepository || this.#isHomeSetting(folder));
   }
 

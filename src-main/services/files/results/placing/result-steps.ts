@@ -15,7 +15,7 @@ import { conflictName } from '../../paths/name-suffix.ts';
 import { realFolder } from '../../paths/real-path.ts';
 import type { Content, Origin, Step } from '../../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
-import { addedText, type Findings, hasContentOf, type TaskFacts } from './file-facts.ts';
+import { addedText, type Findings, hasContentOf, isSavedSince, type TaskFacts } from './file-facts.ts';
 import { creationMode, resultMode } from './result-modes.ts';
 import type { PathRules } from './result-paths.ts';
 import { contentOf } from './task-changes.ts';
@@ -188,7 +188,8 @@ export class ResultSteps {
     const { changes, policy, hasFailed } = this.#rules;
     const { entry, path, isDiverted, facts } = findings;
     const given = this.#rules.givenVersion(entry.path);
-    const isEditOfInput = facts.returned === 'edited' && this.#rules.sourceOf(entry.path) === path;
+    const isEditOfInput =
+      facts.returned === 'edited' && facts.isNameTaken !== true && this.#rules.sourceOf(entry.path) === path;
     if (isEditOfInput && reason !== 'setting' && given !== undefined && given.type !== 'folder') {
       const isAppend = (await addedText(entry, this.#rules)) !== null;
       return [changes.savedBeside(entry, { path, beside, given, isAppend })];
@@ -200,16 +201,18 @@ export class ResultSteps {
     const { version } = await this.#withVersion(findings);
     const isAppend = reason === 'old-lines' && version?.type === 'file';
     const isBlocked = version?.type === 'folder' || facts.isNameTaken === true;
-    const why = isBlocked ? 'blocked' : waitReasons[reason];
+    const isChanged = facts.isRecent === true && !isAppend;
+    const why = isBlocked ? 'blocked' : waitReasons[isChanged ? 'changed' : reason];
     return [changes.savedBeside(entry, { path, beside, given: isBlocked ? null : version, isAppend, reason: why })];
   }
 
   /** If the user's own link has diverted the result, `skein apply` follows it. */
   async #divertedLine({ entry, ownPath }: Findings, beside: string): Promise<ChangeLine> {
     const path = join(await realFolder(dirname(ownPath)).catch(() => dirname(ownPath)), basename(ownPath));
-    const [{ version } = unreadable] = await readPaths(this.#rules.store.userFiles, [path]);
+    const [{ stat, version } = unreadable] = await readPaths(this.#rules.store.userFiles, [path]);
     const given = version?.type === 'folder' ? null : version;
-    return this.#rules.changes.savedBeside(entry, { path, beside, given, reason: 'blocked' });
+    const reason = given !== null && isSavedSince(stat, this.#rules.submittedAt) ? 'changed' : 'blocked';
+    return this.#rules.changes.savedBeside(entry, { path, beside, given, reason });
   }
 
   /** Adds the task's new lines to the file that all tasks share, exactly once. */

@@ -54,11 +54,11 @@ describe('lines that several tasks have added to an input without --apply', () =
     expect([await change(job, 'apply'), files()]).toEqual([[], { list: '0\n1\n2\n' }]);
   });
 
-  it('stay beside it once their copies have expired', async () => {
+  it('are merged from the files beside it once their copies have expired', async () => {
     const undo = join(root, 'home', '.skein-undo');
     for (const name of await fs.readdir(undo))
       if (name.endsWith('.copies')) await fs.rm(join(undo, name), { recursive: true });
-    expect([await change(job, 'apply'), files()]).toEqual([['list expired'], held]);
+    expect([await change(job, 'apply'), files()]).toEqual([[], { list: '0\n1\n2\n' }]);
   });
 });
 

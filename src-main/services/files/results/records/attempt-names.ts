@@ -24,7 +24,6 @@ export const deliveredStates = ['succeeded', 'failed', 'timed-out', 'cancelled']
 export function mayHaveResults({ state, attempts }: Task): boolean {
   if (state === 'failed') return attempts.at(-1)?.state !== 'succeeded';
   if (state === 'cancelled') return attempts.at(-1)?.state === 'cancelled';
-  if (state === 'cancelled') return attempts.length > 0;
   return deliveredStates.some((deliveredState) => deliveredState === state);
 }
 

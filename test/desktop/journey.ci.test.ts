@@ -213,7 +213,7 @@ test('the coordinator is replaced under a running job, and Activity says how', a
   const page = await runLine(
     viewer,
     viewer.computer.desktop.name,
-    `until [ -e ${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`,
+    `until [ -e /.${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`,
   );
   await page.getByRole('region', { name: 'Summary' }).getByText('running', { exact: true }).waitFor();
   // The app would restart a node that was killed.

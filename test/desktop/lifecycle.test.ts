@@ -48,7 +48,7 @@ describe('the desktop app and its node', () => {
     // This executable is only on the PATH of the login shell.
     expect(await other('run', '--on', 'laptop', '--', 'greet', 'desk')).toBe('hello desk\n');
 
-    const script = `setsid sleep 600 & echo $$ $! >${computer.folder}/pids; wait`;
+    const script = `setsid sleep 600 & echo $$ $! >/.${computer.folder}/pids; wait`;
     await other('submit', '--on', 'laptop', '--lock', 'printer', '--once', '--', 'sh', '-c', script);
     await expect.poll(() => computer.read('pids')).toMatch(/\n$/);
     const pids = (await computer.read('pids')).split(' ').map(Number);

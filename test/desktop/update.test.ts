@@ -17,7 +17,7 @@ afterEach(({ task }) => computer.saveIfFailed(task).finally(() => computer.dispo
 
 const sh = (script: string) => computer.desktop.run('sh', '-c', script);
 const untilGo = (): string =>
-  `touch ${computer.folder}/started; until [ -e ${computer.folder}/go ]; do sleep 0.1; done`;
+  `touch /.${computer.folder}/started; until [ -e /.${computer.folder}/go ]; do sleep 0.1; done`;
 
 async function buildArchive(): Promise<void> {
   const flags = ['--target', 'tar.gz', '--electron-dist', process.env['SKEIN_TEST_ELECTRON'] ?? ''];

@@ -21,9 +21,9 @@ it.each(['coordinator', 'balanced', 'decentralized'] as const)(
     const { id } = (await ada.api.swarm.overview()).view.self;
     const ran = join(swarm.folder, `${assign}.ran`);
     const gate = join(swarm.folder, `${assign}.gate`);
-    const longOnAda = `[ {index} -gt 100 -a $SKEIN_PEER = ${id} ] && until [ -e ${gate} ]; do sleep 0.1; done`;
+    const longOnAda = `[ {index} -gt 100 -a $SKEIN_PEER = ${id} ] && until [ -e /.${gate} ]; do sleep 0.1; done`;
     const { job } = await ada.api.tasks.submit({
-      argv: ['sh', '-c', `echo {index} >> ${ran}; ${longOnAda}; true`],
+      argv: ['sh', '-c', `echo {index} >> /.${ran}; ${longOnAda}; true`],
       cwd: swarm.folder,
       each: { type: 'range', from: 1, to: count },
       ...(assign === 'coordinator' ? {} : { assign }),

@@ -117,7 +117,7 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
   });
 
   it('a series waits for tasks and locks, moves servers, and resumes the machine when interrupted', async () => {
-    await sh(`wait_for() { echo "echo >> $PWD/$1-started; until [ -e $PWD/$1-ends ]; do sleep 0.1; done"; }
+    await sh(`wait_for() { echo "echo >> /.$PWD/$1-started; until [ -e /.$PWD/$1-ends ]; do sleep 0.1; done"; }
       site=$(skein submit --on nas --keep-running -- sh -c "$(wait_for site)")
       job=$(skein submit --name slow --on nas -- sh -c "$(wait_for task)")
       on nas skein lock deploy -- sh -c "$(wait_for lock)" & holder=$!

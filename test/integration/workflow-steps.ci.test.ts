@@ -128,7 +128,7 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
     const folder = await folderWith({ 'page.txt': 'old' });
     const gate = join(folder.cwd, 'gate');
     const { job } = await folder.start({
-      argv: sh(`until [ -e ${gate} ]; do sleep 0.1; done; printf new > page.txt`),
+      argv: sh(`until [ -e /.${gate} ]; do sleep 0.1; done; printf new > page.txt`),
       outputs: ['page.txt'],
     });
     const publish = { argv: ['cp', 'page.txt', 'published'], after: [String(job)] };
@@ -405,7 +405,7 @@ it('plans know the outcome and the results of jobs that have left the log', { ti
 it('a machine does not leave while results cannot be written to their folder', { timeout: 60_000 }, async () => {
   const folder = await folderWith({});
   const into = join(folder.cwd, 'into');
-  const { job } = await folder.start({ argv: sh(`rm -rf "${into}"; touch "${into}" result`), outputFolder: into });
+  const { job } = await folder.start({ argv: sh(`rm -rf "/.${into}"; touch "/.${into}" result`), outputFolder: into });
   await until(
     'the error',
     waitMs,

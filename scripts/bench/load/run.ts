@@ -110,7 +110,7 @@ async function sleeping(folder: string, { rounds }: LoadOptions): Promise<Figure
   const fill = async (): Promise<number> => {
     await using small = await machine(folder, 16, { megabytes: 3_000 });
     await small.sh(
-      `date +%s.%N >starts; skein submit --wait --array 1-16 -- sh -c "date +%s.%N >>'$PWD/starts'; sleep 3"`,
+      `date +%s.%N >starts; skein submit --wait --array 1-16 -- sh -c "date +%s.%N >>'/.$PWD/starts'; sleep 3"`,
     );
     const starts = (await readFile(join(folder, 'starts'), 'utf8')).trim().split('\n').map(Number);
     return Math.max(...starts) - Math.min(...starts);

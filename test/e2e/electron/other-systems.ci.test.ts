@@ -69,7 +69,7 @@ describe.runIf(process.platform === 'linux')('the desktop app', () => {
       '--',
       'sh',
       '-c',
-      `echo 40 >"$SKEIN_PROGRESS"; until [ -e '${computer.folder}/go' ]; do sleep 0.1; done; exit 1`,
+      `echo 40 >"$SKEIN_PROGRESS"; until [ -e '/.${computer.folder}/go' ]; do sleep 0.1; done; exit 1`,
     );
     await app.traySays('40 % done');
     expect((await app.recorded('progress')).at(-1)).toBe(0.4);

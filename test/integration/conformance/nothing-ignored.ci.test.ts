@@ -112,7 +112,7 @@ it('a repeated request for a persistent lock gets the token of the first', async
 it('skein run goes on after a restart, and prints nothing twice', async () => {
   const { cwd, sh } = await folder();
   const output = sh(
-    `skein run -- sh -c 'echo 1; until [ -e "${cwd}/go" ]; do sleep 0.1; done; echo 2' < /dev/null > out; cat out`,
+    `skein run -- sh -c 'echo 1; until [ -e "/.${cwd}/go" ]; do sleep 0.1; done; echo 2' < /dev/null > out; cat out`,
   );
   await sh('until [ -s out ]; do sleep 0.1; done');
   await machine().stop();
@@ -123,6 +123,6 @@ it('skein run goes on after a restart, and prints nothing twice', async () => {
 
 it('logs --follow goes on with the next attempt', async () => {
   const { cwd, sh } = await folder();
-  const task = `echo $SKEIN_ATTEMPT; until [ -s "${cwd}/out" ]; do sleep 0.1; done; [ $SKEIN_ATTEMPT = 2 ]`;
+  const task = `echo $SKEIN_ATTEMPT; until [ -s "/.${cwd}/out" ]; do sleep 0.1; done; [ $SKEIN_ATTEMPT = 2 ]`;
   expect(await sh(`skein logs -f $(skein submit --retries 1 -- sh -c '${task}') > out; cat out`)).toBe('1\n2');
 });

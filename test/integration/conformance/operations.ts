@@ -191,7 +191,7 @@ export const operations: Record<string, (scene: Scene) => Promise<Running>> = {
     };
   },
   async 'following a job'(scene) {
-    const command = ['sh', '-c', `until [ -e '${goFile(scene)}' ]; do sleep 0.2; done`];
+    const command = ['sh', '-c', `until [ -e '/.${goFile(scene)}' ]; do sleep 0.2; done`];
     const job = await scene.own.submit(command, { cwd: scene.folder });
     const program = scene.start('job', String(job.id));
     return {

@@ -68,7 +68,7 @@ it.each([
 
 it('adds no line twice with --new-only or retry', async () => {
   const { sh, cwd } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
-  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${cwd}/go' >&2`;
+  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e /.${cwd}/go' >&2`;
   await sh(`${submit} || true; touch go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
   expect(await sh('xargs < log')).toBe('a b c');
 });
@@ -155,7 +155,7 @@ steps:
     command: sh -c 'expr {amount} + 100 > out/{id}.txt'
   total:
     gather: price
-    command: sh -c 'until test -e ${cwd}/go; do sleep 0.1; done; cat {results} > total.txt'
+    command: sh -c 'until test -e /.${cwd}/go; do sleep 0.1; done; cat {results} > total.txt'
   report:
     after: total
     command: sh -c 'xargs < total.txt >> history.log'

@@ -6,7 +6,7 @@ const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
 it('a retry creates the results folder again if the user has deleted it', async () => {
   const { sh } = await folder();
   await sh(
-    `skein submit --array 1-2 --into out --output 'r{}' --wait -- sh -c "test {} = 1 -o -e '$PWD/fixed' && echo {} >r{}" || true`,
+    `skein submit --array 1-2 --into out --output 'r{}' --wait -- sh -c "test {} = 1 -o -e '/.$PWD/fixed' && echo {} >r{}" || true`,
   );
   expect(await sh('rm -r out; touch fixed; skein retry last >&2; skein wait last >&2; cat out/r2')).toBe('2');
 });
@@ -14,7 +14,7 @@ it('a retry creates the results folder again if the user has deleted it', async 
 it('--on-end waits for results that cannot be written yet', async () => {
   const { sh } = await folder();
   await sh(
-    `skein submit --into out --output r --on-end 'cat out/r >seen' -- sh -c "until [ -f '$PWD/out' ]; do sleep .1; done; echo made >r"; rm -rf out; touch out; skein wait last || true`,
+    `skein submit --into out --output r --on-end 'cat out/r >seen' -- sh -c "until [ -f '/.$PWD/out' ]; do sleep .1; done; echo made >r"; rm -rf out; touch out; skein wait last || true`,
   );
   // Hooks are started in order, so this one shows that the first has had its turn.
   await sh(`skein submit --on-end 'touch later' -- true; until [ -f later ]; do sleep .1; done; rm out; mkdir out`);
@@ -23,7 +23,7 @@ it('--on-end waits for results that cannot be written yet', async () => {
 
 it('a replaced input keeps the permissions that it was given while the job ran', async () => {
   const { sh } = await folder({ list: 'a\n' });
-  const task = `chmod 600 '$PWD/list'; echo b >>list`;
+  const task = `chmod 600 '/.$PWD/list'; echo b >>list`;
   expect(
     await sh(
       `chmod 644 list; skein submit --wait --input list --output list -- sh -c "${task}" >&2; cat list; ls -l list`,
@@ -44,9 +44,9 @@ it('a watch waits for its renamed folder, which only repeating the command creat
 it.each(['', '--lock follower'])('--after %s waits for results that wait for their folder', async (flags) => {
   const { sh, cwd } = await folder({ 'out/.keep': '' });
   const job = await sh(
-    `skein submit --into out --output r -- sh -c "while [ -e '$PWD/out' ]; do sleep .1; done; echo made >r"`,
+    `skein submit --into out --output r -- sh -c "while [ -e '/.$PWD/out' ]; do sleep .1; done; echo made >r"`,
   );
-  const follow = () => sh(`skein submit ${flags} --after ${job} -- sh -c "cd '${cwd}' && cd out && grep made r"`);
+  const follow = () => sh(`skein submit ${flags} --after ${job} -- sh -c "cd '/.${cwd}' && cd out && grep made r"`);
   const early = await follow();
   await sh(`mv out old; eventually sh -c 'skein show ${job} | grep "is missing"'`);
   const late = await follow();
@@ -57,7 +57,7 @@ it.each(['', '--lock follower'])('--after %s waits for results that wait for the
 it('every machine tells Skein’s hold from a user’s, and release says why the job stays held', async () => {
   const { sh } = await folder({ 'out/.keep': '' });
   const selector = await sh(
-    `skein submit --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
+    `skein submit --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '/.$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
   );
   const ada = machine().api.tasks;
   const bob = machine('bob').api.tasks;
@@ -81,7 +81,7 @@ it('a schedule creates the folder again that was moved away after its last run',
 
 it('a job that has been overtaken does not replace the results of its repetition', async () => {
   const { sh } = await folder({ source: 'old' });
-  const submit = `skein submit --overwrite --input source --output r -- sh -c "until grep -q new source '$PWD/r'; do sleep .1; done; cp source r"`;
+  const submit = `skein submit --overwrite --input source --output r -- sh -c "until grep -q new source '/.$PWD/r'; do sleep .1; done; cp source r"`;
   await sh(`first=$(${submit}); printf new >source; skein wait $(${submit}); skein wait $first`);
   expect(await sh('cat r r?*')).toBe('newold');
 });

@@ -62,7 +62,7 @@ describe.each([
 
   it('reports results that cannot be written', async () => {
     const { sh } = await folder(files);
-    expect(await sh(`${program} "rmdir '$PWD/out'; touch '$PWD/out' {line}"`)).toBe(
+    expect(await sh(`${program} "rmdir '/.$PWD/out'; touch '/.$PWD/out' {line}"`)).toBe(
       'precondition-failed\nprecondition-failed',
     );
   });

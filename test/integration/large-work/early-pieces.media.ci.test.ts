@@ -25,7 +25,7 @@ const ffmpeg = 'ffmpeg -nostdin -v error -y';
 const film = (picture: string, options = '-t 6 -g 25') =>
   `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine ${options} in.mp4; { printf '\\0\\220\\0\\10free'; head -c 9M /dev/zero; } >> in.mp4`;
 const submit = (flags = '', script = 'cp {file} out.mp4') =>
-  `skein submit --each-file in.mp4 --split 2s --output out.mp4 ${flags} -- sh -c "${script}; echo >>$PWD/ran"`;
+  `skein submit --each-file in.mp4 --split 2s --output out.mp4 ${flags} -- sh -c "${script}; echo >>/.$PWD/ran"`;
 const until = (condition: string) => `until ${condition}; do sleep .1; done`;
 const twoRan = until('test $(wc -l <ran) -ge 2');
 const content = (file: string) => `${ffmpeg} -i ${file} -map 0 -c:a copy -f streamhash -`;
@@ -34,7 +34,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
   it('start before its cut has ended, keep the sound, and survive a restart after it', async () => {
     const { sh } = await folder({ slow: '', ran: '' });
     const expected = await sh(`${film('testsrc')}; ${content('in.mp4')}`);
-    const submitted = sh(submit('', 'cp {file} out.mp4; test ! -e $PWD/fail || exit 1'));
+    const submitted = sh(submit('', 'cp {file} out.mp4; test ! -e /.$PWD/fail || exit 1'));
     await sh(`${twoRan}; touch fail; rm slow`);
     const job = await submitted;
     await sh(`rm in.mp4; ! skein wait ${job}`);
@@ -55,7 +55,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
 
   it('do not fail the job once they have been discarded', async () => {
     const { sh } = await folder({ slow: '', ran: '' });
-    const script = 'if test -e $PWD/slow; then echo >>$PWD/ran; exit 1; fi; cp {file} out.mp4';
+    const script = 'if test -e /.$PWD/slow; then echo >>/.$PWD/ran; exit 1; fi; cp {file} out.mp4';
     const done = sh(`${film('testsrc')}; ${submit('--wait', script)}`);
     await sh(`${twoRan}; touch in.mp4; rm slow`);
     await done;
@@ -111,7 +111,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
 
   it('are not retried once their cut has been interrupted', async () => {
     const { sh } = await folder({ slow: '', ran: '' });
-    const submitted = sh(`${film('testsrc')}; ! ${submit('', 'echo >>$PWD/ran; exit 1')}`);
+    const submitted = sh(`${film('testsrc')}; ! ${submit('', 'echo >>/.$PWD/ran; exit 1')}`);
     await sh(twoRan);
     await machine().kill();
     await submitted;
@@ -122,7 +122,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
 
   it('are verified while others run', async () => {
     const { sh } = await folder();
-    const script = `if mkdir $PWD/once; then cp $PWD/short.mp4 out.mp4; else ${until('test -e $PWD/go')}; cp {file} out.mp4; fi`;
+    const script = `if mkdir /.$PWD/once; then cp /.$PWD/short.mp4 out.mp4; else ${until('test -e /.$PWD/go')}; cp {file} out.mp4; fi`;
     await sh(`${film('testsrc')}; ${ffmpeg} -i in.mp4 -t 1 short.mp4; ${submit('--once', script)}`);
     await expect.poll(async () => (await tasksOf('last')).map(({ state }) => state)).toContain('failed');
     await sh('touch go; skein wait last || skein retry last; skein wait last');

@@ -30,7 +30,7 @@ const { folder } = household(Object.keys(tools), {
 
 it('never gives two tasks the same card', async () => {
   const { sh, cwd } = await folder();
-  const use = `cd ${cwd}; mkdir $CUDA_VISIBLE_DEVICES && sleep 0.3 && rmdir $CUDA_VISIBLE_DEVICES && echo $CUDA_VISIBLE_DEVICES`;
+  const use = `cd /.${cwd}; mkdir $CUDA_VISIBLE_DEVICES && sleep 0.3 && rmdir $CUDA_VISIBLE_DEVICES && echo $CUDA_VISIBLE_DEVICES`;
   expect(await sh(`skein submit --on green --gpus 1 --array 1-6 -k -- sh -c '${use}' | sort -u`)).toBe(
     'GPU-aaaa-1111\nGPU-bbbb-2222',
   );

@@ -3,7 +3,7 @@ import { createdFilesLimits } from '../../../shared/domain/created-files.ts';
 import { household } from './household.ts';
 
 const { folder, machine, tasksOf } = household(['ada', 'bob', 'cy']);
-const untilGo = 'until test -e $PWD/go; do sleep 0.1; done';
+const untilGo = 'until test -e /.$PWD/go; do sleep 0.1; done';
 
 describe('a machine that goes', { timeout: 120_000 }, () => {
   it('is drained, and a private job continues from its checkpoint', async () => {
@@ -11,7 +11,7 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
       'train.sh': `cat st/n > found && exit; trap 'echo 7 > st/n; exit 0' TERM; touch "$1/began"; sleep 100 & wait`,
     });
     const job = await sh(`on cy skein pause >&2
-      skein submit --private --not-on ada --state st --output found -- sh train.sh $PWD
+      skein submit --private --not-on ada --state st --output found -- sh train.sh /.$PWD
       eventually test -e began; on bob skein peer drain`);
     await machine('bob').kill();
     expect(await sh(`on cy skein resume >&2; skein wait ${job}; cat found`)).toBe('7');
@@ -54,10 +54,16 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
   });
 
   it('cannot leave with the only copy of results, and passes on even deferred ones when it can', async () => {
-    const { sh } = await folder();
+    const { sh, cwd } = await folder();
     const count = createdFilesLimits.fileCount + 1;
-    const deferred = await sh(`skein submit --on bob --wait --into many -- sh -c 'seq ${count} | xargs touch'`);
-    const job = await sh(`skein submit --on bob -- sh -c "touch $PWD/began; ${untilGo}; echo done > film"
+    // Only the results of a job from before 0.9 are deferred.
+    const old = { cwd, on: 'bob', outputFolder: `${cwd}/many`, unasked: { sendsSecrets: false }, apply: false };
+    const { job: deferred } = await machine().api.tasks.submit({
+      ...old,
+      argv: ['sh', '-c', `seq ${count} | xargs touch`],
+    });
+    await sh(`skein wait ${deferred}`);
+    const job = await sh(`skein submit --on bob -- sh -c "touch /.$PWD/began; ${untilGo}; echo done > film"
       eventually test -e began`);
     await Promise.all([machine('ada').kill(), machine('cy').kill()]);
     const refusal = await sh(`touch go; on bob skein wait ${job}; on bob skein leave --yes 2>&1 || echo $?`);

@@ -21,7 +21,7 @@ describe('skein here', () => {
       'value.c\n2\napp main.c Makefile value.c',
     );
     // Saved while a build of the older version is running.
-    await sh(`cd src; skein here -- sh -c 'sed -i s/2/3/ ${cwd}/src/value.c; sleep 0.1; make -sB'`);
+    await sh(`cd src; skein here -- sh -c 'sed -i s/2/3/ /.${cwd}/src/value.c; sleep 0.1; make -sB'`);
     expect(await sh(build)).toBe('value.c\n3');
     expect(await sh('cd src; echo oops > main.c; skein here -- make 2>&1 || echo exit $?')).toMatch(
       new RegExp(`^${cwd}/src/main.c:1:.*exit 2$`, 'ms'),
@@ -79,7 +79,7 @@ describe('skein here', () => {
   it('brings changes back, also after a failure, but never over my edits', async () => {
     const { sh, cwd } = await folder({ a: 'old', b: 'old', c: 'old', '.gitignore': 'cache' });
     const said = await sh(
-      `skein here --private -- sh -c 'for f in a b new cache; do echo theirs > $f; done; rm c; echo mine > ${cwd}/b; exit 3' 2>&1 || echo exit $?`,
+      `skein here --private -- sh -c 'for f in a b new cache; do echo theirs > $f; done; rm c; echo mine > /.${cwd}/b; exit 3' 2>&1 || echo exit $?`,
     );
     expect(said).toMatch(/kept here: c.*exit 3$/s);
     expect((await sh('grep . *')).replace(/\d+/, 'N')).toBe(

@@ -31,7 +31,7 @@ fs.writeFileSync('sum', String(sum));`;
 describe('a program with --state', { timeout: 240_000 }, () => {
   it('continues its count while three machines are killed in turn', async () => {
     const { sh } = await folder({ 'count.mjs': counter, limit: '10' });
-    const job = await sh('skein submit --state state --not-on ada --output sum -- node count.mjs $PWD always');
+    const job = await sh('skein submit --state state --not-on ada --output sum -- node count.mjs /.$PWD always');
     for (const limit of [10, 20, 30]) {
       await sh(`echo ${limit} > limit; eventually grep ${limit} count; sleep 6`);
       const worker = await workerOf(job);
@@ -67,7 +67,7 @@ cat state/a >> "$1/seen"
 case $SKEIN_ATTEMPT in 1) echo good > state/a; exit 1;; 2) echo torn > state/a; exit 1;; esac
 grep good state/a && sleep 99`,
     });
-    const job = await sh('touch seen; skein submit --keep-running --state state -- ./work $PWD');
+    const job = await sh('touch seen; skein submit --keep-running --state state -- ./work /.$PWD');
     await expect.poll(() => sh('xargs < seen'), { timeout: 60_000 }).toBe('good torn good');
     await sh(`skein cancel ${job}`);
   });
@@ -75,7 +75,7 @@ grep good state/a && sleep 99`,
   it('gets time to save before its machine is drained or shut down', async () => {
     const { sh } = await folder({ 'count.mjs': counter, limit: '7' });
     const job = await sh(
-      'skein submit --state state --not-on ada --output sum -- node count.mjs $PWD on-signal; eventually grep -q 7 count',
+      'skein submit --state state --not-on ada --output sum -- node count.mjs /.$PWD on-signal; eventually grep -q 7 count',
     );
     const { name } = await workerOf(job);
     await sh(
@@ -120,7 +120,7 @@ describe('a program with --keep-running', { timeout: 120_000 }, () => {
       );
     const three = await sh('skein submit --keep-running --replicas 3 -- sleep 600');
     await expect.poll(() => shown(three), { timeout: 20_000 }).toHaveLength(3);
-    await sh(`skein cancel ${three}; for copy in a b; do skein submit --keep-running --lock one -- sh -c "echo in >> $PWD/log; sleep 0.5; echo out >> $PWD/log"; done > jobs
+    await sh(`skein cancel ${three}; for copy in a b; do skein submit --keep-running --lock one -- sh -c "echo in >> /.$PWD/log; sleep 0.5; echo out >> /.$PWD/log"; done > jobs
       eventually awk 'END { exit NR < 6 }' log; xargs -n1 skein cancel < jobs`);
     expect(await sh('head -6 log | xargs')).toBe('in out in out in out');
   });

@@ -124,7 +124,7 @@ it('a removed job disappears everywhere with its output, also on a machine that 
 
 it('a job that runs, or whose results are not delivered, is not removed unasked', async () => {
   const { sh, cwd } = await folder();
-  await sh(`skein submit --into out --output x -- sh -c 'until [ -e "${cwd}/out" ]; do sleep 0.1; done; echo > x'`);
+  await sh(`skein submit --into out --output x -- sh -c 'until [ -e "/.${cwd}/out" ]; do sleep 0.1; done; echo > x'`);
   await expect(sh('skein remove last --force')).rejects.toThrow('has not finished');
   await writeFile(join(cwd, 'out'), 'a file in the way');
   await expect

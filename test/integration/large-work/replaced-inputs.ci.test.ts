@@ -20,6 +20,8 @@ it.each([
   ['does not rename a result in another folder', '--into out', 'echo b >>list', /^\.\/out\/list$/],
 ])('an input that was deleted meanwhile %s', async (_, flags, edit, files) => {
   const { sh } = await folder({ list: 'a\n' });
-  await sh(`skein submit --wait ${flags} --each-file list --output {file} -- sh -c "rm '$PWD/list'; ${edit}" || true`);
+  await sh(
+    `skein submit --wait ${flags} --each-file list --output {file} -- sh -c "rm '/.$PWD/list'; ${edit}" || true`,
+  );
   expect(await sh('find . -type f')).toMatch(files);
 });

@@ -109,8 +109,8 @@ describe.skipIf(!isUsable('ffmpeg'))('the join of a recording', { timeout: 120_0
       encode: `#!/bin/sh\nif [ $2 = bad.flac -a ! -e $3/ok ]; then echo junk >$2; else ${ffmpeg} -i $1 $2; fi`,
     });
     const job = await sh(`${ffmpeg} -f lavfi -i sine=d=6 bad.wav; cp bad.wav good.wav
-      gate=$(skein submit -- sh -c 'until test -e ${cwd}/go; do sleep .1; done')
-      skein submit --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac ${cwd}`);
+      gate=$(skein submit -- sh -c 'until test -e /.${cwd}/go; do sleep .1; done')
+      skein submit --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac /.${cwd}`);
     const said =
       await sh(`next=$(skein submit --after ${job} -- true); rescue=$(skein submit --after ${job}:failed -- true)
       touch go; skein wait ${job} 2>&1 || echo $?; skein wait $next >&2 || echo $?; skein wait $rescue >&2
@@ -161,7 +161,7 @@ describe('text', () => {
 
   it('leaves no partial result when a piece fails, and is joined after a retry', async () => {
     const { sh, cwd } = await folder({ 'in.txt': '1\n2\n3\n' });
-    const script = `skein split in.txt --by 1lines --to out.txt -- sh -c 'read n; test $n != 2 -o -e ${cwd}/ok && echo $n' >&2 || echo $?
+    const script = `skein split in.txt --by 1lines --to out.txt -- sh -c 'read n; test $n != 2 -o -e /.${cwd}/ok && echo $n' >&2 || echo $?
       ls; touch ok; skein retry last; skein wait last; cat out.txt`;
     expect(await sh(script)).toBe('10\nin.txt\n1\n2\n3');
   });
@@ -182,7 +182,7 @@ describe('text', () => {
 
   it('has a renamed header once, even if the table is deleted as soon as it is submitted', async () => {
     const { sh } = await folder({ 'in.csv': 'id\na\nb\nc\n' });
-    const script = `skein submit --each-file in.csv --split 1lines --stdout out.csv -- sh -c "until test -e $PWD/go; do sleep 0.1; done; sed s/id/key/" >&2
+    const script = `skein submit --each-file in.csv --split 1lines --stdout out.csv -- sh -c "until test -e /.$PWD/go; do sleep 0.1; done; sed s/id/key/" >&2
       rm in.csv; touch go; skein wait last >&2; cat out.csv`;
     expect(await sh(script)).toBe('key\na\nb\nc');
   });
@@ -229,8 +229,8 @@ describe('a step with each-result', () => {
     const { sh, cwd } = await folder();
     await sh(`cat > job.yaml <<'END'
 steps:
-  make: { array: 1-11, output: 'n{index}.txt', command: [sh, -c, 'until test {index} != 11 -o -e ${cwd}/.begun; do sleep 0.1; done; echo {index} > n{index}.txt'] }
-  double: { each-result: make, stdout: '{stem}.out', command: [sh, -c, 'touch ${cwd}/.begun; expr $(cat {}) "*" 2'] }
+  make: { array: 1-11, output: 'n{index}.txt', command: [sh, -c, 'until test {index} != 11 -o -e /.${cwd}/.begun; do sleep 0.1; done; echo {index} > n{index}.txt'] }
+  double: { each-result: make, stdout: '{stem}.out', command: [sh, -c, 'touch /.${cwd}/.begun; expr $(cat {}) "*" 2'] }
   join: { gather: double, stdout: all.txt, command: 'cat {results}' }
 END
 skein submit -f job.yaml --dry-run; skein submit -f job.yaml --wait`);

@@ -36,9 +36,9 @@ describe('variables', () => {
 
   it('reach a task that starts while the submitter is away', async () => {
     const { sh, cwd } = await folder();
-    const wait = `until test -e ${cwd}/go; do sleep 0.1; done`;
+    const wait = `until test -e /.${cwd}/go; do sleep 0.1; done`;
     await sh(`skein submit --on bob --slots 2 -- sh -c '${wait}'
-      SEED=7 skein submit --on bob --slots 2 -- sh -c 'echo $SEED > ${cwd}/seed'
+      SEED=7 skein submit --on bob --slots 2 -- sh -c 'echo $SEED > /.${cwd}/seed'
       skein handover`);
     await machine().stop();
     await sh('touch go');

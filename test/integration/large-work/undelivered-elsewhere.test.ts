@@ -5,7 +5,7 @@ const { machine, folder } = household(['desk', 'nas']);
 
 it('another member knows which tasks are undelivered, also after a restart while the submitter is away', async () => {
   const { sh, cwd } = await folder({ a: '', b: '', 'a.go': '' });
-  const script = `until [ -e ${cwd}/{file}.go ]; do sleep 0.1; done; echo > {file}.txt`;
+  const script = `until [ -e /.${cwd}/{file}.go ]; do sleep 0.1; done; echo > {file}.txt`;
   const { job } = await machine().api.tasks.submit({
     argv: ['sh', '-c', script],
     cwd,

@@ -48,7 +48,9 @@ describe('a workspace', slow, () => {
     const { sh } = await folder({ '.gitignore': '*.o\n', source: '' });
     await sh(`${on('bob', 'touch old.o', '--gitignore')}; ${on('cy', 'touch old.o', '--gitignore')}`);
     expect(await sh(on('bob', 'ls; touch new.o', '--fresh --gitignore'))).toBe('source');
-    expect(await sh(`${on('bob', 'ls | xargs', '--gitignore')}; ${on('cy', 'ls', '--gitignore')}`)).toBe('new.o source\nsource');
+    expect(await sh(`${on('bob', 'ls | xargs', '--gitignore')}; ${on('cy', 'ls', '--gitignore')}`)).toBe(
+      'new.o source\nsource',
+    );
   });
 
   it('follows a folder that I have deleted or spelled anew, with its ignored files', async () => {
@@ -103,7 +105,7 @@ describe('what `here` says', slow, () => {
 
   it('ends with 0 once a retry has settled a conflict', async () => {
     const { sh, cwd } = await folder({ 'p/1.in': '', 'p/2.in': '', 'p/shared': 'old' });
-    const once = `test -e ${cwd}/{stem} || { touch ${cwd}/{stem}; echo {stem} > shared; }`;
+    const once = `test -e /.${cwd}/{stem} || { touch /.${cwd}/{stem}; echo {stem} > shared; }`;
     expect(await sh(`cd p; ${on('bob', once, `--apply --each-file '*.in'`)} || echo exit $?`)).toBe('exit 10');
     expect(await sh('skein retry last; skein wait last 2>&1')).toContain('2 of 2 tasks succeeded');
   });

@@ -113,7 +113,7 @@ export class ObservedSwarm {
   async submit(job: SubmittedJob, tasks: number): Promise<number> {
     const { on, lock, submitter } = job;
     const { job: id } = await this.machine(submitter).api.tasks.submit({
-      argv: ['sh', '-c', `exec ${this.#folder}/work # {index}`],
+      argv: ['sh', '-c', `exec /.${this.#folder}/work # {index}`],
       cwd: this.#folder,
       each: { type: 'range', from: 1, to: tasks },
       ...(on === undefined ? {} : { on }),

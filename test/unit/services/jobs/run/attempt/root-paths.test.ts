@@ -23,6 +23,7 @@ it.each([
   '/home/ada/lab.old',
   '/home/ada/lab 2/a',
   '/backup/home/ada/lab/a',
+  '/./home/ada/lab/a',
   'nas:/home/ada/lab/a',
   'https://example.org/home/ada/lab/a',
 ])('leaves %s as it is', (text) => expect(mapped(text)).toBe(text));

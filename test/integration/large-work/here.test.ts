@@ -15,10 +15,10 @@ describe('skein here', () => {
       'src/main.c': 'int value(void); int main(void) { return value(); }',
       'src/value.c': 'int value(void) { return 1; }',
     });
-    const build = 'cd src; skein here --output app -- make -s; ./app || echo $?';
+    const build = 'cd src; skein here -- make -s; ./app || echo $?';
     expect(await sh(`git init -q; ${build}`)).toBe('main.c\nvalue.c\n1');
     expect(await sh(`sed -i s/1/2/ src/value.c; ${build}; ls | sort -f | xargs`)).toBe(
-      'value.c\n2\napp main.c Makefile value.c',
+      'value.c\n2\napp main.c main.o Makefile value.c value.o',
     );
     // Saved while a build of the older version is running.
     await sh(`cd src; skein here -- sh -c 'sed -i s/2/3/ /.${cwd}/src/value.c; sleep 0.1; make -sB'`);
@@ -48,7 +48,7 @@ describe('skein here', () => {
         `git init -q; git add -f gen/tracked big; echo mine >> .git/info/exclude; touch -d @1000 same; sleep 2.6; skein here --input b.log ${list}`,
       ),
     ).toBe('b.log d/e gen/tracked same still\n1 1000');
-    const stamp = await sh('skein here -- stat -c %z still');
+    const stamp = await sh('skein here --gitignore -- stat -c %z still');
     await Promise.all(
       ['ada', 'bob', 'cy'].map((name) =>
         machine(name)
@@ -57,18 +57,18 @@ describe('skein here', () => {
       ),
     );
     await sh('for m in bob cy; do skein run --on $m -- true; done');
-    expect(await sh(`rm -r d; touch d; printf 2 > same; touch -d @1000 same; skein here ${list}`)).toBe(
+    expect(await sh(`rm -r d; touch d; printf 2 > same; touch -d @1000 same; skein here --gitignore ${list}`)).toBe(
       'd gen/tracked same still\n2 1000',
     );
-    expect(await sh('skein here -- stat -c %z still')).toBe(stamp);
+    expect(await sh('skein here --gitignore -- stat -c %z still')).toBe(stamp);
   });
 
   it('shows the command a file’s own date, unless a build may have seen another version', async () => {
     const { sh } = await folder({ photo: 'first', '.gitignore': '*.o' });
-    const year = 'skein here --on bob -- date -r photo +%Y 2>&1';
+    const year = 'skein here --on bob --gitignore -- date -r photo +%Y 2>&1';
     await sh(`touch -d 2019-05-05 photo; skein here --on bob -- sh -c 'echo edited > photo'; skein undo --yes`);
     expect(await sh(year)).toBe('2019');
-    await sh('skein here --on bob --apply -- mv photo filed; skein here --on bob -- touch built.o');
+    await sh('skein here --on bob --apply -- mv photo filed; skein here --on bob --gitignore -- touch built.o');
     expect(await sh(`echo second > photo; touch -d 2020-06-06 photo; ${year}`)).toBe('2020');
     expect(await sh(`echo third > photo; touch -d 2018-01-01 photo; ${year}`)).toMatch(
       /had the current time.*: photo\./,
@@ -83,16 +83,16 @@ describe('skein here', () => {
     );
     expect(said).toMatch(/kept here: c.*exit 3$/s);
     expect((await sh('grep . *')).replace(/\d+/, 'N')).toBe(
-      'a:theirs\nb:mine\nb (from job N):theirs\nc:old\nnew:theirs',
+      'a:theirs\nb:mine\nb (from job N):theirs\nc:old\ncache:theirs\nnew:theirs',
     );
   });
 
   it('forgets what an earlier command left, as soon as it is no longer ignored', async () => {
     const { sh } = await folder({ '.gitignore': '*.gz\n*.o\n', 'sub/.skeinignore': 'old\n' });
-    await sh('skein here --on bob -- touch a.gz a.o sub/old');
+    await sh('skein here --on bob --gitignore -- touch a.gz a.o sub/old');
     await sh('echo "*.o" > .gitignore; rm sub/.skeinignore');
     const list = 'find . -type f | sort | xargs';
-    expect(await sh(`skein here --on bob -- sh -c '${list}'`)).toBe('./.gitignore ./a.o');
+    expect(await sh(`skein here --on bob --gitignore -- sh -c '${list}'`)).toBe('./.gitignore ./a.o');
     expect(await sh(list)).toBe('./.gitignore');
   });
 
@@ -133,17 +133,14 @@ describe('skein here', () => {
       await sh(`skein here --output out -- sh -c 'mkdir out; echo draft > out/a'; echo mine >> out/a
       skein here --output out -- touch out/b; ls out; cat out/a`),
     ).toBe('a\nb\ndraft\nmine');
-    expect(await sh("skein here --output out -- sh -c 'echo more >> out/a'; cat out/a out/*from*")).toBe(
-      'draft\nmine\nmore',
-    );
+    expect(await sh("skein here -- sh -c 'echo more >> out/a'; cat out/*")).toBe('draft\nmine\nmore');
   });
 
-  it('brings back with the next run what a cancelled one wrote', async () => {
+  it('brings back what a cancelled command wrote', async () => {
     const { sh } = await folder({ text: 'old\n', same: '' });
-    const said = await sh(`skein here --on bob -- sh -c 'echo new | tee text; sleep 99' &> ~/said &
-      eventually grep -q new ~/said; skein cancel last; wait; cat ~/said`);
-    await sh(`eventually ${/skein here .*/.exec(said)?.[0]}`);
-    expect(await sh('cat text; ls job*; cat job*/text')).toBe('old\ntext\nnew');
+    await sh(`skein here --on bob -- sh -c 'echo new | tee text; sleep 99' &> ~/said &
+      eventually grep -q new ~/said; skein cancel last; wait`);
+    expect(await sh('eventually grep new text')).toBe('new');
   });
 
   it('has the history of submodules and linked work trees on request, and returns nothing into it', async () => {
@@ -157,7 +154,7 @@ describe('skein here', () => {
       'v-app\nv-dep\nv-app',
     );
     expect(await sh("cd app; skein here --input .git -- sh -c 'git tag; git -C dep tag'")).toBe('v-app\nv-dep');
-    expect(await sh('cd app; skein here -- git describe 2>&1 || true')).toContain('add: --input .git');
+    expect(await sh('cd app; skein here -- git describe 2>&1 || true')).toContain('--input .git');
   });
 
   it('refuses to send a home folder', async () => {
@@ -192,7 +189,7 @@ describe('--setup', () => {
 
   it('lets shards test what they have built, through a link that it made', async () => {
     const { sh } = await folder({ '.gitignore': 'linked\nbuilt', 'lib/source': 'old\n' });
-    const test = `--on bob --setup 'ln -s $PWD/lib linked' -- sh -c 'cp lib/source lib/built; cat linked/built'`;
+    const test = `--on bob --gitignore --setup 'ln -s $PWD/lib linked' -- sh -c 'cp lib/source lib/built; cat linked/built'`;
     expect(await sh(`skein here ${test}; echo new > lib/source; skein here --shards 2 ${test}`)).toBe('old\nnew\nnew');
   });
 

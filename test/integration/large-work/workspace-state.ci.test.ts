@@ -55,8 +55,12 @@ describe('a workspace', slow, () => {
 
   it('follows a folder that I have deleted or spelled anew, with its ignored files', async () => {
     const { sh } = await folder({ '.gitignore': '*.o\n', 'Utils/Deep/m': '', 'old/n': '' });
-    await sh(`${on('bob', 'touch Utils/Deep/m.o old/n.o')}; mv Utils utils; mv utils/Deep utils/deep; rm -r old`);
-    expect(await sh(on('bob', 'find * | sort | xargs'))).toBe('utils utils/deep utils/deep/m utils/deep/m.o');
+    await sh(
+      `${on('bob', 'touch Utils/Deep/m.o old/n.o', '--gitignore')}; mv Utils utils; mv utils/Deep utils/deep; rm -r old`,
+    );
+    expect(await sh(on('bob', 'find * | sort | xargs', '--gitignore'))).toBe(
+      'utils utils/deep utils/deep/m utils/deep/m.o',
+    );
     expect(await sh('ls')).toBe('utils');
   });
 
@@ -113,18 +117,26 @@ describe('what `here` says', slow, () => {
   it('gives advice that brings back all files that stayed, but no cache', async () => {
     const { sh } = await folder({ '.gitignore': '*.o\n.cache\n', 'src/a/keep': '', 'src/b/keep': '' });
     const build = 'mkdir -p .cache; touch .cache/CACHEDIR.TAG; for n in $(seq 30); do touch a/$n.o b/$n.o; done';
-    const said = await sh(`git init -q; cd src; ${on('bob', build)} 2>&1`);
+    const said = await sh(`git init -q; cd src; ${on('bob', build, '--gitignore')} 2>&1`);
     expect(said).not.toContain('.cache');
     const advice = /add (--output .*)$/.exec(said)?.[1];
-    expect(await sh(`cd src; ${on('bob', build, advice)} 2>&1; find . -name '*.o' | wc -l`)).toBe('60');
+    expect(await sh(`cd src; ${on('bob', build, `--gitignore ${advice}`)} 2>&1; find . -name '*.o' | wc -l`)).toBe(
+      '60',
+    );
   });
 
   it('does not claim to know whether a large ignored folder has changed', async () => {
     const { sh } = await folder({ '.gitignore': 'big\nsmall\n' });
     const fill =
       'mkdir small; touch small/a; for d in $(seq 50); do mkdir -p big/$d; (cd big/$d; seq 100 | xargs touch); done';
-    expect(await sh(`${on('bob', fill)} 2>&1`)).toContain('changed and stayed on the other machine: big, small.');
-    expect(await sh(`${on('bob', 'true')} 2>&1`)).toMatch(/^Ignored folders that are too large to check.*: big\.$/);
-    expect(await sh(`${on('bob', 'touch big/7/new')} 2>&1`)).toContain('changed and stayed on the other machine: big.');
+    expect(await sh(`${on('bob', fill, '--gitignore')} 2>&1`)).toContain(
+      'changed and stayed on the other machine: big, small.',
+    );
+    expect(await sh(`${on('bob', 'true', '--gitignore')} 2>&1`)).toMatch(
+      /^Ignored folders that are too large to check.*: big\.$/,
+    );
+    expect(await sh(`${on('bob', 'touch big/7/new', '--gitignore')} 2>&1`)).toContain(
+      'changed and stayed on the other machine: big.',
+    );
   });
 });

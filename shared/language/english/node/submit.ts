@@ -200,7 +200,7 @@ export const submit = {
   'submit.resultsStay':
     'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
   'submit.unseenFiles':
-    'Tasks get only the files that are named, and do not see {names}. To send the whole folder, use skein here or submit --project.',
+    'Tasks get only the files that are named, and do not see {names}. To send the whole folder, add --project.',
   'submit.databaseOpen':
     'This database is open in another program, or that has crashed, so the tasks may not see its latest changes: {names}. Open and close it first.',
 } as const;

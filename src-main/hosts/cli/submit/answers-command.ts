@@ -32,7 +32,7 @@ export function addAnswersCommand(program: Command, run: ActionFactory): void {
     .addHelpText('after', help)
     .option('--send <name>', 'send this from now on; repeatable', collect)
     .option('--keep <name>', 'leave this here from now on; repeatable', collect)
-    .option('--send-secret <file>', 'send this secret from now on, even if it is not listed; repeatable', collect)
+    .option('--send-secret <file>', 'send this secret, even if it is not listed', collect)
     .option('--forget', 'forget the answers, so that Skein asks again')
     .action(run(answers));
 }

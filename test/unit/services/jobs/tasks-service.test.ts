@@ -12,6 +12,7 @@ import type { ContentStore } from '../../../../src-main/ports/content-store.ts';
 import { ChangeNotifier } from '../../../../src-main/services/common/live-view.ts';
 import { BrowserUploads } from '../../../../src-main/services/files/inputs/browser-uploads.ts';
 import { JobUploads } from '../../../../src-main/services/files/inputs/job-uploads.ts';
+import { RememberedAnswers } from '../../../../src-main/services/files/projects/remembered-answers.ts';
 import { RecentFolders } from '../../../../src-main/services/files/inputs/recent-folders.ts';
 import { openLedger } from '../../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../../src-main/services/files/manifests/manifest-store.ts';
@@ -81,6 +82,7 @@ describe('a submission', () => {
       ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
       self: replica.self,
       signer,
+      answers: new RememberedAnswers(root, silentLogger),
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },
       copyDelays: { whileSubmitting: (submit: () => unknown) => submit() },

@@ -141,6 +141,7 @@ const modules = {
       '^shared/',
       '^src-main/hosts/[a-z-]+\\.ts$',
       '^src-main/os/',
+      '^src-main/adapters/process/login-shell\\.ts$',
       '^src-main/hosts/cli/connection/(node-connection|control-request|control-socket-path)\\.ts$',
       npm('electron', 'ws', '@types/ws', 'zod'),
     ],

@@ -32,7 +32,7 @@ import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import { findSwarmHome, reserveFolders, restrictHomePermissions } from '../services/swarm/swarm-home.ts';
 import { openMachine, type MachineContext, type SkeinOptions } from './machine.ts';
 import { createMembershipParts, type MembershipParts } from './membership.ts';
-import { systemLoginEnvironment } from '../adapters/system/login-environment.ts';
+import { systemLoginEnvironment } from '../adapters/process/login-environment.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './machine.ts';

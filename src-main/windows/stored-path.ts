@@ -5,6 +5,12 @@ import { readRegistry } from './registry.ts';
 /** Windows announces the change only to processes with a window. */
 const pollMs = 2_000;
 
+const machineKey = 'SYSTEM\\CurrentControlSet\\Control\\Session Manager\\Environment';
+
+/** The value with which Windows starts a new session. The user's hides the machine's, except for `Path`. */
+export const storedVariable = (name: string): string | undefined =>
+  readRegistry('user', 'Environment', name) ?? readRegistry('machine', machineKey, name) ?? undefined;
+
 const comparable = (folder: string): string => folder.toLowerCase().replace(/\\$/, '');
 
 /**
@@ -27,10 +33,9 @@ export function mergePaths(current: readonly string[], stored: readonly string[]
 
 function addStoredPath(): void {
   const current = (process.env['PATH'] ?? '').split(';').filter((folder) => folder !== '');
-  const stored = [
-    readRegistry('machine', 'SYSTEM\\CurrentControlSet\\Control\\Session Manager\\Environment', 'Path'),
-    readRegistry('user', 'Environment', 'Path'),
-  ].flatMap((path) => path?.split(';') ?? []);
+  const stored = [readRegistry('machine', machineKey, 'Path'), readRegistry('user', 'Environment', 'Path')].flatMap(
+    (path) => path?.split(';') ?? [],
+  );
   const merged = mergePaths(current, stored);
   if (merged.length > current.length) process.env['PATH'] = merged.join(';');
 }

@@ -7,6 +7,7 @@ import type { NodeMessageId } from './messages.ts';
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
+  'split.runInOnePiece': 'Run it without splitting.',
   'swarm.endedAs': '<t>{state}</t>',
   'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',
   'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',

@@ -72,7 +72,7 @@ export const split: Record<keyof typeof english, string> = {
     'Das zusammengefügte Video hat ab Sekunde {seconds} Bilder zu falschen Zeiten und wurde verworfen.',
   'split.runWhole': 'Führe den Befehl aus, ohne die Datei zu teilen.',
   'split.needsWholeInput': '{program} braucht seine ganze Eingabe auf einmal.',
-  'split.runInOnePiece': 'Führe es in einem Stück aus: skein run -- BEFEHL',
+  'split.runInOnePiece': 'Führe es aus, ohne die Eingabe zu teilen.',
   'split.noMatchFails':
     'Ein Stück ohne Treffer schlägt fehl. Um das zu erlauben, setze in einem Shell-Skript || true hinter die Suche.',
   'split.pieceDiscarded': 'ihre Datei wird im Ganzen verarbeitet',

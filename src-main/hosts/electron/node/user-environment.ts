@@ -1,5 +1,5 @@
 import { gpuVariablesOf } from '../../../../shared/domain/gpu-variables.ts';
-import { loginShellVariables } from '../../../os/login-shell.ts';
+import { loginShellVariables } from '../../../adapters/process/login-shell.ts';
 
 /** A start-up file that hangs must not keep the node from starting. */
 const shellTimeoutMs = 10_000;

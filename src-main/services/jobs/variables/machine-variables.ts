@@ -2,41 +2,65 @@
 
 /** Regular expressions for whole names, by what sets them. */
 const names = {
-  login:
-    'PATH HOME USER USERNAME LOGNAME SHELL MAIL HOSTNAME HOSTTYPE MACHTYPE OSTYPE TMPDIR TMP TEMP TZDIR MOTD_SHOWN',
-  shell: String.raw`_\w* PWD OLDPWD SHLVL PS[0-4] PROMPT\w* HIST(FILE|SIZE|FILESIZE|CONTROL) ZDOTDIR USER_ZDOTDIR ZSH\w* FPATH
-    BASH_ENV SHELLOPTS BASHOPTS (STARSHIP|POSH|P9K|ATUIN|DIRENV|FZF|FIG)_\w+ SUDO_\w+ (MAN|INFO|CD)PATH`,
-  terminal: String.raw`TERM TERM_\w+ TERMINFO\w* TERMCAP TERMINAL_EMULATOR COLORTERM COLORFGBG LS_?COLORS LESS\w* PAGER EDITOR
-    VISUAL BROWSER LC_TERMINAL\w* TMUX\w* STY ZELLIJ\w* SSH_\w+ GPG_\w+ INSIDE_EMACS NVIM\w* VIM\w* MYVIMRC SHELL_SESSION_\w+
-    (ITERM|KITTY|WEZTERM|ALACRITTY|GHOSTTY|WARP|KONSOLE|TERMINATOR|TILIX|PTYXIS|VTE|XTERM|WT|VSCODE|CURSOR|ZED|JETBRAINS|INTELLIJ|PYCHARM|RSTUDIO|JPY)_\w+`,
-  desktop: String.raw`DISPLAY WAYLAND_\w+ WINDOWID WINDOWPATH XAUTHORITY XMODIFIERS \w+_IM_MODULES? SESSION_MANAGER GDMSESSION
-    (XDG|DBUS|DESKTOP|GNOME|KDE|GTK\d?|GDK|GIO|GJS|GSM|XCURSOR|IM_CONFIG|PAM|PULSE|SYSTEMD|SNAP|FLATPAK|CHROME|ELECTRON|ORIGINAL_XDG)_\w+ SNAP APPDIR APPIMAGE
-    QT_(ACCESSIBILITY|QPA_PLATFORMTHEME|\w*SCALE\w*|WAYLAND\w+) INVOCATION_ID JOURNAL_STREAM MANAGERPID\w* MEMORY_PRESSURE_\w+ DEBUGINFOD_URLS`,
-  macos: String.raw`XPC_\w+ COMMAND_MODE SECURITYSESSIONID LaunchInstanceID OSLogRateLimit MallocNanoZone Apple_\w+ DYLD_\w+ DEVELOPER_DIR SDKROOT`,
-  windows: String.raw`ALLUSERSPROFILE (LOCAL)?APPDATA (Common)?Program(Data|Files|W6432) COMPUTERNAME ComSpec DriverData HOME(DRIVE|PATH|SHARE)
-    LOGONSERVER NUMBER_OF_PROCESSORS OneDrive\w* PATHEXT PROCESSOR_\w+ PS(ModulePath|ExecutionPolicyPreference) SESSIONNAME CLIENTNAME
-    System(Drive|Root) USER(DOMAIN\w*|DNSDOMAIN|PROFILE) windir (POWERSHELL|EFC|FPS_BROWSER|MINGW|ORIGINAL)_\w+ MSYS\w* EXEPATH PLINK_PROTOCOL WSL\w+
-    VSCMD_\w+ (VC|VS)\w*(INSTALLDIR|TOOLS\w*) WindowsSdk\w+`,
-  network: String.raw`(HTTPS?|FTP|ALL|NO)_PROXY SSL_CERT_\w+ \w+_(CA_BUNDLE|CA_CERTS\w*|CAINFO|CAFILE|SSL_ROOTS\w*) PIP_CERT KRB5\w+`,
-  hardware: String.raw`\w+_VISIBLE_DEVICES CUDA_DEVICE_ORDER GPU_DEVICE_ORDINAL HSA_OVERRIDE_GFX_VERSION OPENBLAS_CORETYPE`,
-  installations: String.raw`LD_(LIBRARY_PATH|PRELOAD) PKG_CONFIG_PATH (CONDA|MAMBA|PYENV|NVM|FNM|VOLTA|ASDF|MISE|RBENV|SDKMAN|HOMEBREW|NIX|LMOD|GSETTINGS)_\w+
-    VIRTUAL_ENV\w* PYTHON(HOME|STARTUP|USERBASE|_BASIC_REPL) (JAVA|JDK|CARGO|RUSTUP|GEM|PNPM|ANDROID|CUDA)_HOME CUDA_PATH\w* GO(ROOT|PATH|BIN) MODULE(PATH|SHOME) LOADEDMODULES
-    XML_CATALOG_FILES`,
-  callers: String.raw`SKEIN\w* npm_\w+ INIT_CWD UV UV_RUN_\w+ MAKE(LEVEL|_TERM\w+) MFLAGS GIT_(ASKPASS|EDITOR|PAGER|EXEC_PATH|DIR|INDEX_FILE|PREFIX)
-    NODE_CHANNEL_\w+ BUNDLED_DEBUGPY_PATH (PY)?DEBUGPY_\w+ PYDEVD_\w+`,
+  login: [/PATH|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MACHTYPE|OSTYPE|TMPDIR|TZDIR|MOTD_SHOWN|SUDO_\w+/],
+  shell: [
+    /_\w*|PWD|OLDPWD|SHLVL|PS[0-4]|PROMPT_COMMAND|HIST(FILE|SIZE|FILESIZE|CONTROL)|(USER_)?ZDOTDIR|ZSH\w*/,
+    /(F|MAN|INFO|CD)PATH|BASH_ENV|SHELLOPTS|BASHOPTS|(STARSHIP|POSH|P9K|ATUIN|DIRENV|FZF)_\w+/,
+  ],
+  terminal: [
+    /TERM|TERM_(PROGRAM\w*|SESSION_ID|FEATURES)|TERMINFO\w*|TERMCAP|TERMINAL_EMULATOR|LC_TERMINAL\w*|SHELL_SESSION_\w+/,
+    /COLORTERM|COLORFGBG|LS_?COLORS|LESS(OPEN|CLOSE|_TERMCAP\w+)?|PAGER|EDITOR|TMUX\w*|STY|ZELLIJ\w*|SSH_\w+|GPG_\w+/,
+    /(ITERM|KITTY|WEZTERM|ALACRITTY|GHOSTTY|KONSOLE|TERMINATOR|TILIX|PTYXIS|VTE|XTERM)_\w+|WT_(SESSION|PROFILE_ID)/,
+    /WARP_(IS|USE|HONOR|TERMINAL|SHELL|CLIENT|CLI)_\w+/,
+  ],
+  editors: [
+    /(VSCODE|ZED|JETBRAINS|INTELLIJ|PYCHARM|RSTUDIO|JPY|PYDEVD|DEBUGPY)_\w+|BUNDLED_DEBUGPY_PATH|CURSOR_TRACE_ID/,
+    /INSIDE_EMACS|NVIM\w*|VIM(RUNTIME|_\w+)?|MYVIMRC|ELECTRON_(RUN_AS_NODE|NO_ATTACH_CONSOLE)|CHROME_(DESKTOP|CRASHPAD\w+)/,
+  ],
+  desktop: [
+    /DISPLAY|WAYLAND_\w+|WINDOWID|WINDOWPATH|XAUTHORITY|XMODIFIERS|\w+_IM_MODULES?|SESSION_MANAGER|GDMSESSION/,
+    /((ORIGINAL_)?XDG|DBUS|GNOME|KDE|GTK\d?|GDK|GIO|GJS|GSM|XCURSOR|IM_CONFIG|PAM|SYSTEMD|SNAP|FLATPAK)_\w+/,
+    /DESKTOP_(SESSION|STARTUP_ID)|PULSE_SERVER|QT_(ACCESSIBILITY|QPA_PLATFORMTHEME|\w*SCALE\w*|WAYLAND\w+)/,
+    /APPDIR|APPIMAGE|INVOCATION_ID|JOURNAL_STREAM|MANAGERPID\w*|MEMORY_PRESSURE_\w+|DEBUGINFOD_URLS/,
+  ],
+  macos: [
+    /(XPC|Apple|DYLD)_\w+|COMMAND_MODE|SECURITYSESSIONID|LaunchInstanceID|OSLogRateLimit|MallocNanoZone/,
+    /DEVELOPER_DIR|SDKROOT/,
+  ],
+  windows: [
+    /ALLUSERSPROFILE|(LOCAL)?APPDATA|(Common)?Program(Data|Files|W6432)|COMPUTERNAME|ComSpec|DriverData|windir/,
+    /HOME(DRIVE|PATH|SHARE)|System(Drive|Root)|USER(DOMAIN\w*|DNSDOMAIN|PROFILE)|LOGONSERVER|(SESSION|CLIENT)NAME/,
+    /NUMBER_OF_PROCESSORS|PROCESSOR_\w+|OneDrive\w*|PATHEXT|PS(ModulePath|ExecutionPolicyPreference)/,
+    /(POWERSHELL|EFC|FPS_BROWSER|MINGW|VSCMD)_\w+|ORIGINAL_(PATH|TE?MP)|MSYS\w*|EXEPATH|PLINK_PROTOCOL|WSL\w+/,
+    /(VC|VS)\w*(INSTALLDIR|TOOLS\w*)|WindowsSdk\w+/,
+  ],
+  network: [
+    /(HTTPS?|FTP|ALL|NO)_PROXY|SSL_CERT_\w+|\w+_(CA_BUNDLE|CA_CERTS\w*|CAINFO|CAFILE|SSL_ROOTS\w*)|PIP_CERT|KRB5\w+/,
+  ],
+  hardware: [/\w+_VISIBLE_DEVICES|CUDA_DEVICE_ORDER|GPU_DEVICE_ORDINAL|HSA_OVERRIDE_GFX_VERSION|OPENBLAS_CORETYPE/],
+  installations: [
+    /(CONDA|MAMBA|PYENV|NVM|FNM|VOLTA|ASDF|MISE|RBENV|SDKMAN|HOMEBREW|NIX|LMOD|GSETTINGS)_\w+|VIRTUAL_ENV\w*/,
+    /(JAVA|JDK|CARGO|RUSTUP|GEM|PNPM|ANDROID|CUDA)_HOME|CUDA_PATH\w*|GO(ROOT|PATH|BIN)|MODULE(PATH|SHOME)|LOADEDMODULES/,
+    /LD_(LIBRARY_PATH|PRELOAD)|PKG_CONFIG_PATH|PYTHON(HOME|STARTUP|USERBASE|_BASIC_REPL)|XML_CATALOG_FILES/,
+  ],
+  callers: [
+    /SKEIN\w*|npm_\w+|INIT_CWD|NODE_CHANNEL_\w+|UV_RUN_\w+|MAKE(LEVEL|_TERM\w+)|MFLAGS/,
+    /GIT_(ASKPASS|EDITOR|PAGER|EXEC_PATH|DIR|INDEX_FILE|PREFIX)/,
+  ],
 };
 
-const machineName = new RegExp(`^(${Object.values(names).join(' ').split(/\s+/).join('|')})$`, 'i');
+const patterns = Object.values(names).flatMap((group) => group.map(({ source }) => source));
+const machineName = new RegExp(`^(${patterns.join('|')})$`, 'i');
 
-/** Words that users also choose for their own variables. They count only with a value such as the system gives them. */
-const valuesByName: Readonly<Record<string, RegExp>> = {
-  OS: /^Windows_NT$/,
-  PUBLIC: /\\/,
-  NODE: /[\\/]node(\.exe)?$/,
-  COLOR: /^[01]$/,
-  MAKEFLAGS: /--jobserver/,
-  MPLBACKEND: /^module:/,
-};
+/** Words that users also choose for their own variables, such as `TEMP=0.7`. They count only with a value such as the system gives them. */
+const ambiguousNames: readonly { readonly name: RegExp; readonly value: RegExp }[] = [
+  { name: /^(TEMP|TMP|MAIL|PUBLIC|BROWSER|VISUAL|NODE|SNAP|UV)$/i, value: /^(\/|[A-Za-z]:[\\/])/ },
+  { name: /^OS$/, value: /^Windows_NT$/ },
+  { name: /^PROMPT$/, value: /\$[PG]|%[~{]/ },
+  { name: /^COLOR$/, value: /^[01]$/ },
+  { name: /^MAKEFLAGS$/, value: /--jobserver/ },
+  { name: /^MPLBACKEND$/, value: /^module:/ },
+];
 
 /** `isOfSession`: the node has the same value, so the variable was probably not set for this command. */
 export function describesMachine(name: string, value: string, isOfSession: boolean): boolean {
@@ -44,7 +68,9 @@ export function describesMachine(name: string, value: string, isOfSession: boole
   const isSetByTerminal = process.platform === 'darwin' && /^(LANG|LC_CTYPE)$/.test(name);
   if (/^(LANG|LANGUAGE|LC_(?!TERMINAL)\w+)$/.test(name))
     return (isOfSession || isSetByTerminal) && !/^(C|POSIX)$/.test(value);
+  // A relative search path, as in `LD_LIBRARY_PATH=.`, points into the job's folder.
+  if (/^(DY)?LD_\w+$/.test(name) && !/(^|:)\//.test(value)) return false;
   // The session's time zone travels by itself, in a form that each system understands.
   if (name === 'TZ') return isOfSession || /^:?\//.test(value);
-  return Object.hasOwn(valuesByName, name) ? valuesByName[name]?.test(value) === true : machineName.test(name);
+  return machineName.test(name) || ambiguousNames.some((rule) => rule.name.test(name) && rule.value.test(value));
 }

@@ -74,9 +74,18 @@ describe('the values of a job’s variables', () => {
 it('a job inherits what differs from the login environment, and what the node has too only as optional', async () => {
   const login: Record<string, string> = { THEME: 'dark', MODE: 'debug' };
   const node = { SEED: '7', LC_TIME: 'de_DE.UTF-8', NPM_TOKEN: 'abcdefgh' };
-  const set = { MODE: 'release', LC_ALL: 'C', OS: 'linux', COLOR: 'red' };
+  const set = {
+    MODE: 'release',
+    LC_ALL: 'C',
+    OS: 'linux',
+    COLOR: 'red',
+    TEMP: '0.7',
+    PROMPT: 'a cat',
+    LD_LIBRARY_PATH: '.',
+  };
   const ofMachine = {
     PATH: '/bin',
+    TMP: 'C:\\Temp',
     TERM_SESSION_ID: '1',
     SSH_AUTH_SOCK: '/s',
     CUDA_VISIBLE_DEVICES: '1',

@@ -1,18 +1,12 @@
-import { loginShellVariables } from '../../os/login-shell.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
-import { readRegistry } from '../../windows/registry.ts';
+import { storedVariable } from '../../windows/stored-path.ts';
+import { loginShellVariables } from './login-shell.ts';
 
 /** A start-up file that hangs must not hold up a job for long. */
 const shellTimeoutMs = 5_000;
 /** After this time, a use also reads the start-up files again, for later uses. */
 const refreshAfterMs = 60_000;
-
-/** Windows builds the environment of a session from two keys of the registry. */
-const storedVariable = (name: string): string | undefined =>
-  readRegistry('user', 'Environment', name) ??
-  readRegistry('machine', 'SYSTEM\\CurrentControlSet\\Control\\Session Manager\\Environment', name) ??
-  undefined;
 
 /** The shell gets only what login(1) would set, because the node may have been started with the very variables that a job needs. */
 function freshShellVariables(): Promise<Record<string, string>> {

@@ -15,8 +15,10 @@ function listVariables(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<strin
   const mark = randomUUID();
   // csh and tcsh accept -l only as their sole argument.
   const flags = /^t?csh$/.test(basename(shell)) ? ['-i'] : ['-i', '-l'];
+  const printMark = ['echo', mark].join(' ');
+  const commands = [printMark, '/usr/bin/env', printMark];
   // In a session of its own, an interactive shell cannot take over the terminal that Skein was started from.
-  const child = spawn(shell, [...flags, '-c', `echo ${mark}; /usr/bin/env; echo ${mark}`], {
+  const child = spawn(shell, [...flags, '-c', commands.join('; ')], {
     env,
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],

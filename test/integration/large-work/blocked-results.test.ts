@@ -46,7 +46,8 @@ it.each(['', '--lock follower'])('--after %s waits for results that wait for the
   const job = await sh(
     `skein submit --into out --output r -- sh -c "while [ -e '/.$PWD/out' ]; do sleep .1; done; echo made >r"`,
   );
-  const follow = () => sh(`skein submit ${flags} --after ${job} -- sh -c "cd '/.${cwd}' && cd out && grep made r"`);
+  const follow = () =>
+    sh(`skein submit --only-named ${flags} --after ${job} -- sh -c "cd '/.${cwd}' && cd out && grep made r"`);
   const early = await follow();
   await sh(`mv out old; eventually sh -c 'skein show ${job} | grep "is missing"'`);
   const late = await follow();
@@ -57,7 +58,7 @@ it.each(['', '--lock follower'])('--after %s waits for results that wait for the
 it('every machine tells Skein’s hold from a user’s, and release says why the job stays held', async () => {
   const { sh } = await folder({ 'out/.keep': '' });
   const selector = await sh(
-    `skein submit --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '/.$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
+    `skein submit --only-named --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '/.$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
   );
   const ada = machine().api.tasks;
   const bob = machine('bob').api.tasks;
@@ -82,6 +83,6 @@ it('a schedule creates the folder again that was moved away after its last run',
 it('a job that has been overtaken does not replace the results of its repetition', async () => {
   const { sh } = await folder({ source: 'old' });
   const submit = `skein submit --overwrite --input source --output r -- sh -c "until grep -q new source '/.$PWD/r'; do sleep .1; done; cp source r"`;
-  await sh(`first=$(${submit}); printf new >source; skein wait $(${submit}); skein wait $first`);
+  await sh(`first=$(${submit}); printf new >source; skein wait $(${submit}); ! skein wait $first`);
   expect(await sh('cat r r?*')).toBe('newold');
 });

@@ -31,7 +31,9 @@ fs.writeFileSync('sum', String(sum));`;
 describe('a program with --state', { timeout: 240_000 }, () => {
   it('continues its count while three machines are killed in turn', async () => {
     const { sh } = await folder({ 'count.mjs': counter, limit: '10' });
-    const job = await sh('skein submit --state state --not-on ada --output sum -- node count.mjs /.$PWD always');
+    const job = await sh(
+      'skein submit --only-named --state state --not-on ada --output sum -- node count.mjs /.$PWD always',
+    );
     for (const limit of [10, 20, 30]) {
       await sh(`echo ${limit} > limit; eventually grep ${limit} count; sleep 6`);
       const worker = await workerOf(job);
@@ -67,7 +69,7 @@ cat state/a >> "$1/seen"
 case $SKEIN_ATTEMPT in 1) echo good > state/a; exit 1;; 2) echo torn > state/a; exit 1;; esac
 grep good state/a && sleep 99`,
     });
-    const job = await sh('touch seen; skein submit --keep-running --state state -- ./work /.$PWD');
+    const job = await sh('touch seen; skein submit --only-named --keep-running --state state -- ./work /.$PWD');
     await expect.poll(() => sh('xargs < seen'), { timeout: 60_000 }).toBe('good torn good');
     await sh(`skein cancel ${job}`);
   });
@@ -75,7 +77,7 @@ grep good state/a && sleep 99`,
   it('gets time to save before its machine is drained or shut down', async () => {
     const { sh } = await folder({ 'count.mjs': counter, limit: '7' });
     const job = await sh(
-      'skein submit --state state --not-on ada --output sum -- node count.mjs /.$PWD on-signal; eventually grep -q 7 count',
+      'skein submit --only-named --state state --not-on ada --output sum -- node count.mjs /.$PWD on-signal; eventually grep -q 7 count',
     );
     const { name } = await workerOf(job);
     await sh(

@@ -110,7 +110,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the join of a recording', { timeout: 120_0
     });
     const job = await sh(`${ffmpeg} -f lavfi -i sine=d=6 bad.wav; cp bad.wav good.wav
       gate=$(skein submit -- sh -c 'until test -e /.${cwd}/go; do sleep .1; done')
-      skein submit --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac /.${cwd}`);
+      skein submit --only-named --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac /.${cwd}`);
     const said =
       await sh(`next=$(skein submit --after ${job} -- true); rescue=$(skein submit --after ${job}:failed -- true)
       touch go; skein wait ${job} 2>&1 || echo $?; skein wait $next >&2 || echo $?; skein wait $rescue >&2

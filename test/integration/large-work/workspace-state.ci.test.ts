@@ -120,9 +120,7 @@ describe('what `here` says', slow, () => {
     const said = await sh(`git init -q; cd src; ${on('bob', build, '--gitignore')} 2>&1`);
     expect(said).not.toContain('.cache');
     const advice = /add (--output .*)$/.exec(said)?.[1];
-    expect(await sh(`cd src; ${on('bob', build, `--gitignore ${advice}`)} 2>&1; find . -name '*.o' | wc -l`)).toBe(
-      '60',
-    );
+    expect(await sh(`cd src; ${on('bob', build, `--gitignore ${advice}`)}; find . -name '*.o' | wc -l`)).toBe('60');
   });
 
   it('does not claim to know whether a large ignored folder has changed', async () => {

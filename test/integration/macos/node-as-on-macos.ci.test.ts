@@ -67,12 +67,12 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
   });
 
   it('kills what a task leaves in another session', async () => {
-    await sh('skein run -- sh detach.sh left');
+    await sh('skein run --only-named -- sh detach.sh left');
     await untilGone('left');
   });
 
   it('frees a lock only when nothing of its task is left', async () => {
-    await sh('skein run --lock printer -- sh detach.sh locked');
+    await sh('skein run --lock printer --only-named -- sh detach.sh locked');
     expect(isProcessAlive(Number(await read('locked')))).toBe(false);
   });
 
@@ -97,7 +97,9 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
   });
 
   it('cancels a child in another session whose environment is hidden', async () => {
-    await sh('job=$(skein submit -- sh detach.sh hidden env -i); eventually test -s ~/hidden; skein cancel $job');
+    await sh(
+      'job=$(skein submit --only-named -- sh detach.sh hidden env -i); eventually test -s ~/hidden; skein cancel $job',
+    );
     await untilGone('hidden');
   });
 

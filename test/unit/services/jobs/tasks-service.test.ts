@@ -83,6 +83,7 @@ describe('a submission', () => {
       self: replica.self,
       signer,
       answers: new RememberedAnswers(root, silentLogger),
+      jobVariables: { forManifest: () => ({}), forLog: (spec: unknown) => spec },
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },
       copyDelays: { whileSubmitting: (submit: () => unknown) => submit() },

@@ -4,7 +4,7 @@ import { textSchema } from './common-schemas.ts';
 import { text } from './submission-fields.ts';
 
 /** What an answer is about. Paths are relative to the folder of the question. */
-export const subjectSchema = z.discriminatedUnion('type', [
+const subjectSchema = z.discriminatedUnion('type', [
   /** The whole folder. If it stays, only the files that are named travel. */
   z.object({ type: z.literal('folder') }),
   /** The files that one line of git's ignore rules matches. `folder` is where the line applies, `.` for the top one. */
@@ -16,7 +16,7 @@ export const subjectSchema = z.discriminatedUnion('type', [
 ]);
 export type Subject = z.infer<typeof subjectSchema>;
 
-export const answerSchema = z.object({ subject: subjectSchema, travels: z.boolean() });
+const answerSchema = z.object({ subject: subjectSchema, travels: z.boolean() });
 export type Answer = z.infer<typeof answerSchema>;
 
 export const answersSchema = z.array(answerSchema).check(z.maxLength(10_000));

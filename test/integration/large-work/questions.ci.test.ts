@@ -57,6 +57,13 @@ describe('the questions about which files travel', slow, () => {
     expect(await sh('skein run --dry-run -- echo letters')).toBe('echo letters');
   });
 
+  it('count and send what lies behind an ignored link to another disk', async () => {
+    const { sh } = await folder({ 'disk/a': '1', 'disk/b': '2', 'lab/.gitignore': 'data\n' });
+    expect(await sh('cd lab; ln -s ../disk data; skein answers')).toContain('2 files');
+    const here = `skein here --on bob -- sh -c 'cat data/*'`;
+    expect(await sh(`cd lab; skein answers --send data > /dev/null; ${here}; test -L data`)).toBe('12');
+  });
+
   it('are answered by skein.yaml', async () => {
     const { sh } = await folder({ ...lab, 'skein.yaml': 'project: true\ninput: data\nexclude: .env\n' });
     expect(await sh(list)).toBe('./.gitignore ./data/a.csv ./list.sh ./skein.yaml');

@@ -1,5 +1,5 @@
 /** Looks at the files that a question is about, without reading a large folder to its end. */
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import type { QuestionItem, Subject } from '../../../../../shared/contract/questions.ts';
 import { subjectLabel } from '../../../../../shared/contract/subjects.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
@@ -7,7 +7,9 @@ import { readableName } from '../../../../../shared/domain/file-name-encoding.ts
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { FileStat, FileStatReader } from '../../../../ports/file-stats.ts';
+import { isBelow } from '../../../files/inputs/folder-walk.ts';
 import type { IgnoreRules } from '../../../files/inputs/ignore-rules.ts';
+import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 
 const countedFilesMax = 20_000;
 export const examplesMax = 3;
@@ -34,6 +36,14 @@ export class LocalFiles {
       if (entry[1].type === 'folder') folders.push(entry[0]);
       else if (entry[1].type !== 'other') yield entry;
     yield* this.below(folders);
+  }
+
+  /** If the entry is a link that leads out of the folder, returns it with the stat of its target. Otherwise null. */
+  async followOutward([path, { type }]: LocalFile): Promise<LocalFile | null> {
+    const target = type === 'link' ? await realPath(join(this.#root, path)).catch(() => null) : null;
+    if (target === null || isBelow(target, await realFolder(this.#root), sep)) return null;
+    const [stat] = await this.#statReader.stat([target]);
+    return stat ? [path, stat] : null;
   }
 
   /** Like `among`, for folders. The top one is the empty path. */

@@ -74,6 +74,19 @@ export async function travellingPatterns(
   return travelling;
 }
 
+/** The links out of the folder that the user has chosen to send. A worker needs what lies behind them. */
+export async function outwardLinks(
+  answers: Answers,
+  files: LocalFiles,
+  travelling: readonly MatchedPattern[],
+): Promise<readonly string[]> {
+  const links = travelling
+    .filter(({ pattern }) => answers.travels(patternSubject(pattern)) === true)
+    .flatMap(({ matches }) => matches.filter(([, { type }]) => type === 'link'));
+  const followed = await Promise.all(links.map((link) => files.followOutward(link)));
+  return followed.flatMap((link) => link?.[0] ?? []);
+}
+
 async function isNamedWhole({ named, files }: IgnoredFolder, { matches }: MatchedPattern): Promise<boolean> {
   if (named.size === 0) return false;
   let isAnyNamed = matches.some(([path]) => named.has(path));
@@ -116,8 +129,10 @@ async function questionAbout(
   open: readonly MatchedPattern[],
 ): Promise<OpenQuestionError> {
   const patternItems: QuestionItem[] = [];
-  for (const { pattern, matches } of open)
-    patternItems.push(await itemOf(patternSubject(pattern), files.among(matches)));
+  for (const { pattern, matches } of open) {
+    const followed = await Promise.all(matches.map(async (match) => (await files.followOutward(match)) ?? match));
+    patternItems.push(await itemOf(patternSubject(pattern), files.among(followed)));
+  }
   const gitItems = gitFiles === undefined ? [] : [{ ...(await itemOf({ type: 'git' }, gitFiles())), examples: [] }];
 
   const { folder } = answers;

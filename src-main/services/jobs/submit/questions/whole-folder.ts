@@ -33,10 +33,11 @@ import type { ProjectLogs } from '../../../files/projects/project-logs.ts';
 import { tooManyFiles, type TreeScan } from '../../../files/workspaces/tree-index.ts';
 import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import { selectInputs } from '../select/input-files.ts';
 import { gitIgnoredIn } from '../select/input-warnings.ts';
 import { Answers, type AnswerDependencies } from './answers.ts';
 import { LocalFiles } from './local-files.ts';
-import { matchedPatterns, travellingPatterns, type MatchedPattern } from './pattern-question.ts';
+import { matchedPatterns, outwardLinks, travellingPatterns, type MatchedPattern } from './pattern-question.ts';
 
 export interface WholeFolderDependencies extends AnswerDependencies {
   readonly store: Pick<ContentStore, 'statReader'>;
@@ -81,10 +82,10 @@ export async function selectWholeFolder(
   const requestedGit = new Set([...namedGit, ...(gitAnswer === true ? ['.git'] : [])]);
   const lacksGit = isRepository && gitAnswer === undefined && !requestedGit.has('.git');
 
-  const { scan, staying } =
+  const { scan, staying, links } =
     submission.unasked === undefined
       ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit })
-      : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined };
+      : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined, links: [] };
   if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
 
   const tracked = git?.repositories.get(root);
@@ -96,7 +97,13 @@ export async function selectWholeFolder(
   const found = (await toEntries(root, scan.found)).filter(
     ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(tracked?.tracked, path),
   );
-  const entries = [...found, ...(await toEntries(root, namedSystemFiles))];
+  const selecting = { statReader: peer.store.statReader, cwd: root, exclude: submission.exclude };
+  const { entries: linked } = await selectInputs(links, 'shared', selecting);
+  const entries = [
+    ...found.filter(({ path }) => !links.some((link) => link === path)),
+    ...linked,
+    ...(await toEntries(root, namedSystemFiles)),
+  ];
   const nested = nestedRepositories(root, scan, git);
   const ignored = [...scan.ignored.keys()];
   return {
@@ -135,16 +142,17 @@ async function scanTravelling(
   peer: WholeFolderDependencies,
   submission: CheckedSubmission,
   { root, answers, git, outer, named, lacksGit }: Project,
-): Promise<{ readonly scan: TreeScan; readonly staying: readonly IgnorePattern[] }> {
+): Promise<{ readonly scan: TreeScan; readonly staying: readonly IgnorePattern[]; readonly links: readonly string[] }> {
   const { statReader } = peer.store;
   const unignored = await peer.projectIndexes.scan(root, { ignore: { ...outer, staying: [everyPattern] }, git });
   const patterns = matchedPatterns(unignored);
   const gitFolder = gitFoldersOf(root).common;
   const noRules = { exclude: [], git: [] };
+  const files = new LocalFiles(root, IgnoreRules.ofProject(root, { ...outer, staying: [] }, git), statReader);
   const travelling = await travellingPatterns(peer, submission, {
     answers,
     patterns,
-    files: new LocalFiles(root, IgnoreRules.ofProject(root, { ...outer, staying: [] }, git), statReader),
+    files,
     named: new Set(patterns.length === 0 ? [] : named.map(({ path }) => path)),
     delivered: patterns.length === 0 ? new Set() : await peer.projectLogs.deliveredIn(answers.folder),
     gitFiles: lacksGit
@@ -165,8 +173,11 @@ async function scanTravelling(
     ...patterns.filter((matched) => !travelling.includes(matched)).map(({ pattern }) => pattern),
     ...unmatched.filter((pattern) => !isAmong(patterns, pattern)),
   ];
-  if (travelling.length === 0) return { scan: unignored, staying };
-  return { scan: await peer.projectIndexes.scan(root, { ignore: { ...outer, staying }, git }, 'travelling'), staying };
+  const scan =
+    travelling.length === 0
+      ? unignored
+      : await peer.projectIndexes.scan(root, { ignore: { ...outer, staying }, git }, 'travelling');
+  return { scan, staying, links: await outwardLinks(answers, files, travelling) };
 }
 
 const nestedRepositories = (root: string, { ignored }: TreeScan, git: GitRules | undefined) =>

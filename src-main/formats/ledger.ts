@@ -43,6 +43,7 @@ export const ledgerFileSchema = z.object({
       isPacked: z.optional(z.boolean()),
       isAppended: z.optional(z.boolean()),
       wasInput: z.boolean(),
+      mayBeNew: z.optional(z.boolean()),
       /** The file's ctime just after its delivery. Only for a result that replaced an input. */
       changedMs: z.optional(z.number()),
       argv: z.string(),

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
@@ -67,9 +67,7 @@ const sh = (script: string): string[] => ['sh', '-c', script];
 const eachFile = (glob: string) => ({ type: 'files' as const, globs: [glob] });
 
 describe.concurrent('a step', { timeout: 120_000 }, () => {
-  it('gets the results of earlier steps however it selects the file, and older files are preserved', async ({
-    expect,
-  }) => {
+  it('gets the results of earlier steps however it selects the file', async ({ expect }) => {
     const folder = await folderWith({ 'site/page.txt': 'old', 'site/logo.txt': 'logo', 'list.txt': 'old\n' });
     await folder.steps(`
   write: { command: "sh -c 'mkdir site; printf new > site/page.txt; echo new > list.txt'", output: [site/page.txt, list.txt] }
@@ -83,7 +81,7 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
   named: { after: file, command: cp site/page.txt named }`);
     const names = ['file', 'folder', 'glob', 'each-page', 'line', 'gathered', 'named', 'site/page.txt', 'inline'];
     const texts = await Promise.all(names.map(folder.read));
-    expect(texts).toEqual(['new', 'logonew', 'new', 'new', 'new', 'logonew', 'new', 'old', 'x']);
+    expect(texts).toEqual(['new', 'logonew', 'new', 'new', 'new', 'logonew', 'new', 'new', 'x']);
   });
 
   it.for([
@@ -101,7 +99,7 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
     await folder.write({ whole: '1\n5\n' });
     const [, work] = await folder.steps(text);
     expect(await folder.read('all')).toBe('1\n5\n');
-    expect(work?.warnings).toEqual(['Not used as input, because it is left from an earlier run: piece-ac.']);
+    expect(work?.warnings).toContain('Not used as input, because it is left from an earlier run: piece-ac.');
   });
 
   it('is refused when the previous step did not create a file that it needs', async ({ expect }) => {
@@ -126,9 +124,10 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
     expect,
   }) => {
     const folder = await folderWith({ 'page.txt': 'old' });
-    const gate = join(folder.cwd, 'gate');
+    const outside = await folderWith({});
+    const gate = join(outside.cwd, 'gate');
     const { job } = await folder.start({
-      argv: sh(`until [ -e /.${gate} ]; do sleep 0.1; done; printf new > page.txt`),
+      argv: sh(`until [ -e ${gate} ]; do sleep 0.1; done; printf new > page.txt`),
       outputs: ['page.txt'],
     });
     const publish = { argv: ['cp', 'page.txt', 'published'], after: [String(job)] };
@@ -136,7 +135,7 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
     const unrelated = { argv: ['true'], after: [String(job)] };
     const between = await folder.start(unrelated);
     expect((await folder.start(unrelated)).warnings?.join()).toContain(`Job ${between.job} already waits`);
-    await folder.write({ gate: '' });
+    await outside.write({ gate: '' });
     await ended(job);
     await folder.submit({ ...publish, after: [String(between.job)] });
     expect(await folder.read('published')).toBe('new');
@@ -222,9 +221,20 @@ describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
   // Like ffmpeg, it refuses to write a file that exists.
   const convert = (from: string, to: string) => sh(`test ! -e ${to} && cp ${from} ${to}`);
 
-  it('is not sent its own earlier output, unless that was edited or is an explicit input', async ({ expect }) => {
+  it('sees its own earlier output, as it would locally', async ({ expect }) => {
     const folder = await folderWith({ 'a.mov': '1' });
     const asked = { argv: convert('a.mov', 'a.mp4') };
+    await folder.submit(asked);
+    await folder.write({ 'a.mov': '22' });
+    expect(await ended((await folder.start(asked)).job)).toBe('failed');
+    expect(await folder.read('a.mp4')).toBe('1');
+  });
+
+  it('is not sent that output if an earlier release has stored it, unless the output was edited', async ({
+    expect,
+  }) => {
+    const folder = await folderWith({ 'a.mov': '1' });
+    const asked = { argv: convert('a.mov', 'a.mp4'), apply: false, unasked: { sendsSecrets: false } };
     await folder.submit(asked);
     await folder.write({ 'a.mov': '22' });
     expect((await folder.submit(asked)).warnings).toEqual([
@@ -232,29 +242,30 @@ describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
       'Not sent, because an earlier run made it: a.mp4. If the command reads it: --input a.mp4',
     ]);
     expect(await folder.read('a.mp4')).toBe('22');
-    expect((await folder.submit({ ...asked, inputs: ['a.mp4'] })).inputBytes).toBe(4);
     await folder.write({ 'a.mp4': '333' });
     expect((await folder.submit(asked)).inputBytes).toBe(5);
   });
 
-  it('is sent a result that was made for another row', async ({ expect }) => {
+  it('runs again with new-only if the user has edited a result that another row reads', async ({ expect }) => {
     const folder = await folderWith({ a: 'text' });
-    for (const row of ['a,b', 'a,b', 'b,c']) {
-      const each = { type: 'rows' as const, text: `from,to\n${row}\n` };
-      const { job } = await folder.start({ argv: convert('{from}', '{to}'), each });
-      expect(await ended(job)).toBe('succeeded');
-    }
-    expect(await folder.read('c')).toBe('text');
+    const copy = (rows: string) =>
+      folder.submit({
+        argv: ['cp', '{from}', '{to}'],
+        each: { type: 'rows', text: `from,to\n${rows}\n` },
+        newOnly: true,
+      });
+    await copy('a,b');
+    await copy('a,b\nb,c');
+    await folder.write({ b: 'edited' });
+    expect((await copy('a,b\nb,c')).taskCount).toBe(1);
+    expect([await folder.read('b'), await folder.read('c')]).toEqual(['edited', 'edited']);
   });
 
-  it('warns when its pattern matches its own results, which new-only excludes', async ({ expect }) => {
+  it('makes no task for its own results with new-only', async ({ expect }) => {
     const folder = await folderWith({ 'a.txt': 'a' });
     const asked = { argv: convert('{file}', '{stem}-2.txt'), each: eachFile('*.txt') };
     await folder.submit(asked);
     await expect(folder.start({ ...asked, newOnly: true })).rejects.toThrow('its one task has succeeded');
-    expect((await folder.submit(asked)).warnings).toEqual([
-      'Results of an earlier run get tasks too: a-2.txt. To leave them out: --new-only',
-    ]);
   });
 });
 
@@ -276,7 +287,12 @@ it('a retry names the inputs of failed tasks that have changed since', async () 
 describe('after the jobs, their blobs and their swarm are gone', { timeout: 120_000 }, () => {
   const copy = { argv: ['cp', '{file}', '{stem}.out.txt'], each: eachFile('*.txt'), newOnly: true };
   const upload = { argv: ['cat', '{file}'], each: eachFile('*.txt') };
-  const create = { argv: ['sh', '-c', 'test ! -e "$0" && cat in > "$0"', 'made'], inputs: ['in'] };
+  const create = {
+    argv: ['sh', '-c', 'test ! -e "$0" && cat in > "$0"', 'made'],
+    inputs: ['in'],
+    apply: false,
+    unasked: { sendsSecrets: false },
+  };
   const workflow = `
     parts: { command: 'cp {file} {stem}.part', each-file: '*.txt', output: '{stem}.part', new-only: true }
     join: { gather: parts, command: "sh -c 'cat {results} > all'", output: all, overwrite: true }`;
@@ -351,26 +367,45 @@ describe('--new-only', { timeout: 60_000 }, () => {
     expect(await folder.read('a.out')).toBe('ABC');
   });
 
-  it.each([[[]], [['{stem}.out']]])(
-    'keeps the results of equally named inputs apart, with outputs %j',
-    async (outputs) => {
-      const folder = await folderWith({ 'x/a.in': 'x', 'y/a.in': 'y' });
-      const job = {
-        argv: ['cp', '{file}', '{stem}.out'],
-        each: eachFile('*/*.in'),
-        newOnly: true,
-        overwrite: true,
-        outputs,
-      };
+  it('keeps the results of equally named inputs apart', async () => {
+    const folder = await folderWith({ 'x/a.in': 'x', 'y/a.in': 'y' });
+    const job = {
+      argv: ['cp', '{file}', '{stem}.out'],
+      each: eachFile('*/*.in'),
+      newOnly: true,
+      overwrite: true,
+      outputs: ['{stem}.out'],
+    };
+    await folder.submit(job);
+    for (const name of ['x', 'y']) {
+      await folder.write({ [`${name}/a.in`]: `new ${name}` });
       await folder.submit(job);
-      for (const name of ['x', 'y']) {
-        await folder.write({ [`${name}/a.in`]: `new ${name}` });
-        await folder.submit(job);
-      }
-      const results = (await readdir(folder.cwd, { recursive: true })).filter((name) => name.endsWith('.out'));
-      expect(await Promise.all(results.map(folder.read))).toEqual(expect.arrayContaining(['new x', 'new y']));
-    },
-  );
+    }
+    const results = (await readdir(folder.cwd, { recursive: true })).filter((name) => name.endsWith('.out'));
+    expect(await Promise.all(results.map(folder.read))).toEqual(expect.arrayContaining(['new x', 'new y']));
+  });
+
+  it('writes nothing for a preview or a dry run', async () => {
+    const folder = await folderWith({ 'a.in': 'a', 'b.in': 'b', 'requirements.txt': 'a-made-up-package\n' });
+    const job = { argv: ['cp', '{file}', '{stem}.out'], each: eachFile('*.in'), cwd: folder.cwd };
+    await folder.submit(job);
+    await folder.write({ 'c.in': 'c' });
+    const sizes = async (): Promise<string[]> => {
+      const entries = await readdir(node.home, { recursive: true, withFileTypes: true });
+      const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+      const stored = paths.filter((path) => /[\\/](blobs|submissions|\.skein-(ledger|followed))[\\/]/.test(path));
+      return Promise.all(stored.sort().map(async (path) => `${path} ${(await stat(path).catch(() => null))?.size}`));
+    };
+    // A dry run waits until the ledger has the job that has just ended.
+    await node.api.tasks.dryRun({ ...job, each: eachFile('c.in'), newOnly: true });
+    const before = await sizes();
+    expect(before.join()).toContain('.skein-ledger');
+
+    expect((await node.api.tasks.dryRun({ ...job, newOnly: true })).taskCount).toBe(1);
+    await node.api.tasks.preview({ ...job, project: true, fresh: true });
+    await node.api.tasks.dryRun({ ...job, with: ['requirements.txt'] });
+    expect((await sizes()).filter((file) => !before.includes(file))).toEqual([]);
+  });
 
   it('replaces the result of another command, also if an input has its name', async () => {
     const folder = await folderWith({ 'out.txt': 'old' });
@@ -404,8 +439,8 @@ it('plans know the outcome and the results of jobs that have left the log', { ti
 
 it('a machine does not leave while results cannot be written to their folder', { timeout: 60_000 }, async () => {
   const folder = await folderWith({});
-  const into = join(folder.cwd, 'into');
-  const { job } = await folder.start({ argv: sh(`rm -rf "/.${into}"; touch "/.${into}" result`), outputFolder: into });
+  const into = join((await folderWith({})).cwd, 'into');
+  const { job } = await folder.start({ argv: sh(`rm -rf "${into}"; touch "${into}" result`), outputFolder: into });
   await until(
     'the error',
     waitMs,

@@ -26,7 +26,14 @@ it.each([release7, release8])(
     await writeFile(join(project, 'main.txt'), 'edited\n');
     skein('resume');
     const setup = 'mkdir -p deps; date +%s%N > deps/stamp';
-    skein('here --output out/built.txt --setup', setup, '--', 'sh', '-c', 'cat deps/stamp main.txt > out/built.txt');
+    skein(
+      'here --gitignore --output out/built.txt --setup',
+      setup,
+      '--',
+      'sh',
+      '-c',
+      'cat deps/stamp main.txt > out/built.txt',
+    );
     expect(await built()).toBe(`${setUpAt}\nedited\n`);
   },
   90_000,
@@ -39,7 +46,7 @@ it('a home of Skein 0.8 still holds the record of a member that is away', async 
 }, 90_000);
 
 // A command has returned three ignored files, and its workspace still has them.
-it('in a home of Skein 0.8, a workspace drops the ignored files that the user has since changed or deleted', async () => {
+it('in a home of Skein 0.8, the ignored files that came back are ordinary files, which the user may have changed or deleted', async () => {
   const work = await unpack(release8.commit, processes.folder);
   // The ledger lists those files too, and would stand in for a log that cannot be read.
   await rm(join(processes.folder, 'ada', '.skein-ledger'), { recursive: true });
@@ -48,7 +55,7 @@ it('in a home of Skein 0.8, a workspace drops the ignored files that the user ha
   await writeFile(join(project, 'out', 'changed'), 'mine\n');
   await rm(join(project, 'out', 'deleted'));
   await client.policy.resume();
-  expect(commandLine(home, project)('here -- ls out')).toBe('kept');
+  expect(commandLine(home, project)('here -- sh -c', 'ls out; cat out/changed')).toBe('changed\nkept\nmine');
 }, 90_000);
 
 it('in a home of Skein 0.8, the stored hashes can be read, and hide no edit that keeps a file’s size and date', async () => {

@@ -17,6 +17,7 @@ import { inputPathsOf, taskItemAt, sharedByPath } from '../manifests/long-list.t
 import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { commandHashIn } from '../../../../shared/domain/job-variables.ts';
+import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
 
 /** A file that a task returned. The entry's path is within the run's folder. */
 export interface TaskResult {
@@ -29,6 +30,8 @@ export interface TaskResult {
 export interface PlacedResult extends TaskResult {
   /** Whether the task also had an input file of this name. */
   readonly wasInput: boolean;
+  /** That input may have been sent only because the command names it as its destination. The result then owes nothing to it. */
+  readonly mayBeNew?: boolean | undefined;
   /** The file's ctime just after its delivery, if it replaced an input. While that stays, the file need not be read. */
   readonly changedMs?: number | undefined;
   /** See `hashOfArgv`. Empty if the manifest had left the store. */
@@ -120,9 +123,12 @@ export function placedResults(
   const taskInputs = new Set(item && inputPathsOf(item));
   const argv = item === undefined ? '' : hashOfArgv(spec, item);
   const hasElement = (item?.file ?? item?.line ?? item?.named) !== undefined;
+  const getsDestinations = manifest?.roots !== undefined && !fileModeOf(spec).sendsFolder;
+  const ownFiles = [item, ...(item?.more ?? [])].map((element) => element?.file);
   return filesOf(entries).map((entry) => {
     const path = posix.join(subfolder ?? '', sanitizePath(entry.path, process.platform));
     const wasInput = sharedInputs.has(path) || taskInputs.has(path);
-    return { run, task, entry: { ...entry, path }, wasInput, argv, hasElement };
+    const mayBeNew = wasInput && getsDestinations && !ownFiles.includes(path);
+    return { run, task, entry: { ...entry, path }, wasInput, ...(mayBeNew && { mayBeNew }), argv, hasElement };
   });
 }

@@ -78,6 +78,12 @@ export class ResultIndex {
     return this.#byPath.get(file.absolute)?.some(({ wasInput }) => wasInput) === true;
   }
 
+  /** Like `find`, but also a result that may have replaced its task's input without reading it. */
+  findMadeAnew(file: SelectedFile): PlacedResult | undefined {
+    const results = this.#byPath.get(file.absolute) ?? [];
+    return this.find(file) ?? results.find((result) => result.mayBeNew === true && isUnmodifiedResult(result, file));
+  }
+
   /** The newest result that matches a file, unless the file was edited since or jobs only ever updated it in place. */
   find(file: SelectedFile): PlacedResult | undefined {
     const results = this.#byPath.get(file.absolute) ?? [];

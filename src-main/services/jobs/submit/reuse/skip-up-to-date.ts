@@ -222,7 +222,14 @@ class UpToDateCheck {
     if (last === undefined || tableLines.length === 0) return;
     // If the task's own file has new content, the old lines stay. For example, each day's export may have the same name.
     const item = this.#plan.items[position];
-    if (await this.#areInputsUnchanged(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
+    if (
+      await this.#areInputsUnchanged(
+        item ? filesOfItem(item) : [],
+        last.inputs ?? [],
+        last.run,
+        resultPathsOf(last.results),
+      )
+    )
       this.supersededLines.set(position, tableLines);
   }
 
@@ -270,7 +277,10 @@ class UpToDateCheck {
     if (source !== undefined) {
       const { store } = this.#dependencies;
       if (!planned?.file || !(await isSameSource(planned.file, source, store, this.#sentAt(run)))) return false;
-    } else if (planned !== undefined && !(await this.#areInputsUnchanged(filesOfItem(planned), inputs, run)))
+    } else if (
+      planned !== undefined &&
+      !(await this.#areInputsUnchanged(filesOfItem(planned), inputs, run, resultPathsOf(results)))
+    )
       return false;
 
     // There are no files to check in these cases. `#findUpToDate` has made sure that pending results can still arrive,
@@ -321,7 +331,8 @@ class UpToDateCheck {
    */
   async #areSharedInputsUnchanged(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
     const { shared: sharedInputs, job, workspace, items } = this.#plan;
-    if (!job.mode.sharesTaskFiles) return this.#areInputsUnchanged(sharedInputs, sent, run);
+    const named = new Set(sharedInputs.filter(({ reason }) => reason === 'named').map(({ path }) => path));
+    if (!job.mode.sharesTaskFiles) return this.#areInputsUnchanged(sharedInputs, sent, run, named);
 
     // Every task depends on the files that `--input` or the project's set-up names.
     const namedInputs = new Set(sharedInputs.filter((entry) => !comesWithFolder(entry)).map(({ path }) => path));
@@ -342,18 +353,20 @@ class UpToDateCheck {
     for (const file of added) if (results.find(file) !== undefined) ignoredPaths.add(file.path);
 
     const isCompared = ({ path }: { readonly path: string }): boolean => !ignoredPaths.has(composed(path));
-    return this.#areInputsUnchanged(sharedInputs.filter(isCompared), sent.filter(isCompared), run);
+    return this.#areInputsUnchanged(sharedInputs.filter(isCompared), sent.filter(isCompared), run, named);
   }
 
   /**
    * Whether the files `selected` now are the same as those that were `sent` to `run`. Two kinds of difference do not
    * count: a file that the command itself has since created or updated in place, and a file that the command appends to
-   * but does not read, because its content cannot affect the results.
+   * but does not read, because its content cannot affect the results. Nor does the user's edit of a file in `mayBeResults`
+   * that the command has created: as with make, a retouched result is not made again.
    */
   async #areInputsUnchanged(
     selected: readonly SelectedEntry[],
     sent: readonly StagedEntry[],
     run: Run,
+    mayBeResults: ReadonlySet<string>,
   ): Promise<boolean> {
     const { store } = this.#dependencies;
     const appendedFiles = this.#plan.destinations.appended;
@@ -374,7 +387,8 @@ class UpToDateCheck {
       const isUneditedOwnResult = await ownResults.hasContentOf(file, store);
       // The ledger also knows of appends that the command line does not show, such as those of a script.
       const isOnlyAppendedTo = ownResults.wasAppended(file) && !isRead;
-      if (!isUneditedOwnResult && !isOnlyAppendedTo) return false;
+      const isRetouched = mayBeResults.has(path) && ownResults.wasCreated(file) && !isRead;
+      if (!isUneditedOwnResult && !isOnlyAppendedTo && !isRetouched) return false;
     }
     return true;
   }
@@ -414,7 +428,7 @@ class UpToDateCheck {
     // result has only survived if it is a separate file with a conflict name.
     const hasConflictName = file.absolute !== occupant.absolute;
     if (ownResults.wasInput(occupant) && otherResults.has(occupant)) return hasConflictName;
-    const otherResult = otherResults.find(occupant);
+    const otherResult = otherResults.findMadeAnew(occupant);
     return otherResult === undefined || orderOf(otherResult.run) < orderOf(result.run);
   }
 
@@ -429,7 +443,7 @@ class UpToDateCheck {
     const listsRowsOrLines = items[0]?.file === null;
     if (!listsRowsOrLines) return false;
     const isLater = (other: Run): boolean => other.command === run.command && orderOf(other) > orderOf(run);
-    const argvHash = (await ResultIndex.of(this.#dependencies, [file], isLater)).find(file)?.argv;
+    const argvHash = (await ResultIndex.of(this.#dependencies, [file], isLater)).findMadeAnew(file)?.argv;
     this.#plannedArgvHashes ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
     return argvHash !== undefined && !this.#plannedArgvHashes.has(argvHash);
   }
@@ -444,3 +458,6 @@ class UpToDateCheck {
 /** Whether the command line shows that the command reads a file that it also appends to. */
 const isReadByCommand = (appendedFiles: AppendedFiles | undefined, path: string): boolean =>
   appendedFiles?.read.includes(path) === true;
+
+const resultPathsOf = (results: DoneTask['results']): ReadonlySet<string> =>
+  new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));

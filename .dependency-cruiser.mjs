@@ -233,6 +233,7 @@ const subfolderOrders = {
     'task-folders',
     'history',
     'workspaces',
+    'task-changes',
     'projects',
     'writer',
     'changes',
@@ -254,7 +255,7 @@ const subfolderOrders = {
     'store',
     'steps',
   ],
-  'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'execute', 'finish'],
+  'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'evidence', 'execute', 'finish'],
 };
 
 function subfolderRules([service, order]) {

@@ -40,6 +40,7 @@ export function createExecutionParts(
   const attachedTasks = new AttachedTasks(bulk, localSockets, systemClock);
   const executor = new TaskExecutor({
     ...parts,
+    runTool,
     self,
     replica,
     disk,

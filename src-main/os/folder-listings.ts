@@ -2,7 +2,6 @@
  * Notices when another process lists a folder. Linux reports that through inotify. Otherwise, and when inotify has lost events, the
  * folder's access time shows it, if this system keeps that time as needed.
  */
-import { exec } from 'node:child_process';
 import { lstatSync, lutimesSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -95,13 +94,16 @@ function backdate(folder: string): () => boolean {
 }
 
 /** Whether listing a folder moves its access time, and nothing else that commands do. Creates the folder `scratch` for the trial. */
-export async function accessTimeShowsListings(scratch: string): Promise<boolean> {
+export async function accessTimeShowsListings(
+  scratch: string,
+  runInShell: (line: string, options: { readonly cwd: string }) => Promise<unknown>,
+): Promise<boolean> {
   await mkdir(scratch, { recursive: true });
   const wasAccessed = backdate(scratch);
   await writeFile(join(scratch, 'file'), '');
   await readFile(join(scratch, 'file'));
   // The shell of Windows searches its folder for every program.
-  await new Promise((resolve) => exec('no-such-program', { cwd: scratch, windowsHide: true }, resolve));
+  await runInShell('no-such-program', { cwd: scratch });
   if (wasAccessed()) return false;
   await readdir(scratch);
   return wasAccessed();

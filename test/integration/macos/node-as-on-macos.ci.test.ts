@@ -53,13 +53,15 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
     });
     const inProject = (script: string) => sh(`cd ${project}; ${script}`);
     const files = 'find * -type f | sort';
-    expect(await inProject(`skein here -- sh -c '${files}'`)).toBe('Büro/Bär.txt\nBüro/Möwe.txt\n');
-    expect(await inProject(`skein here -- cat ${finder('Büro/Bär.txt')}`)).toBe('old\n');
-    expect(await inProject(`skein here -- echo ${finder('Öl')}`)).toBe(finder('Öl\n'));
+    expect(await inProject(`skein here --gitignore -- sh -c '${files}'`)).toBe('Büro/Bär.txt\nBüro/Möwe.txt\n');
+    expect(await inProject(`skein here --gitignore -- cat ${finder('Büro/Bär.txt')}`)).toBe('old\n');
+    expect(await inProject(`skein here --gitignore -- echo ${finder('Öl')}`)).toBe(finder('Öl\n'));
 
-    const each = `skein here --new-only --each-file '*/*ä*.txt' -- sh -c 'echo {stem}; cp {file} {noext}.out'`;
+    const each = `skein here --gitignore --new-only --each-file '*/*ä*.txt' -- sh -c 'echo {stem}; cp {file} {noext}.out'`;
     expect(await inProject(`${each}; ${each}`)).toBe('Bär\n');
-    await inProject(`skein here --apply -- sh -c 'echo new > Büro/Bär.txt; mv Büro/Möwe.txt Büro/gull.txt'`);
+    await inProject(
+      `skein here --gitignore --apply -- sh -c 'echo new > Büro/Bär.txt; mv Büro/Möwe.txt Büro/gull.txt'`,
+    );
     expect((await inProject(files)).trim().split('\n').sort()).toEqual(
       [finder('Büro/Bär.txt'), `${finder('Büro')}/Bär.out`, finder('Büro/gull.txt'), finder('Verträge/secret')].sort(),
     );
@@ -85,7 +87,7 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
 
   it('keeps a workspace in Caches, and ignores files in any letter case', async () => {
     const output = await sh(`mkdir project; cd project; git init -q; echo '*.log' >.gitignore; touch code BUILD.LOG
-      ${macSkein} here -- ls`);
+      ${macSkein} here --gitignore -- ls`);
     expect(output).toBe('code\n');
     expect(await sh('find ~/Library/Caches/skein -name code')).toMatch(/\/workspaces-.*\/code\n/);
   });

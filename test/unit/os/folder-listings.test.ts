@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import { accessTimeShowsListings, watchListings } from '../../../src-main/os/folder-listings.ts';
 import { makeTemporaryFolder, removeTree } from '../../../src-main/os/own-folders.ts';
 
@@ -9,7 +10,7 @@ async function watched(options: Parameters<typeof watchListings>[1]) {
   const root = await makeTemporaryFolder('listings');
   mkdirSync(join(root, 'whole'));
   for (const name of ['a', 'b']) writeFileSync(join(root, name), name);
-  const hasAccessTimes = await accessTimeShowsListings(join(root, 'trial'));
+  const hasAccessTimes = await accessTimeShowsListings(join(root, 'trial'), runTool);
   const watch = watchListings([root], { ...options, usesAccessTime: options.usesAccessTime && hasAccessTimes });
   onTestFinished(async () => {
     watch.stop();

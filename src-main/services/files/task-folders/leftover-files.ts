@@ -6,8 +6,8 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { records } from '../../../formats/records.ts';
 import { leftoverPathsMax } from '../../../formats/tails.ts';
 import { StoredRecord } from '../../../store/record.ts';
+import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import type { AttemptFolder } from './attempt-folder.ts';
-import type { Difference } from './change-set.ts';
 
 /** Leftover files are reported only for this many tasks, the first to succeed. */
 export const leftoverSampleTasks = 20;
@@ -23,8 +23,8 @@ export const isInLeftoverSample = (index: number, succeeded: number): boolean =>
  * Records, next to the output text, the files that a process created or changed but nobody requested, since they are
  * about to be deleted. Returns whether there are any.
  */
-export async function recordLeftoverFiles(folder: AttemptFolder, { created, edited }: Difference): Promise<boolean> {
-  const paths = [...created, ...edited].flatMap(({ type, path }) => (type === 'file' ? readableName(path) : []));
+export async function recordLeftoverFiles(folder: AttemptFolder, written: readonly SelectedEntry[]): Promise<boolean> {
+  const paths = written.flatMap(({ type, path }) => (type === 'file' ? readableName(path) : []));
   if (paths.length === 0) return false;
   await new StoredRecord(records.leftoverFiles, folder.root).write(paths.sort().slice(0, leftoverPathsMax));
   return true;

@@ -5,7 +5,7 @@ import { broken } from './attempt/attempt-outcomes.ts';
 import { runProcess, type ExecuteContext } from './execute/run-process.ts';
 import { endAfterError, endSurplusTask, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
-import type { TaskFolder } from './folder/task-folder.ts';
+import type { TaskFolder } from './prepare/folder/task-folder.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
 import { prepareTask } from './prepare/prepare-task.ts';
 import { withSlot, withSpaceAndLock, type ResourceContext } from './resources/claim-resources.ts';

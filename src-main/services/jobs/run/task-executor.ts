@@ -9,6 +9,7 @@ import { isPoolWorker } from '../../../core/tasks/fairness/shares.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { machineCapacity, sharedCapacity } from '../../../core/tasks/task-resources.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
+import type { RunTool } from '../../../ports/local-tool.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { MemoryMeter } from '../../../ports/memory-meter.ts';
 import type { ProcessRunner } from '../../../ports/process-runner.ts';
@@ -68,6 +69,7 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly taskActivities: Pick<TaskActivities, 'refresh' | 'set'>;
   readonly meter: MemoryMeter;
   readonly memoryReports: Pick<MemoryReports, 'publishIfDue'>;
+  readonly runTool: RunTool;
   readonly hasProgram: ExecutableCheck;
   readonly storedOutput: Launcher['storedOutput'];
   /** Lets the runner get ready while an attempt's inputs arrive. */
@@ -360,9 +362,19 @@ export class TaskExecutor {
   }
 
   #executeContext(common: AttemptContext, { work: { key, spec }, isLeased }: SupervisedAttempt): ExecuteContext {
-    const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles } = this.#options;
+    const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles, runTool } = this.#options;
     const timeLimit = () => timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job));
-    return { ...common, admission: this.#admission, programs, isLeased, timeLimit, stdin, attachedTasks, taskFiles };
+    return {
+      ...common,
+      admission: this.#admission,
+      programs,
+      isLeased,
+      timeLimit,
+      stdin,
+      attachedTasks,
+      taskFiles,
+      runTool,
+    };
   }
 
   #finishContext(common: AttemptContext, work: AttemptWork, isConfined: boolean): FinishContext {

@@ -10,13 +10,14 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { accessTimeShowsListings, type ListingWatch, watchListings } from '../../../../os/folder-listings.ts';
 import { isOwnPath, removeTree } from '../../../../os/own-folders.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { ProcessRequest } from '../../../../ports/process-runner.ts';
 import { ConcurrencyLimiter } from '../../../common/concurrency.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { AttemptContext, Variables } from '../attempt/attempt-context.ts';
-import type { TaskFolder } from '../folder/task-folder.ts';
+import type { TaskFolder } from '../prepare/folder/task-folder.ts';
 import { GitTrace } from './git-trace.ts';
 import { keepPythonFromListing } from './python-imports.ts';
 
@@ -44,7 +45,7 @@ export async function watchForEvidence(
   spec: JobSpec,
   task: WatchedTask,
   request: ProcessRequest,
-  { folder: attempt, clock }: Pick<AttemptContext, 'folder' | 'clock'>,
+  { folder: attempt, clock, runTool }: Pick<AttemptContext, 'folder' | 'clock'> & { readonly runTool: RunTool },
 ): Promise<EvidenceWatch | null> {
   const partialFolders = partialFoldersOf(task, spec);
   const lacksGit = task.manifest.lacksGit === true;
@@ -64,7 +65,7 @@ export async function watchForEvidence(
   let listings: ListingWatch | null = null;
   if (folders.length > 0) {
     python = await keepPythonFromListing(folders, directory, request.env);
-    accessTimeTrial ??= accessTimeShowsListings(join(directory, 'trial')).catch(() => false);
+    accessTimeTrial ??= accessTimeShowsListings(join(directory, 'trial'), runTool).catch(() => false);
     listings = watchListings(folders, { usesAccessTime: await accessTimeTrial });
   }
 

@@ -13,6 +13,7 @@ import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { removeFile } from '../../../../os/single-files.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { ProcessExit, ProcessRequest, RunningProcess } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
@@ -44,6 +45,7 @@ const outputBytesMax = 64 * 1_024 * 1_024;
 export interface ExecuteContext extends AttemptContext {
   readonly admission: Pick<Admission, 'refuseBeforeStart' | 'mayMapRoots'>;
   readonly programs: ProgramRegistry;
+  readonly runTool: RunTool;
   /** Whether the process helper kills the process when this machine's lease runs out. */
   readonly isLeased: boolean;
   /** How long the process may run, in milliseconds; null without a limit. */

@@ -3,10 +3,10 @@ import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { elementsOf, expandPattern } from '../../../common/placeholders.ts';
-import { storeResults, type ResultRules, type TaskResults } from '../../../files/task-folders/store-results.ts';
-import { withWrittenAbove } from '../../../files/task-folders/written-above.ts';
+import { storeResults, type ResultRules, type TaskResults } from '../../../files/task-changes/store-results.ts';
+import { withWrittenAbove } from '../../../files/task-changes/written-above.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
-import type { TaskFolder } from '../folder/task-folder.ts';
+import type { TaskFolder } from '../prepare/folder/task-folder.ts';
 import type { FinishContext } from './finish-context.ts';
 
 export interface EndedCommand {

@@ -13,7 +13,7 @@ import { isInLeftoverSample, recordLeftoverFiles } from '../../../files/task-fol
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken, lostOutputOf, mayWorkElsewhere, missingRequirement } from '../attempt/attempt-outcomes.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
-import type { TaskFolder } from '../folder/task-folder.ts';
+import type { TaskFolder } from '../prepare/folder/task-folder.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { SetupError } from '../prepare/run-setup.ts';
 import { GpusFilledError } from '../resources/gpu-allocator.ts';
@@ -63,7 +63,7 @@ export async function finishAttempt(
 async function noteDiscardedFiles(folder: TaskFolder, context: FinishContext): Promise<boolean> {
   try {
     const changes = await folder.diff({ patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false });
-    return await recordLeftoverFiles(context.folder, changes);
+    return await recordLeftoverFiles(context.folder, [...changes.created, ...changes.edited]);
   } catch (error) {
     context.logger.debug('could not record the files that a task created', { reason: String(error) });
     return false;

@@ -8,7 +8,7 @@ import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import { summarizeEntries, totalFileBytes, presentEntries } from '../../../../formats/staged-entries.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { isDiskFailure } from '../../../common/file-failure.ts';
-import type { TaskResults } from '../../../files/task-folders/store-results.ts';
+import type { TaskResults } from '../../../files/task-changes/store-results.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken, mayWorkElsewhere, outcomeOf } from '../attempt/attempt-outcomes.ts';
 import { Cancellation, outlastingCancellation } from '../attempt/cancellation.ts';

@@ -9,8 +9,8 @@ import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context
 import { broken } from '../attempt/attempt-outcomes.ts';
 import { jobEnvironment } from '../attempt/task-environment.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
-import { openTaskFolder } from '../folder/open-task-folder.ts';
-import type { TaskFolder } from '../folder/task-folder.ts';
+import { openTaskFolder } from './folder/open-task-folder.ts';
+import type { TaskFolder } from './folder/task-folder.ts';
 import { prepareEnvironment } from './attempt-environment.ts';
 import { checkExecutables } from './check-executables.ts';
 import type { PrepareContext } from './prepare-context.ts';

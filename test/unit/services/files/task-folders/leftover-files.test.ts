@@ -12,7 +12,7 @@ import {
   readLeftoverFiles,
   recordLeftoverFiles,
 } from '../../../../../src-main/services/files/task-folders/leftover-files.ts';
-import { changesInNewFolder } from '../../../../../src-main/services/files/task-folders/new-folder-changes.ts';
+import { changesInNewFolder } from '../../../../../src-main/services/files/task-changes/new-folder-changes.ts';
 import { storeEntries } from '../../../../../src-main/services/files/manifests/store-entries.ts';
 import { testFileStats } from '../../fakes.ts';
 
@@ -42,7 +42,7 @@ it('lists the files that a task created or changed, ignoring inputs whose modifi
   await write('made', '');
   const outputs = { patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false } as const;
   const changes = await changesInNewFolder(folder.work, { inputs, outputs, startedAt: 0, store });
-  expect(await recordLeftoverFiles(folder, changes)).toBe(true);
+  expect(await recordLeftoverFiles(folder, [...changes.created, ...changes.edited])).toBe(true);
   hold.release();
   expect(await readLeftoverFiles(folder)).toEqual(['longer', 'made', 'rewritten']);
 });

@@ -113,6 +113,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     sandboxPolicy: { isOn: false, strictness: 0, refusal: () => null, wrapRunner: () => programs },
     hasProgram: async () => owner().hasProgram,
     programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
+    runTool: () => Promise.reject(new Error('no job here is watched for evidence')),
     storedOutput: async () => null,
     prepareRunner: () => undefined,
     versionOf: async () => '4.4.1',

@@ -6,6 +6,7 @@ import { fileModes } from '../../../../../../shared/domain/file-modes.ts';
 import { jobId } from '../../../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../../../shared/domain/task.ts';
 import { codeOf } from '../../../../../../shared/language/message-codes.ts';
+import { runTool } from '../../../../../../src-main/adapters/process/local-tool.ts';
 import { makeTemporaryFolder, removeTree } from '../../../../../../src-main/os/own-folders.ts';
 import { attemptFolder } from '../../../../../../src-main/services/files/task-folders/attempt-folder.ts';
 import { watchForEvidence } from '../../../../../../src-main/services/jobs/run/evidence/watch-evidence.ts';
@@ -49,7 +50,7 @@ async function run(script: string, variables: Record<string, string> = {}) {
     timeoutMs: null,
   };
   const task = { manifest, own: [], folder: { path: folder.work, mode: fileModes.project } };
-  const watch = await watchForEvidence(plainJob, task, request, { folder, clock: new ManualClock() });
+  const watch = await watchForEvidence(plainJob, task, request, { folder, clock: new ManualClock(), runTool });
   const { stdout, stderr } = spawnSync('sh', ['-c', script], {
     cwd: folder.work,
     env: watch?.request.env,

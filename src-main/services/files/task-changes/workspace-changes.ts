@@ -10,15 +10,15 @@ import type { FileStat } from '../../../ports/file-stats.ts';
 import { type SelectedEntry, type SelectedFile, toEntries } from '../inputs/folder-walk.ts';
 import { machineFileKindOf } from '../inputs/machine-files.ts';
 import { isInGitFolder } from '../paths/relative-paths.ts';
-import { type ChangeSet, type Difference, findDifference } from '../task-folders/change-set.ts';
-import { matchOutputs, type OutputRequest } from '../task-folders/output-patterns.ts';
-import { scanTaskFolder } from '../task-folders/readable-files.ts';
-import { originalTimesAmong } from './file-times.ts';
-import { findIgnoredChanges, isSelfIgnored, movedAmong } from './ignored-changes.ts';
-import { type LastChanges, type MirrorOptions, scanInstalled, scanOptionsOf } from './mirror.ts';
-import type { Mirrored } from './mirrored.ts';
-import type { TreeScan } from './tree-index.ts';
-import type { Workspace } from './workspace.ts';
+import { type ChangeSet, type Difference, findDifference } from './change-set.ts';
+import { matchOutputs, type OutputRequest } from './output-patterns.ts';
+import { scanTaskFolder } from './readable-files.ts';
+import { originalTimesAmong } from '../workspaces/file-times.ts';
+import { findIgnoredChanges, isSelfIgnored, movedAmong } from '../workspaces/ignored-changes.ts';
+import { type LastChanges, type MirrorOptions, scanInstalled, scanOptionsOf } from '../workspaces/mirror.ts';
+import type { Mirrored } from '../workspaces/mirrored.ts';
+import type { TreeScan } from '../workspaces/tree-index.ts';
+import type { Workspace } from '../workspaces/workspace.ts';
 
 /** The most staying paths to report. The submitter shows only a few, and suggests output patterns for the rest. */
 const stayingMax = 5_000;

@@ -11,9 +11,9 @@ import { fitsInResultList, stagedFile } from '../../../../../src-main/formats/st
 import { makeTemporaryFolder } from '../../../../../src-main/os/own-folders.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import { attemptFolder } from '../../../../../src-main/services/files/task-folders/attempt-folder.ts';
-import { changesInNewFolder } from '../../../../../src-main/services/files/task-folders/new-folder-changes.ts';
-import type { OutputRequest } from '../../../../../src-main/services/files/task-folders/output-patterns.ts';
-import { storeResults, type ResultRules } from '../../../../../src-main/services/files/task-folders/store-results.ts';
+import { changesInNewFolder } from '../../../../../src-main/services/files/task-changes/new-folder-changes.ts';
+import type { OutputRequest } from '../../../../../src-main/services/files/task-changes/output-patterns.ts';
+import { storeResults, type ResultRules } from '../../../../../src-main/services/files/task-changes/store-results.ts';
 import { WorkFolders } from '../../../../../src-main/services/files/task-folders/work-folders.ts';
 import { ManualClock, silentLogger } from '../../fakes.ts';
 

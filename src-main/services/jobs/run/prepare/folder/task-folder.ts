@@ -1,9 +1,9 @@
-import type { FileMode } from '../../../../../shared/domain/file-modes.ts';
-import type { BlobPin } from '../../../../ports/content-store.ts';
-import type { ProcessRequest } from '../../../../ports/process-runner.ts';
-import type { ChangeSet } from '../../../files/task-folders/change-set.ts';
-import type { OutputRequest } from '../../../files/task-folders/output-patterns.ts';
-import type { AttemptEnvironment, EnteredEnvironment } from '../prepare/attempt-environment.ts';
+import type { FileMode } from '../../../../../../shared/domain/file-modes.ts';
+import type { BlobPin } from '../../../../../ports/content-store.ts';
+import type { ProcessRequest } from '../../../../../ports/process-runner.ts';
+import type { ChangeSet } from '../../../../files/task-changes/change-set.ts';
+import type { OutputRequest } from '../../../../files/task-changes/output-patterns.ts';
+import type { AttemptEnvironment, EnteredEnvironment } from '../attempt-environment.ts';
 
 /**
  * The folder in which one attempt runs: a `NewFolder` with only its inputs, or a `MirroredFolder` that the worker keeps. The methods

@@ -1,27 +1,27 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { win32 } from 'node:path';
-import { assert } from '../../../../../shared/assert.ts';
-import { failureError } from '../../../../../shared/domain/failure.ts';
-import type { FileMode } from '../../../../../shared/domain/file-modes.ts';
-import type { ContentHash } from '../../../../../shared/domain/ids.ts';
-import type { JobManifest, StagedEntry, WorkspaceDetails } from '../../../../../shared/domain/task.ts';
-import { msg } from '../../../../../shared/language/msg.ts';
-import { type Drop, dropsSchema } from '../../../../formats/followed-files.ts';
-import { filesOf } from '../../../../formats/staged-entries.ts';
-import type { BlobPin } from '../../../../ports/content-store.ts';
-import type { ProcessRequest } from '../../../../ports/process-runner.ts';
-import type { AttemptWork } from '../../../common/attempt-work.ts';
-import { setUpWithCleanPackages } from '../../../environments/setup-packages.ts';
-import { sanitizePath } from '../../../files/manifests/portable-paths.ts';
-import { readJsonBlob } from '../../../files/manifests/shared-input-lists.ts';
-import { withPosixModes } from '../../../files/manifests/windows-modes.ts';
-import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
-import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
-import type { WorkspaceLease } from '../../../files/workspaces/workspaces.ts';
-import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from '../prepare/attempt-environment.ts';
-import type { PrepareContext } from '../prepare/prepare-context.ts';
-import { runSetup } from '../prepare/run-setup.ts';
+import { assert } from '../../../../../../shared/assert.ts';
+import { failureError } from '../../../../../../shared/domain/failure.ts';
+import type { FileMode } from '../../../../../../shared/domain/file-modes.ts';
+import type { ContentHash } from '../../../../../../shared/domain/ids.ts';
+import type { JobManifest, StagedEntry, WorkspaceDetails } from '../../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../../shared/language/msg.ts';
+import { type Drop, dropsSchema } from '../../../../../formats/followed-files.ts';
+import { filesOf } from '../../../../../formats/staged-entries.ts';
+import type { BlobPin } from '../../../../../ports/content-store.ts';
+import type { ProcessRequest } from '../../../../../ports/process-runner.ts';
+import type { AttemptWork } from '../../../../common/attempt-work.ts';
+import { setUpWithCleanPackages } from '../../../../environments/setup-packages.ts';
+import { sanitizePath } from '../../../../files/manifests/portable-paths.ts';
+import { readJsonBlob } from '../../../../files/manifests/shared-input-lists.ts';
+import { withPosixModes } from '../../../../files/manifests/windows-modes.ts';
+import type { TaskInputs } from '../../../../files/task-folders/work-folders.ts';
+import type { Mirrored } from '../../../../files/workspaces/mirrored.ts';
+import type { WorkspaceLease } from '../../../../files/workspaces/workspaces.ts';
+import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from '../attempt-environment.ts';
+import type { PrepareContext } from '../prepare-context.ts';
+import { runSetup } from '../run-setup.ts';
 
 /** The task for which a folder is opened. */
 export interface FolderTask {

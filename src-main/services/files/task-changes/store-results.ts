@@ -8,7 +8,7 @@ import { fitsInResultList } from '../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { storeEntries } from '../manifests/store-entries.ts';
-import type { StoredOutputs } from './attempt-folder.ts';
+import type { StoredOutputs } from '../task-folders/attempt-folder.ts';
 import type { ChangeSet } from './change-set.ts';
 import { ensureReadable } from './readable-files.ts';
 

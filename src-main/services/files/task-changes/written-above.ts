@@ -8,7 +8,7 @@ import { attemptEntry, attemptMarker } from '../../../os/own-layout.ts';
 import type { TreeReader } from '../../../ports/file-stats.ts';
 import { nullIfNotFound } from '../../common/file-failure.ts';
 import { scanTree } from '../workspaces/scan-tree.ts';
-import type { AttemptFolder } from './attempt-folder.ts';
+import type { AttemptFolder } from '../task-folders/attempt-folder.ts';
 import { clockTickMs } from './change-set.ts';
 import type { TaskResults } from './store-results.ts';
 

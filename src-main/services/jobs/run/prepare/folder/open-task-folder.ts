@@ -1,7 +1,7 @@
-import { fileModeOf } from '../../../../../shared/domain/file-modes.ts';
-import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
-import type { AttemptWork } from '../../../common/attempt-work.ts';
-import type { PrepareContext } from '../prepare/prepare-context.ts';
+import { fileModeOf } from '../../../../../../shared/domain/file-modes.ts';
+import type { JobManifest, StagedEntry } from '../../../../../../shared/domain/task.ts';
+import type { AttemptWork } from '../../../../common/attempt-work.ts';
+import type { PrepareContext } from '../prepare-context.ts';
 import { MirroredFolder } from './mirrored-folder.ts';
 import { NewFolder } from './new-folder.ts';
 import type { TaskFolder } from './task-folder.ts';

@@ -47,6 +47,8 @@ const submittedSchema = z.object({
   taskCount: z.number(),
   inputBytes: z.number(),
   warnings: warningsSchema,
+  /** The tasks run in a worker's copy of the whole project, also if only an answer or `skein.yaml` has said so. */
+  runsInWorkspace: z.optional(z.boolean()),
   /** The port that the task listens on, which may come from `skein.yaml`. */
   port: z.optional(z.number()),
   /** The tasks search pieces of one input, and succeed if theirs has no match. */

@@ -26,11 +26,11 @@ const interruptMs = 10_000;
 export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
   const node = await context.node();
   const submitted = await submitWithProgress(context, submission);
-  const { job, stdin, port, warnings } = submitted;
+  const { job, stdin, port, runsInWorkspace = false, warnings } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const id = String(job);
   const detach = new AbortController();
-  const { project, interactive } = submission;
+  const { interactive } = submission;
   // Input, a terminal and a port pass through the node, and cannot be resumed.
   const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
   const client = hasStreams ? node.client : resumingClient(context);
@@ -40,9 +40,9 @@ export async function runAttached(context: CliContext, submission: Submission): 
   // A cancelled task returns its files only after the job has ended, too late for the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
   const interrupt = async (reason: string): Promise<unknown> =>
-    (project === undefined
-      ? undefined
-      : await (await attachment()).attachTo(context, id, 'interrupt', AbortSignal.timeout(interruptMs))
+    (runsInWorkspace
+      ? await (await attachment()).attachTo(context, id, 'interrupt', AbortSignal.timeout(interruptMs))
+      : undefined
     )?.destroy() ?? cancel(reason);
   let interrupts = 0;
   let readerGoneCancel: Promise<unknown> | null = null;
@@ -53,7 +53,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       return;
     }
     context.note(
-      `${project === undefined ? 'Cancelling' : 'Stopping'} job ${id}. Press Ctrl+C again to exit without waiting.`,
+      `${runsInWorkspace ? 'Stopping' : 'Cancelling'} job ${id}. Press Ctrl+C again to exit without waiting.`,
     );
     interrupt('Ctrl+C').catch((error: unknown) => {
       if (detach.signal.aborted) return;
@@ -94,9 +94,9 @@ export async function runAttached(context: CliContext, submission: Submission): 
       // A short task may end before its start is reported.
       if (!hasStarted && worker !== undefined && (worker.startedAt !== null || worker.exitCode !== null)) {
         hasStarted = true;
-        if (project !== undefined && worker.node.id === detail.job.submitter.id)
+        if (runsInWorkspace && worker.node.id === detail.job.submitter.id)
           line.note(`On this machine (${worker.node.name}), in a copy of the project`);
-        else if (project !== undefined && terminal === undefined && line.isVisible)
+        else if (runsInWorkspace && terminal === undefined && line.isVisible)
           line.note(context.paint('quiet', `On ${worker.node.name}`));
       }
       // The screen belongs to the command.

@@ -81,6 +81,7 @@ async function answerFor(
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     stdin: submission.stdin !== undefined,
+    ...(plan.job.mode.runsInWorkspace && { runsInWorkspace: true }),
     ...(plan.spec.port !== undefined && { port: plan.spec.port }),
     ...(plan.spec.isSearch && { isSearch: true }),
     warnings: [

@@ -127,12 +127,13 @@ it.each(['here', 'submit --wait'])('returns results of `%s` into a linked folder
 it.each([
   ['was sent in part', 'sets', 'data/a', 'true'],
   ['holds hooks', '.hg', 'data', 'true'],
-  ['has another target by now', 'sets', 'data', 'ln -sfn ../other $PWD/data'],
+  // The path is reversed, since it would otherwise mean the task's copy.
+  ['has another target by now', 'sets', 'data', 'ln -sfn ../other \\$(echo $(pwd | rev) | rev)/data'],
 ])('keeps and names results for a linked folder that %s', async (_, target, input, meanwhile) => {
   const { sh } = await folder({ [`${target}/a`]: '', 'other/a': '', 'p/.gitignore': 'data' });
   expect(
     await sh(
-      `cd p; ln -s ../${target} data; skein here --on bob --input ${input} -- sh -c "echo r > data/b; ${meanwhile}" 2>&1`,
+      `cd p; ln -s ../${target} data; skein here --on bob --input ${input} -- sh -c "echo r > data/b; ${meanwhile}" 2>&1 || test $? = 125`,
     ),
   ).toContain('data (from job');
   expect(await sh('ls p/data/; cat p/*from*/b')).toBe('a\nr');

@@ -36,10 +36,13 @@ it.each([
 
 it('neither sends nor replaces a secret or ignored file that is appended to', async () => {
   const { sh } = await folder({ '.env': 'old\n', 'a.log': 'old\n', '.skeinignore': '*.log\n' });
-  const said = await sh(`skein run --overwrite -- sh -c 'ls -A; echo new >> .env; echo new >> $(echo a).log' 2>&1`);
+  const said = await sh(
+    `skein run --overwrite --only-named --exclude .env -- sh -c 'ls -A; echo new >> .env; echo new >> $(echo a).log' 2>&1 || echo exit $?`,
+  );
+  expect(said).toMatch(/To finish: skein apply \d+.*exit 125$/s);
   expect(said).toMatch(/a\.log was not sent, so it was kept; the new lines are in a \(from job \d+\)\.log/);
   expect(said).not.toMatch(/^(\.env|a\.log)$/m);
-  await sh(`skein here -- sh -c 'echo newer >> a.log'`);
+  await sh(`skein here --exclude '.env*' -- sh -c 'echo newer >> a.log' || test $? = 125`);
   expect(await sh('cat .env .env?* a.log a\\ * | xargs')).toBe('old new old new newer');
 });
 
@@ -104,8 +107,13 @@ it('sends the files that git sees', async () => {
 });
 
 it('skips superseded results, but not new or named ones', async () => {
-  const { sh } = await folder({ 'b.txt': 'mine\n' });
-  await sh(`skein run -- sh -c 'echo old > a.txt'; skein run -- sh -c 'echo new > a.txt; echo beside > b.txt'`);
+  const { sh, cwd } = await folder({ 'b.txt': 'mine\n' });
+  // Only a job from before 0.9 renames an earlier result.
+  for (const script of ['echo old > a.txt', 'echo new > a.txt; echo beside > b.txt']) {
+    const asBefore = { apply: false, namedFiles: false, unasked: { sendsSecrets: false } };
+    const { job } = await machine().api.tasks.submit({ argv: ['sh', '-c', script], cwd, ...asBefore });
+    await sh(`skein wait ${job}`);
+  }
   expect(await sh(`skein submit -k --each-file '*.txt' -- cat 2> said | sort | xargs`)).toBe('beside mine new');
   expect(await sh('cat said')).toMatch(/left from an earlier run: a \(from job/);
   expect(await sh('skein submit -k --each-file a\\ * -- cat')).toBe('old');

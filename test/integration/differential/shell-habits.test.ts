@@ -42,8 +42,8 @@ it('neither sends nor replaces a secret or ignored file that is appended to', as
   expect(said).toMatch(/To finish: skein apply \d+.*exit 125$/s);
   expect(said).toMatch(/a\.log was not sent, so it was kept; the new lines are in a \(from job \d+\)\.log/);
   expect(said).not.toMatch(/^(\.env|a\.log)$/m);
-  await sh(`skein here --exclude '.env*' -- sh -c 'echo newer >> a.log' || test $? = 125`);
-  expect(await sh('cat .env .env?* a.log a\\ * | xargs')).toBe('old new old new newer');
+  await sh(`skein here --exclude '.env*' -- sh -c 'echo newer >> a.log'`);
+  expect(await sh('cat .env .env?* a.log a\\ * | xargs')).toBe('old new old new');
 });
 
 it('keeps a log that a program appends to by itself', async () => {

@@ -16,7 +16,12 @@ const subjectSchema = z.discriminatedUnion('type', [
 ]);
 export type Subject = z.infer<typeof subjectSchema>;
 
-const answerSchema = z.object({ subject: subjectSchema, travels: z.boolean() });
+const answerSchema = z.object({
+  subject: subjectSchema,
+  travels: z.boolean(),
+  /** When the node stored the answer. */
+  at: z.optional(z.number()),
+});
 export type Answer = z.infer<typeof answerSchema>;
 
 export const answersSchema = z.array(answerSchema).check(z.maxLength(10_000));

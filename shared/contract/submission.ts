@@ -106,6 +106,8 @@ export const submissionSchema = z.object({
         }),
       ),
       isPiped: z.optional(z.boolean()),
+      /** The pattern of the watch that has found the files of `each`. */
+      watch: z.optional(text(4_096)),
     }),
   ),
   /** Globs of the result files to return, relative to the attempt's folder; may contain placeholders. */

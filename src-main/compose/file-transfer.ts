@@ -254,7 +254,7 @@ export async function openFileParts(
     ledger,
     projectLogs,
     projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
-    answers: new RememberedAnswers(home.root, logger),
+    answers: new RememberedAnswers(home.root, logger, common.clock),
     traffic,
     recorder,
     outputReader: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),

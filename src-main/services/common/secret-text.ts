@@ -1,13 +1,14 @@
 /** Guesses whether a variable or a text holds a credential. `secret-files.ts` does the same for files. */
 
 const secretName =
-  /(^|[_-])(pass|pwd|auth|pat|dsn|(api|access|secret|private|license|app)[_-]?key|(web)?hook([_-]url)?)$|(?<!(max|min|[eb]os|pad|stop)[_-])(token|secret|password|passwd|passphrase)($|[_-](?!file|path|dir|limit|id))|^(?!.*(sort|join|cache|public|primary|group|partition)).+_key$/i;
+  /^(bw|op)_session|(^|[_-])((ssh|db|pg|mysql)?pass|pwd?|credentials|auth|pat|dsn|(api|access|secret|private|license|app)[_-]?key|(web)?hook([_-]url)?)$|(?<!(max|min|[eb]os|pad|stop)[_-])(token|secret|password|passwd|passphrase)($|[_-](?!file|path|dir|limit|id))|^(?!.*(sort|join|cache|public|primary|group|partition)).+_key$/i;
 
 const secretTexts = [
   /:\/\/[^\s/@:]*:[^\s/@${][^\s/@]*@/,
   /:\/\/(hooks\.|ntfy\.|hc-ping\.|api\.telegram\.|\S{1,200}\/(web)?hook\w*\/)/i,
   /(token|secret|password|api[_-]?key|[?&](key|sig|signature))=["']?\w/i,
   /\b(gh[pousr]_|github_pat_|glpat-|hf_|sk-|xox[abp]-)[\w-]{20}/,
+  /-----BEGIN [A-Z ]*PRIVATE KEY/,
   /\bBearer \w|--(token|password|api-key) \w/,
 ];
 

@@ -9,6 +9,7 @@ import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { isSecretVariable } from '../common/secret-text.ts';
 import { tokenizeCommand } from './submit/guess/command-tokenizer.ts';
+import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
 import { findActivatedProgram } from './variables/activated-environment.ts';
 import { inheritedVariables } from './variables/inherited-variables.ts';
 
@@ -44,16 +45,18 @@ async function resolveSurroundings(
 ): Promise<Resolved> {
   const earlier = submission.surroundings;
   const { env, optionalEnv, secrets } = await inheritedVariables(callerEnv ?? {}, process.env, login);
-  const programs = tokenizeCommand(submission.argv).flatMap(({ role, text }) => (role === 'program' ? text : []));
+  const programs = possiblePrograms(tokenizeCommand(submission.argv));
   const zone = localTimeZone(callerEnv);
   const surroundings = {
     timeZone: isTimeZone(zone) ? zone : 'UTC',
-    env: { ...earlier?.env, ...env },
+    env: { ...earlier?.env, ...(hidesValues() && env) },
     // Python flushes each line only to a terminal, and a task has none.
     optionalEnv: {
       ...((submission.isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
       ...earlier?.optionalEnv,
       ...optionalEnv,
+      // Until then the log would have the values of `env`. Workers of release 0.8 run without these, as they always did.
+      ...(!hidesValues() && env),
     },
     activated: await findActivatedProgram(programs, submission.cwd, callerEnv ?? {}),
   };

@@ -162,12 +162,13 @@ export class FolderFeed implements Feed {
 
     const cwd = await realFolder(submission.cwd);
     const each = { type: 'files' as const, globs: ready.map(({ absolute }) => pathWithin(cwd, absolute) ?? absolute) };
+    const origin = { ...submission.origin, watch: shown.when.text };
     const isBusy = changed.length > 0 || isPending || shown.runs.some(isRunUnfinished);
     return {
       batch:
         ready.length === 0
           ? null
-          : { submission: { ...submission, each, mayReadInPlace: true }, seen: stampsForJob(ready) },
+          : { submission: { ...submission, each, origin, mayReadInPlace: true }, seen: stampsForJob(ready) },
       againMs: isBusy ? Math.max(settleMs / 2, 5 * listingMs) : Math.max(scanMs, 100 * listingMs),
     };
   }

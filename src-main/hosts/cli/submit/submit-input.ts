@@ -47,6 +47,7 @@ async function refusePipedData(context: CliContext, pipe: Readable): Promise<voi
   const signal = AbortSignal.timeout(isFromNode ? nodeParentSilenceMs : pipeSilenceMs);
   await once(pipe, 'readable', { signal }).catch(() => undefined);
   clearTimeout(notice);
+  const isStillOpen = signal.aborted;
   const hasData = pipe.read() !== null;
   // A pipe cannot be looked into without reading. A loop must not go on from the middle of a line, so the rest is read too.
   if (hasData) await finished(pipe.resume(), { signal: AbortSignal.timeout(drainMs) }).catch(() => undefined);
@@ -55,5 +56,10 @@ async function refusePipedData(context: CliContext, pipe: Readable): Promise<voi
     throw usage(
       'data is piped into standard input, and it is not clear whether it is meant for the job',
       'To give it to every task, add --stdin. In a “while read” loop, add -n.',
+    );
+  if (isStillOpen && !isFromNode)
+    throw usage(
+      'standard input is a pipe that is still open, so data may yet come',
+      'To wait for it and give it to every task, add --stdin. To leave it alone, add -n.',
     );
 }

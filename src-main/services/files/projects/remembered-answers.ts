@@ -1,6 +1,7 @@
 import type { Answer, FolderAnswers } from '../../../../shared/contract/questions.ts';
 import { subjectKey } from '../../../../shared/contract/subjects.ts';
 import { records } from '../../../formats/records.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { StoredRecord } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -9,9 +10,11 @@ import { realFolder } from '../paths/real-path.ts';
 /** What the user has answered about the files that travel from each folder, by its real path. Methods throw a FailureError. */
 export class RememberedAnswers {
   readonly #record: StoredRecord<readonly FolderAnswers[]>;
+  readonly #clock: Pick<Clock, 'wall'>;
   readonly #mutex = new KeyedMutex();
 
-  constructor(home: string, logger: Pick<Logger, 'warn'>) {
+  constructor(home: string, logger: Pick<Logger, 'warn'>, clock: Pick<Clock, 'wall'>) {
+    this.#clock = clock;
     this.#record = new StoredRecord(records.answers, home, { logger });
   }
 
@@ -26,8 +29,9 @@ export class RememberedAnswers {
 
   /** Replaces earlier answers about the same subjects. */
   add(folder: string, answers: readonly Answer[]): Promise<void> {
+    const dated = answers.map((answer) => ({ ...answer, at: this.#clock.wall() }));
     return this.#update(folder, (earlier) => [
-      ...new Map([...earlier, ...answers].map((answer) => [subjectKey(answer.subject), answer])).values(),
+      ...new Map([...earlier, ...dated].map((answer) => [subjectKey(answer.subject), answer])).values(),
     ]);
   }
 

@@ -82,7 +82,7 @@ describe('a submission', () => {
       ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
       self: replica.self,
       signer,
-      answers: new RememberedAnswers(root, silentLogger),
+      answers: new RememberedAnswers(root, silentLogger, systemClock),
       jobVariables: { forManifest: () => ({}), forLog: (spec: unknown) => spec },
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },

@@ -32,9 +32,11 @@ export interface NamedFiles {
   readonly perTask: readonly (readonly SelectedFile[])[];
   /** Hints for those that are not sent. */
   readonly remarks: readonly Text[];
+  /** Those of the hints that are about paths which exist here and certainly do not for a task. */
+  readonly unreachable: readonly Text[];
 }
 
-export const noNamedFiles: NamedFiles = { shared: [], folders: [], perTask: [], remarks: [] };
+export const noNamedFiles: NamedFiles = { shared: [], folders: [], perTask: [], remarks: [], unreachable: [] };
 
 interface Job {
   readonly argv: readonly string[];
@@ -131,7 +133,8 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     // Words that name no file need no I/O, so a long list would otherwise block the event loop.
     await setImmediate();
   }
-  return { shared, folders, perTask, remarks: hintsFor(withheld) };
+  const unreachable = new Map([...withheld].filter(([path, reason]) => reason === 'link' || path.startsWith('../')));
+  return { shared, folders, perTask, remarks: hintsFor(withheld), unreachable: hintsFor(unreachable) };
 }
 
 /** Replaces each wildcard by the paths that it matches here, as the shell will. */

@@ -1,5 +1,5 @@
 /** Selects the files that a job's options and its command ask for. A job that sends its whole folder gets these on top. */
-import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { failureError, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -101,6 +101,9 @@ async function readCommandOf(
   const named = sendsNamedFiles
     ? await findNamedFiles({ ...command, entries, written, sendsFolders }, selecting)
     : noNamedFiles;
+  const [unreachable] = named.unreachable;
+  if (unreachable !== undefined && sendsFolders && submission.onlyNamed !== true)
+    throw failureError('bad-input', unreachable);
   return { written, named };
 }
 

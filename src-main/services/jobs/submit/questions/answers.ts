@@ -26,12 +26,18 @@ export class Answers {
     this.#bySubject = new Map(answers.map((answer) => [subjectKey(answer.subject), answer]));
   }
 
-  /** The answers that the submission carries count before the remembered ones. Throws a FailureError. */
-  static async for(peer: AnswerDependencies, { cwd, project, answers = [] }: CheckedSubmission): Promise<Answers> {
+  /**
+   * The answers that a stored plan carries count before the remembered ones, unless the user has since withdrawn a secret. A plan
+   * of a release that asked nothing is not changed by any answer. Throws a FailureError.
+   */
+  static async for(peer: AnswerDependencies, submission: CheckedSubmission): Promise<Answers> {
+    const { cwd, project, answers = [], unasked } = submission;
     const place = typeof project === 'object' ? project : undefined;
     const folder = await realFolder(place === undefined ? await findRepository(resolve(cwd)) : cwd);
     const workdir = await realFolder(resolve(cwd, place?.workdir ?? '.'));
-    return new Answers(folder, workdir, [...(await peer.answers.of(folder)), ...answers]);
+    const remembered = unasked === undefined ? await peer.answers.of(folder) : [];
+    const keptSecrets = remembered.filter(({ subject, travels }) => subject.type === 'secret' && !travels);
+    return new Answers(folder, workdir, [...remembered, ...answers, ...keptSecrets]);
   }
 
   get all(): Answer[] {

@@ -1,6 +1,7 @@
 /** The first question: the whole folder, or only what is named? */
 import { basename, relative, resolve, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import type { Answer } from '../../../../../shared/contract/questions.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -22,6 +23,7 @@ import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.t
 import { isDelivered } from './delivered-files.ts';
 import { FolderReaders, type FolderReader } from './folder-readers.ts';
 import { examplesMax, itemOf, LocalFiles, sizeOf } from './local-files.ts';
+import { typedGlobs } from './typed-globs.ts';
 
 /** The wildcards of only this many tasks are expanded. */
 const wildcardTasksMax = 100;
@@ -49,9 +51,10 @@ export interface NamedJob {
 
 /**
  * `folder`: the whole folder travels. `named`: the named files are all that the command needs, or that the user wants to send.
- * `unasked`: the named files travel and nobody was asked, so a task that lists its folder must fail.
+ * `unasked`: the named files travel and nobody was asked, so a task that lists its folder must fail. `complete`: the same, with the
+ * folders that the command names, after which the folder holds nothing else.
  */
-export type Scope = 'folder' | 'named' | 'unasked';
+export type Scope = 'folder' | 'named' | 'unasked' | 'complete';
 
 /** Decides what travels for a job that is not a project. Throws an OpenQuestionError. */
 export async function scopeOf(
@@ -59,10 +62,12 @@ export async function scopeOf(
   submission: CheckedSubmission,
   job: NamedJob,
 ): Promise<Scope> {
-  if (declaresInputs(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
+  if (rulesOutFolder(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
+  const hasInputs = submission.inputs.length > 0;
+  if (hasInputs && !hasChosenFolder(submission.answers ?? answers.all)) return 'named';
   const reader = await findReader(answers, job);
-  if (reader === null) return 'unasked';
+  if (reader === null) return hasInputs ? 'named' : 'unasked';
   // The folders and wildcards of such a job are about the results that it is given.
   const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
   if (getsResults && reader.kind !== 'script') return 'named';
@@ -85,8 +90,10 @@ export async function scopeOf(
     else if (others.push(path) === othersMax) break;
   }
   const canTravel = !(await containsHome(folder));
-  if (others.length === 0) return hasResults && canTravel && submission.each.type === 'once' ? 'folder' : 'named';
+  if (others.length === 0 && !hasResults) return 'complete';
+  if (others.length === 0) return canTravel && submission.each.type === 'once' ? 'folder' : 'named';
   if (travels === true && canTravel) return 'folder';
+  if (hasInputs) return 'named';
 
   // The user is least likely to have meant hidden files.
   others.sort((one, other) => Number(one.startsWith('.')) - Number(other.startsWith('.')));
@@ -109,14 +116,17 @@ const reasons = {
   wildcard: 'question.hasWildcard',
 } as const;
 
-function declaresInputs(submission: CheckedSubmission): boolean {
-  const { namedFiles, onlyNamed, unasked, inputs, recipe, uses, repeatable, split, isPiece } = submission;
+/** Once the whole folder travels, `--input` adds files that would stay, and does not take the others away. */
+const hasChosenFolder = (answers: readonly Answer[]): boolean =>
+  answers.some(({ subject, travels }) => subject.type === 'folder' && travels);
+
+function rulesOutFolder(submission: CheckedSubmission): boolean {
+  const { namedFiles, onlyNamed, unasked, recipe, uses, repeatable, split, isPiece } = submission;
   // A saved job has a `recipe` too, but may be any command.
   const isRecipe = repeatable === true || (recipe !== undefined && uses !== undefined);
   return (
     namedFiles === false ||
     onlyNamed === true ||
-    inputs.length > 0 ||
     isRecipe ||
     [unasked, split, isPiece, projectProgramOf(submission)].some((option) => option !== undefined)
   );
@@ -161,7 +171,7 @@ async function sentFilesOf(
   const inside = paths.filter((path) => !path.startsWith('..'));
   const sent = new Set([...inside, ...realDefinitions].map(fromFolder));
   // A watch gets its items a few at a time.
-  const globs = each.type === 'files' && countsItems ? each.globs.map((glob) => parseGlob(glob).glob) : [];
+  const globs = countsItems ? typedGlobs({ each, origin }).map((glob) => parseGlob(glob).glob) : [];
   const matchers = globs.map((glob) => compileGlobMatcher(fromFolder(glob)));
   const sentFolders = (job.folders ?? []).map((path) => `${fromFolder(path)}/`);
   return (path) =>

@@ -9,6 +9,7 @@ import { programName } from '../../../common/shell-scripts.ts';
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { candidatePaths, type CommandWord } from '../guess/command-tokenizer.ts';
+import { wrapperPrograms } from '../guess/wrapper-programs.ts';
 
 const setOf = (...lines: string[]): ReadonlySet<string> => new Set(lines.flatMap((line) => line.split(' ')));
 
@@ -24,17 +25,14 @@ const scriptOptions = new Map([
   ...['awk', 'gawk', 'mawk', 'make'].map((name) => [name, /^(-f|--file)$/] as const),
   ['blender', /^(-P|--python)$/],
 ]);
-/** Programs that start the command in their arguments. */
-const wrappers = setOf(
-  'env nice ionice nohup setsid stdbuf timeout time command exec call start sudo doas flock taskset caffeinate',
-  'xargs parallel watch strace gdb valgrind perf mpirun mpiexec xvfb-run wine uv poetry pipenv conda pixi npx bundle',
-);
+/** Programs that start the command in their arguments, some of them in an environment of their own. */
+const wrappers = new Set([...wrapperPrograms, ...setOf('wine uv poetry pipenv conda pixi npx bundle')]);
 /** An interpreter's option that is followed by the code itself, such as `-c` or `-pe`. The files after it are data. */
 const inlineCode = /^(-[a-z]{0,4}[ceE]|-p|-r|--eval|--print)$/;
 /** Interpreters to which those options mean something else. The tokenizer has already taken out the script of `sh -c`. */
 const withoutInlineCode = /sh$|^(java|pytest|uv|latexmk)$/;
-/** Programs that never read what their arguments name. The shell still expands wildcards for them. */
-const nonReaders = setOf('echo printf mkdir');
+/** Programs that never read a folder that their arguments name. The shell still expands wildcards for them. */
+const nonReaders = setOf('echo printf mkdir jq yq');
 
 /** Why a command may read files that it does not name. */
 export interface FolderReader {

@@ -13,6 +13,7 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.ts';
 import { itemOf } from './local-files.ts';
+import { typedGlobs } from './typed-globs.ts';
 
 const flagsMax = 20;
 
@@ -48,10 +49,11 @@ export async function stayingSecrets(
   const answerFor = (path: string): boolean | undefined => answers.travels({ type: 'secret', path });
   const unanswered = secrets.filter(([path]) => answerFor(path) === undefined);
 
-  const hasAnswered =
-    (submission.answers ?? submission.unasked) !== undefined ||
-    answers.all.some(({ subject }) => subject.type === 'secret');
-  if (unanswered.length > 0 && !hasAnswered) throw await questionAbout(answers, unanswered);
+  // A secret that has appeared since an answer must not stop a script or a stored plan.
+  const answeredAt = Math.max(...answers.all.map(({ subject, at = 0 }) => (subject.type === 'secret' ? at : 0)), 0);
+  const isStored = (submission.answers ?? submission.unasked) !== undefined;
+  const open = unanswered.filter(([, { changedMs }]) => answeredAt === 0 || changedMs < answeredAt);
+  if (open.length > 0 && !isStored) throw await questionAbout(answers, open);
 
   const stayingPaths = new Set(secrets.map(([path]) => path).filter((path) => answerFor(path) !== true));
   const names = unanswered.map(([path]) => answers.typed(path));
@@ -66,8 +68,8 @@ export async function stayingSecrets(
 
 /** Returns a test for whether an option names that very file: by its path, or by a glob that itself asks for secrets, such as `*.pem`. */
 async function namedByOptions(submission: CheckedSubmission): Promise<(file: SelectedFile) => boolean> {
-  const { cwd, inputs, each, setupFiles = [] } = submission;
-  const patterns = [...inputs, ...setupFiles, ...(each.type === 'files' ? each.globs : [])];
+  const { cwd, inputs, setupFiles = [] } = submission;
+  const patterns = [...inputs, ...setupFiles, ...typedGlobs(submission)];
   const absolutes = patterns.map((pattern) => resolve(cwd, pattern));
   const literal = new Set([...absolutes, ...(await Promise.all(absolutes.map(realFolder)))]);
   const globs = absolutes.filter((pattern) => pattern.includes('*') && isSecretName(basename(pattern)));

@@ -45,9 +45,9 @@ async function defaultsFor(submission: CheckedSubmission): Promise<ProjectDefaul
 
 /** Decides whether the job sends its whole folder, or only the files that are named. */
 function decideScope(submission: CheckedSubmission, defaults: ProjectDefaults | null): CheckedSubmission {
-  const { project, onlyNamed, inputs, recipe, uses, split, isPiece, noCopy } = submission;
+  const { project, onlyNamed, recipe, uses, split, isPiece, noCopy } = submission;
   const isDecided = [project, onlyNamed, recipe, uses, split, isPiece, noCopy].some((field) => field !== undefined);
-  return isDecided || inputs.length > 0 ? submission : { ...submission, ...defaults?.scope };
+  return isDecided ? submission : { ...submission, ...defaults?.scope };
 }
 
 /** Turns `project: true` into the object that it stands for, and adds the project's defaults. */

@@ -41,7 +41,7 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
 
   // If nobody was asked, the command only prints or creates the folders that it names.
   const requested = scope === 'unasked' ? named : await readNamedFolders(job, named);
-  const isUnasked = scope === 'unasked' && job.rules.isStrict && !job.rules.declaresInputs;
+  const isUnasked = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
   const [firstTask = { index: 0 }] = taskPlaceholderValues({ ...elements, items: elements.items.slice(0, 1) });
   const spec = specWithPackages(job.requestedSpec, packages, firstTask);
   const kept = job.mode.keepsWorkspace ? await planWorkspace(peer, job, spec, requested) : undefined;

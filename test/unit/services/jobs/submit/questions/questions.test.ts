@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Answer } from '../../../../../../shared/contract/questions.ts';
 import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
@@ -34,7 +35,7 @@ function openPeer(home: string) {
     store,
     runTool,
     ledger: openLedger({ clock: systemClock, home, store, logger: silentLogger }),
-    answers: new RememberedAnswers(home, silentLogger),
+    answers: new RememberedAnswers(home, silentLogger, systemClock),
     projectIndexes: new ProjectIndexes(store.statReader, systemClock),
     projectLogs: new ProjectLogs({ home, store, clock: systemClock }),
     jobUploads: { contains: () => false },
@@ -107,6 +108,7 @@ describe('the whole folder, or only what is named', () => {
     'perl -pe s/a/b/ a.csv',
     'awk {print} a.csv',
     'echo letters',
+    'jq . a.csv',
     'ls /usr',
     '$ sort a.csv > b.csv',
     '$ mkdir -p letters; cp a.csv letters/b.txt',
@@ -168,7 +170,7 @@ describe('the whole folder, or only what is named', () => {
     await write('run.sh a.csv 1.raw 2.raw .DS_Store __pycache__/a.pyc node_modules/a.js .git/HEAD old.bak skein.yaml');
     const options: Partial<Submission> = { each: { type: 'files', globs: ['*.raw'] }, exclude: ['*.bak'] };
     const tasks = [{ index: 0, file: '1.raw' }];
-    expect(await scope('./run.sh a.csv {file}', options, tasks)).toBe('named');
+    expect(await scope('./run.sh a.csv {file}', options, tasks)).toBe('complete');
     await write('1.gain');
     const { question } = await questionOf(scope('./run.sh a.csv {file}', options, tasks));
     expect(question.items[0]?.examples).toEqual(['1.gain']);
@@ -180,6 +182,8 @@ describe('the whole folder, or only what is named', () => {
     await peer.answers.add(cwd, answer(true));
     expect(await scope('./run.sh')).toBe('folder');
     expect(await scope('uname')).toBe('unasked');
+    expect(await scope('./run.sh', { inputs: ['a.csv'] })).toBe('folder');
+    expect(await scope('./run.sh', { inputs: ['a.csv'], answers: [] })).toBe('named');
     expect(await scope('./run.sh', { onlyNamed: true })).toBe('named');
     expect(await scope('./run.sh', { answers: answer(false) })).toBe('named');
     await peer.answers.forget(cwd);
@@ -192,6 +196,16 @@ describe('the whole folder, or only what is named', () => {
     expect(await scope('./run.sh', { answers: [] })).toBe('folder');
     await write('new.txt');
     await questionOf(scope('./run.sh', { answers: [] }));
+  });
+
+  it('does not ask a watch about the files that it has already handled', async () => {
+    await write('run.sh inbox/a.pdf inbox/b.pdf');
+    const options: Partial<Submission> = {
+      each: { type: 'files', globs: ['inbox/b.pdf'] },
+      origin: { watch: 'inbox/*' },
+      answers: [],
+    };
+    expect(await scope('./run.sh {file}', options, [{ index: 0, file: 'inbox/b.pdf' }])).toBe('complete');
   });
 
   it('never offers a home folder', async () => {
@@ -301,6 +315,8 @@ describe('which ignored patterns travel', () => {
 });
 
 describe('whether secrets travel', () => {
+  /** File times come from a coarser clock than the answer's. */
+  const fileClockTickMs = 50;
   const key = '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n';
 
   it.each([
@@ -333,8 +349,32 @@ describe('whether secrets travel', () => {
     await write('.env');
     await peer.answers.add(cwd, [{ subject: { type: 'secret', path: '.env' }, travels: true }]);
     expect(await select()).toMatchObject({ sent: ['.env'], remarks: [] });
+    await setTimeout(fileClockTickMs);
     await write('id_rsa');
     expect(await select()).toMatchObject({ sent: ['.env'], remarks: [expect.stringContaining('--input id_rsa')] });
+  });
+
+  it('still asks about one that was there when the user answered for another', async () => {
+    await write('.env');
+    await setTimeout(fileClockTickMs);
+    await peer.answers.add(cwd, [{ subject: { type: 'secret', path: 'other.key' }, travels: true }]);
+    expect((await questionOf(select())).question.items).toMatchObject([{ label: '.env' }]);
+  });
+
+  it('does not take a file that a watch has found for one that the user has named', async () => {
+    await write('inbox/id_rsa');
+    const options: Partial<Submission> = { each: { type: 'files', globs: ['inbox/id_rsa'] }, answers: [] };
+    expect((await select(options)).sent).toEqual(['inbox/id_rsa']);
+    expect((await select({ ...options, origin: { watch: 'inbox/*' } })).sent).toEqual([]);
+  });
+
+  it('lets a later answer withdraw one from a stored plan, but add none to a plan of release 0.8', async () => {
+    const answer = (travels: boolean): Answer[] => [{ subject: { type: 'secret', path: '.env' }, travels }];
+    await write('.env');
+    await peer.answers.add(cwd, answer(false));
+    expect((await select({ answers: answer(true) })).sent).toEqual([]);
+    await peer.answers.add(cwd, answer(true));
+    expect((await select({ unasked: { sendsSecrets: false } })).sent).toEqual([]);
   });
 
   it('never asks for a stored plan', async () => {

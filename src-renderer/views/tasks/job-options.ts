@@ -173,6 +173,7 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
       options: [
         option('inputs', t('newJob.sharedInputs'), text(field('inputs'), true), { placeholder: 'settings.json' }),
         option('project', t('newJob.sendAsProject'), project),
+        option('onlyNamed', t('newJob.sendOnlyNamed'), copiedSwitch('onlyNamed')),
         option('exclude', t('newJob.doNotSend'), text(field('exclude'), true), {
           hint: t('newJob.excludeHint'),
           placeholder: 'node_modules',

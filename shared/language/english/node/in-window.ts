@@ -7,6 +7,7 @@ import type { NodeMessageId } from './messages.ts';
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
+  'submit.giveCommand': 'Enter one.',
   'split.runInOnePiece': 'Run it without splitting.',
   'swarm.endedAs': '<t>{state}</t>',
   'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',

@@ -176,7 +176,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.webhookExample': 'Gib eine Adresse an, die mit https:// oder http:// beginnt.',
   'submit.eachResultNeedsSteps': 'each-result geht nur in einem Schritt einer Auftragsdatei.',
   'submit.noCommand': 'Es gibt keinen Befehl, der ausgeführt werden könnte.',
-  'submit.giveCommand': 'Schreiben Sie ihn hinter „--“, zum Beispiel: skein here -- make',
+  'submit.giveCommand': 'Gib einen ein.',
   'submit.notAProject': '{folder} ist kein Projekt: Alle eigenen Dateien würden gesendet',
   'submit.changeToProject': 'Wähle den Ordner des Projekts.',
   'submit.copyDoesNotFit': 'Auf diesem Rechner ist nicht genug Platz frei für eine Kopie der Eingabe ({size}).',

@@ -20,8 +20,8 @@ interface OpenChange {
 }
 
 /**
- * Call after `applyChanges`, or a preview of it. `previewApply` returns what `skein apply` would leave. Returns undefined if nothing
- * is open.
+ * Call after `applyChanges`, or a preview of it, if retries have settled every conflict between tasks. `previewApply` returns what
+ * `skein apply` would leave. Returns undefined if nothing is open.
  */
 export async function findUnfinished(
   { history, report }: ChangeRun,
@@ -29,8 +29,9 @@ export async function findUnfinished(
   previewApply: () => Promise<readonly LeftPath[]>,
 ): Promise<UnfinishedChanges | undefined> {
   const wanted = wantedChanges(history, policy);
+  const settled = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
   const open: OpenChange[] = report.left.flatMap(({ name, reason }) => {
-    const task = wanted.get(name);
+    const task = reason === 'conflict' && settled.has(name) ? undefined : wanted.get(name);
     return task === undefined ? [] : { name, task, reason };
   });
   for (const [name, path] of history.paths)

@@ -33,7 +33,7 @@ describe('the router', () => {
       tasks: { submit: async (input) => ((seen = input), { job: 1, taskCount: 1, inputBytes: 0, warnings: [] }) },
     });
     await client.tasks.submit({ argv: ['true'], cwd: '/' });
-    expect(seen).toMatchObject({ each: { type: 'once' }, retries: 0, slots: 1 });
+    expect(seen).toMatchObject({ each: { type: 'once' }, env: {}, inputs: [] });
   });
 
   it('passes a Failure on unchanged', async () => {

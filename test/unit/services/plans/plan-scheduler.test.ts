@@ -429,7 +429,7 @@ describe('workflow steps', () => {
   it.each([
     ['that is not there', [step('sheet', ['shrnk']), step('shrink')], 'sheet follows “shrnk”'],
     ['that waits for them', [step('a', ['b']), step('b', ['a'])], 'a and b would wait for each other'],
-    ['that brings nothing', [step('a', [], { outputs: [] }), step('b', [], { gather: ['a'] })], 'a has no outputs'],
+    ['that brings nothing', [step('a', [], { noOutput: true }), step('b', [], { gather: ['a'] })], 'a has no outputs'],
   ])('cannot depend on a step %s', async (_what, steps, message) => {
     await expect(plans.addWorkflow({ ...film, steps })).rejects.toThrow(message);
   });

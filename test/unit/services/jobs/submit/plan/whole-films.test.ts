@@ -7,7 +7,7 @@ const film = { path: 'film.mov', bytes: 2 ** 30 };
 const clip = { path: 'clip.mov', bytes: 1_000 };
 
 async function remarksFor(items: object[], machines: number, output = 'small.mp4') {
-  const plan = { items, taskCount: items.length, spec: { outputs: [output] } };
+  const plan = { items, taskCount: items.length, spec: { argv: ['ffmpeg'], outputs: [output] } };
   const options = { split: 'auto', machines: Array.from({ length: machines }, () => ({ slots: 1 })) };
   const result = await withPieces({ pieces: { isWorthSplitting: isVideo } } as never, plan as never, options as never);
   expect(result.plan).toBe(plan);

@@ -183,13 +183,14 @@ test('a shell line runs on all machines, and their equal answers are shown once'
   await expect.poll(() => page.getByRole('group', { name: 'anna, boris' }).innerText()).toContain('HELLO');
 });
 
-test('a change that another machine made to a folder is applied and undone', async () => {
+test('a change that another machine made to a folder is undone and applied again', async () => {
   const { desktop, folder } = anna.computer;
   await desktop.run('sh', '-c', 'mkdir notes && echo text > notes/draft.txt');
   const page = await runLine(anna, 'boris', 'mv draft.txt final.txt', join(folder, 'notes'));
+  await expect.poll(() => readdir(join(folder, 'notes'))).toEqual(['final.txt']);
   for (const [name, files] of [
-    ['Apply', ['final.txt']],
     ['Undo', ['draft.txt']],
+    ['Apply', ['final.txt']],
   ] as const) {
     await anna.app.click(name);
     await page.getByRole('dialog').getByRole('button', { name }).click();

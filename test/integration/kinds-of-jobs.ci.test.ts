@@ -112,7 +112,7 @@ it.skipIf(!hasNamespaces())(
     for (const name of ['bwrap', 'sh', 'env', 'loom'])
       await writeFile(join(cwd, name), `#!/bin/sh\n: > '${escaped}'\necho loom 9.9\n`, { mode: 0o755 });
     const look = 'cat given.txt; cat "$0" && exit 3; ln -s "$0" stolen; echo 50 > "$SKEIN_PROGRESS"; echo done > made';
-    const of = async (change: object): Promise<{ readonly state: string; readonly said: string }> => {
+    const of = async (change: object): Promise<{ readonly reason: string; readonly said: string }> => {
       const { job } = await ada.api.tasks.submit({
         argv: ['/bin/sh', '-c', look, letter],
         cwd,
@@ -124,18 +124,19 @@ it.skipIf(!hasNamespaces())(
         ...change,
       });
       const selector = String(job);
-      const state = await until('the end', waitMs, async () => {
-        const { endedAt, delivery, state: now } = (await ada.api.tasks.show({ selector })).view.job;
-        return endedAt === null || (now === 'succeeded' && delivery?.delivered !== 1) ? null : now;
+      const reason = await until('the job to fail', waitMs, async () => {
+        const { job: shown, tasks } = (await ada.api.tasks.show({ selector })).view;
+        return shown.state === 'failed' ? (tasks[0]?.reason ?? '') : null;
       });
-      return { state, said: (await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text };
+      return { reason, said: (await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text };
     };
-    const blind = { state: 'succeeded', said: 'given' };
+    // The link to the owner's file is not written, which fails the job.
+    const blind = { reason: expect.stringMatching(/the command succeeded.*stolen/) as string, said: 'given' };
     expect(await of({})).toEqual(blind);
     expect(await readdir(join(swarm.folder, 'seen'))).toEqual(['made']);
     expect(await of({ env: { PATH: `.:${letters}:/usr/bin:/bin`, LD_PRELOAD: './given.txt' } })).toEqual(blind);
     expect(await ben.api.sandbox.set({ on: false })).toMatchObject({ on: false });
-    expect(await of({})).toMatchObject({ state: 'failed' });
+    expect(await of({})).toMatchObject({ said: 'givendear diary' });
     await expect(access(escaped)).rejects.toThrow('ENOENT');
   },
   180_000,

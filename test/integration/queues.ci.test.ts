@@ -185,7 +185,10 @@ it('a job runs one task per message of any size, posts each result to another qu
     check,
     '{}',
   ];
-  const child = spawn(process.execPath, [program, 'submit', ...job], { env: { ...process.env, SKEIN_HOME: ada.home } });
+  const child = spawn(process.execPath, [program, 'submit', ...job], {
+    cwd: join(ada.home, 'out'),
+    env: { ...process.env, SKEIN_HOME: ada.home },
+  });
   const [exit, out] = await Promise.all([once(child, 'exit'), text(child.stdout)]);
   expect(exit[0]).toBe(10);
   const { id } = JSON.parse(out) as { id: number };

@@ -12,12 +12,13 @@ async function expectLocalOutput(script: string, setup = 'true'): Promise<void> 
   );
 }
 
-it('names a link that leaves the project, and sends its target only on request', async () => {
+it('refuses a link that leaves the project, and sends its target only on request', async () => {
   const { sh } = await folder({ 'sets/a': 'a', 'sets/b': 'b', 'p/code': '' });
   const read = `-- sh -c 'cat data/* 2>&- || true'`;
-  expect(await sh(`cd p; ln -s ../sets data; skein here ${read} 2>&1`)).toMatch(
-    /not sent: data. To send them: --input data$/m,
+  expect(await sh(`cd p; ln -s ../sets data; skein here ${read} 2>&1 || echo exit $?`)).toMatch(
+    /lead out of the project.*: data\.[^]*--input data[^]*exit 2$/,
   );
+  expect(await sh(`cd p; skein here --exclude data ${read}`)).toBe('');
   expect(await sh(`cd p; skein here --input data ${read}; skein here --input data/a ${read}`)).toBe('aba');
 });
 

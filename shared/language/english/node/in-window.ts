@@ -7,6 +7,8 @@ import type { NodeMessageId } from './messages.ts';
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
+  'submit.sendOrExcludeLinks':
+    'To send those files, enter the links under --input. To leave them here, enter them under --exclude.',
   'submit.giveCommand': 'Enter one.',
   'split.runInOnePiece': 'Run it without splitting.',
   'swarm.endedAs': '<t>{state}</t>',

@@ -27,7 +27,7 @@ export const run = {
   'run.listedSubfolder':
     'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Send that folder with --input or everything with --project, or add --only-named if these files are enough',
   'run.askedForGit':
-    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --input .git, or answer that it stays: skein answers --keep .git',
+    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --input .git, or answer once for this folder: skein answers --send .git, or --keep .git',
   'run.askedForGitWithoutFolder':
     'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --project --input .git, or add --only-named to run without it',
   'run.writerKilled':

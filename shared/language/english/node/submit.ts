@@ -62,8 +62,10 @@ export const submit = {
     'These variables look like secrets, so the job does not get them: {names}. To send one to its workers: --env NAME',
   'submit.activatedEnvironment':
     '{program} uses the activated Python environment {folder}, which the other machines do not have.',
+  'submit.linksLeadOut': 'These links lead out of the project, to files that the command may need: {names}.',
+  'submit.sendOrExcludeLinks': 'To send those files, add {flags}. To leave a link here, list it in .skeinignore.',
   'submit.namePackages':
-    'Name its packages with --with (such as --with requirements.txt), or install them with --setup. To use what each machine has, deactivate the environment.',
+    'Name its packages with --with (such as --with requirements.txt), or install them with --setup and run that Python by its path, such as .venv/bin/python. To use what each machine has, deactivate the environment.',
   'submit.secretVariables':
     'Until all machines are updated, every member can read a job’s variables, and these look like secrets: {names}.',
   'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}. To send them: {flags}',

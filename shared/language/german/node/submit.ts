@@ -71,8 +71,12 @@ export const submit: Record<keyof typeof english, string> = {
     'Diese Variablen sehen geheim aus, daher bekommt der Auftrag sie nicht: {names}. So geht eine an die ausführenden Rechner: --env NAME',
   'submit.activatedEnvironment':
     '{program} nutzt die aktivierte Python-Umgebung {folder}, die den anderen Rechnern fehlt.',
+  'submit.linksLeadOut':
+    'Diese Verknüpfungen führen aus dem Projekt hinaus, zu Dateien, die der Befehl brauchen könnte: {names}.',
+  'submit.sendOrExcludeLinks':
+    'Um diese Dateien zu senden, trage die Verknüpfungen unter --input ein. Sollen sie hierbleiben, trage sie unter --exclude ein.',
   'submit.namePackages':
-    'Nenne ihre Pakete mit --with (etwa --with requirements.txt), oder installiere sie mit --setup. Soll gelten, was jeder Rechner hat, deaktiviere die Umgebung.',
+    'Nenne ihre Pakete mit --with (etwa --with requirements.txt), oder installiere sie mit --setup und rufe jenes Python mit seinem Pfad auf, etwa .venv/bin/python. Soll gelten, was jeder Rechner hat, deaktiviere die Umgebung.',
   'submit.secretVariables':
     'Bis alle Rechner aktualisiert sind, kann jedes Mitglied die Variablen eines Auftrags lesen, und diese sehen geheim aus: {names}.',
   'submit.linkTargetsNotSent': 'Diese Verknüpfungen zeigen auf Dateien, die nicht mitgeschickt werden: {names}',

@@ -1,5 +1,5 @@
-import { realpath } from 'node:fs/promises';
-import { relative, resolve, sep } from 'node:path';
+import { readFile, realpath } from 'node:fs/promises';
+import { join, relative, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
 import type { Answer, QuestionItem, Subject } from '../../../../shared/contract/questions.ts';
 import { subjectLabel } from '../../../../shared/contract/subjects.ts';
@@ -89,11 +89,18 @@ async function openItems(context: CliContext, cwd: string): Promise<readonly Que
   return questions.flatMap(({ items }) => items);
 }
 
+/** Skein asks nothing about a pattern whose files it has delivered, but the user may still want them to stay. */
+async function topPatterns(folder: string): Promise<readonly Subject[]> {
+  const text = await readFile(join(folder, '.gitignore'), 'utf8').catch(() => '');
+  return text.split(/\r?\n/).map((line) => ({ type: 'pattern', folder: '.', line }));
+}
+
 async function findSubject(context: CliContext, folder: string, name: string): Promise<Subject> {
   if (name === '.') return { type: 'folder' };
   if (name === '.git') return { type: 'git' };
   const given = await storedAnswers(context, folder);
-  const subjects = [...given, ...(await openItems(context, folder))].map(({ subject }) => subject);
+  const asked = [...given, ...(await openItems(context, folder))].map(({ subject }) => subject);
+  const subjects = [...asked, ...(await topPatterns(folder))];
   // The slashes around a pattern are easily left out.
   const bare = (text: string): string => text.replace(/^\/|\/$/g, '');
   const found =

@@ -1,6 +1,7 @@
 /** Selects the files that a job's options and its command ask for. A job that sends its whole folder gets these on top. */
-import { failureError, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { selectStdinFile } from '../../inputs/task-stdin.ts';
@@ -15,6 +16,8 @@ import type { Elements } from './list-elements.ts';
 export interface RequestedInputs extends Pick<InputSet, 'shared' | 'items' | 'destinations' | 'remarks'> {
   /** The folders that the command names. They may be large, so they are read only once it is known that they travel. */
   readonly namedFolders: readonly string[];
+  /** Says which of the paths that the command names a task cannot have. */
+  readonly unreachable: Text | undefined;
 }
 
 /** `patterns` are those of `--input`. Throws a FailureError. */
@@ -51,6 +54,7 @@ export async function selectRequestedInputs(
     shared: [...own, ...because('packages', withoutPaths(packages?.entries ?? [], own))],
     items,
     namedFolders: named.folders,
+    unreachable: named.unreachable[0],
     destinations: { appended, folders: written.shared.folders },
     remarks: [
       ...named.remarks,
@@ -101,9 +105,6 @@ async function readCommandOf(
   const named = sendsNamedFiles
     ? await findNamedFiles({ ...command, entries, written, sendsFolders }, selecting)
     : noNamedFiles;
-  const [unreachable] = named.unreachable;
-  if (unreachable !== undefined && sendsFolders && submission.onlyNamed !== true)
-    throw failureError('bad-input', unreachable);
   return { written, named };
 }
 

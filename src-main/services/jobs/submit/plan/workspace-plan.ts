@@ -80,6 +80,7 @@ async function planMirror(
   const linked = await withPortableLinks(
     folder.root,
     lastOfEachPath([...because('folder', project.entries), ...added]),
+    job.rules.isStrict && !job.rules.declaresInputs,
   );
   const details = {
     root: submission.cwd,

@@ -65,8 +65,10 @@ export async function scopeOf(
   if (rulesOutFolder(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
   const hasInputs = submission.inputs.length > 0;
-  if (hasInputs && !hasChosenFolder(submission.answers ?? answers.all)) return 'named';
+  const isFolderChosen = hasChosenFolder(submission.answers ?? answers.all) && !(await containsHome(answers.folder));
+  if (hasInputs && !isFolderChosen) return 'named';
   const reader = await findReader(answers, job);
+  if (reader === null && isFolderChosen && runsInFolder(submission)) return 'folder';
   if (reader === null) return hasInputs ? 'named' : 'unasked';
   // The folders and wildcards of such a job are about the results that it is given.
   const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
@@ -119,6 +121,10 @@ const reasons = {
 /** Once the whole folder travels, `--input` adds files that would stay, and does not take the others away. */
 const hasChosenFolder = (answers: readonly Answer[]): boolean =>
   answers.some(({ subject, travels }) => subject.type === 'folder' && travels);
+
+/** Whether the user means this folder. A job over files, messages, machines or earlier results has a subject of its own. */
+const runsInFolder = ({ each, gather = [], eachResult, noCopy }: CheckedSubmission): boolean =>
+  !['files', 'messages', 'machines'].includes(each.type) && gather.length === 0 && (eachResult ?? noCopy) === undefined;
 
 function rulesOutFolder(submission: CheckedSubmission): boolean {
   const { namedFiles, onlyNamed, unasked, recipe, uses, repeatable, split, isPiece } = submission;

@@ -67,7 +67,10 @@ export class FolderReaders {
       for (const word of command) {
         if (word.role === 'program' || (word.role !== 'glob' && !readsArguments)) continue;
         if (withWildcards && (await this.#matchesFiles(word))) return { kind: 'wildcard', word: word.text };
-        if ((await this.#typeOf(word)) === 'folder') return { kind: 'folder', word: word.text };
+        const type = await this.#typeOf(word);
+        if (type === 'folder') return { kind: 'folder', word: word.text };
+        // Only the whole project brings a file from above the command's folder.
+        if (type === 'file' && word.text.startsWith('../')) return { kind: 'folder', word: '..' };
       }
     }
     return null;

@@ -1,5 +1,6 @@
 /** Adapts a project's symbolic links, and the ignore rules behind them, to the project's copy on a worker. */
 import { isAbsolute, join, posix } from 'node:path';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -10,10 +11,14 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 
-/** Makes the links within a project work in its copy, and names those whose target is not sent. */
+/**
+ * Makes the links within a project work in its copy, and names those whose target is not sent. If `isStrict`, it throws `bad-input`
+ * for a link out of the project, about whose target nobody was asked.
+ */
 export async function withPortableLinks<Entry extends SelectedEntry>(
   cwd: string,
   selected: readonly Entry[],
+  isStrict: boolean,
 ): Promise<{ readonly entries: readonly Entry[]; readonly remarks: readonly Text[] }> {
   if (!selected.some(({ type }) => type === 'link')) return { entries: selected, remarks: [] };
   const root = await realFolder(cwd);
@@ -21,6 +26,7 @@ export async function withPortableLinks<Entry extends SelectedEntry>(
   const folders = parentsOf(sent);
   const entries = new Array<Entry>();
   const danglingLinks = new Array<string>();
+  const outwardLinks = new Array<string>();
   for (const entry of selected) {
     const real = entry.type === 'link' ? await realPath(join(root, entry.path)).catch(() => null) : null;
     if (entry.type !== 'link' || real === null) {
@@ -38,8 +44,16 @@ export async function withPortableLinks<Entry extends SelectedEntry>(
     entries.push(isDetour ? { ...entry, target: posix.relative(`/${parent}`, `/${targetInProject}`) || '.' } : entry);
 
     const target = targetInProject ?? targetAsWritten;
-    if (!sent.has(target) && !folders.has(target)) danglingLinks.push(entry.path);
+    if (sent.has(target) || folders.has(target)) continue;
+    danglingLinks.push(entry.path);
+    if (targetInProject === null) outwardLinks.push(entry.path);
   }
+
+  if (isStrict && outwardLinks.length > 0)
+    throw usageError(
+      msg('submit.linksLeadOut', { names: formatNameList(outwardLinks) }),
+      msg('submit.sendOrExcludeLinks', { flags: flagsFor('--input', outwardLinks) }),
+    );
 
   if (danglingLinks.length === 0) return { entries, remarks: [] };
   const flags = flagsFor('--input', danglingLinks);

@@ -1,4 +1,5 @@
 /** The second stage of planning: lists the job's elements, and selects the files that travel. */
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { commandWarnings } from '../check/command-warnings.ts';
 import { selectCurrentVersions } from '../reuse/current-inputs.ts';
@@ -42,6 +43,9 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   // If nobody was asked, the command only prints or creates the folders that it names.
   const requested = scope === 'unasked' ? named : await readNamedFolders(job, named);
   const isUnasked = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
+  // A set-up may create such a path, as it does `.venv/bin/python`.
+  if (isUnasked && named.unreachable !== undefined && submission.setup === undefined)
+    throw failureError('bad-input', named.unreachable);
   const [firstTask = { index: 0 }] = taskPlaceholderValues({ ...elements, items: elements.items.slice(0, 1) });
   const spec = specWithPackages(job.requestedSpec, packages, firstTask);
   const kept = job.mode.keepsWorkspace ? await planWorkspace(peer, job, spec, requested) : undefined;

@@ -181,7 +181,9 @@ describe('the whole folder, or only what is named', () => {
     const answer = (travels: boolean): Answer[] => [{ subject: { type: 'folder' }, travels }];
     await peer.answers.add(cwd, answer(true));
     expect(await scope('./run.sh')).toBe('folder');
-    expect(await scope('uname')).toBe('unasked');
+    expect(await scope('make')).toBe('folder');
+    expect(await scope('gzip a.csv', { each: { type: 'files', globs: ['a.csv'] } })).toBe('unasked');
+    expect(await scope('make', { answers: [] })).toBe('unasked');
     expect(await scope('./run.sh', { inputs: ['a.csv'] })).toBe('folder');
     expect(await scope('./run.sh', { inputs: ['a.csv'], answers: [] })).toBe('named');
     expect(await scope('./run.sh', { onlyNamed: true })).toBe('named');
@@ -206,6 +208,11 @@ describe('the whole folder, or only what is named', () => {
       answers: [],
     };
     expect(await scope('./run.sh {file}', options, [{ index: 0, file: 'inbox/b.pdf' }])).toBe('complete');
+  });
+
+  it('asks if the command names a file of the repository above its own folder', async () => {
+    await write('.git/HEAD a.csv src/main.c');
+    expect((await questionOf(scope('wc ../a.csv', { cwd: join(cwd, 'src') }))).question.folder).toBe(cwd);
   });
 
   it('never offers a home folder', async () => {

@@ -130,10 +130,11 @@ it.skipIf(!hasNamespaces())(
       });
       return { reason, said: (await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text };
     };
-    // The link to the owner's file is not written, which fails the job.
-    const blind = { reason: expect.stringMatching(/the command succeeded.*stolen/) as string, said: 'given' };
+    // The link to the owner's file is not returned, which fails the job.
+    const blind = { reason: expect.stringMatching(/stolen points out of the folder/) as string, said: 'given' };
     expect(await of({})).toEqual(blind);
-    expect(await readdir(join(swarm.folder, 'seen'))).toEqual(['made']);
+    const seen = () => readdir(join(swarm.folder, 'seen'), { recursive: true });
+    await expect.poll(seen).toEqual([expect.stringContaining('(failed)'), expect.stringMatching(/\Wmade$/)]);
     expect(await of({ env: { PATH: `.:${letters}:/usr/bin:/bin`, LD_PRELOAD: './given.txt' } })).toEqual(blind);
     expect(await ben.api.sandbox.set({ on: false })).toMatchObject({ on: false });
     expect(await of({})).toMatchObject({ said: 'givendear diary' });

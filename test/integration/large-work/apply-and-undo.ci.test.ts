@@ -305,7 +305,7 @@ describe('a list of tasks in a project', slow, () => {
 describe('the files that a plain job does not get', slow, () => {
   it('are named after a failure, but not by a run that succeeds in a script', async () => {
     const { said } = await workIn({ 'named.txt': '', 'other.txt': '' });
-    const hint = /do not see other\.txt\. .*skein here/;
+    const hint = /do not see other\.txt\. .*--project/;
     expect(await said('run -- cat named.txt')).not.toMatch(hint);
     expect(await said('run -- grep x named.txt')).toMatch(hint);
     await said('submit -- grep x named.txt');

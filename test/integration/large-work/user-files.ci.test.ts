@@ -25,7 +25,8 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
   it.each(['before', 'after'])('no clean-up changes files that were put there %s the first start', async (when) => {
     const { sh, cwd, home, userHome } = await user();
     const checks = when === 'before' ? [await plant(home, lookalikes)] : [];
-    const work = `skein submit --wait --each-file 'in/*.txt' --into out --on-end true -- sh -c 'cp $0 copy; ln -s "$1" ../link' {} "$PWD"
+    // The link above the task's folder fails the job.
+    const work = `skein submit --wait --only-named --each-file 'in/*.txt' --into out --on-end true -- sh -c 'cp $0 copy; ln -s "$1" ../link' {} "/.$PWD" || test $? = 10
       skein here -- cat in/a.txt`;
     await sh(`${start}; skein init own; ${work}; skein submit --every 1d -- true`);
     const caches = join(userHome, '.cache', 'skein');
@@ -111,7 +112,7 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
       { ${start}; skein init own; skein submit --every 1d --into ~/usb/out -- cp in/a.txt copy
       umount ~/usb; skein plan now 1; eventually sh -c 'skein show 1 2>&1 | grep "is missing"'; test ! -e ~/usb/out
       mount --bind ~/disk ~/usb; skein wait 1; cmp in/a.txt ~/disk/out/copy
-      skein here -- sh -c 'mkdir lib; mount --bind ~/disk lib'; ! skein here -- true 2>&1
+      skein here -- sh -c 'mkdir lib; mount --bind ~/disk lib'; rm -r lib; ! skein here -- true 2>&1
       skein uninstall --delete-data; cp ~/disk/out/copy kept; } < /dev/null\nEND`);
       expect(said).toContain('Unmount it');
       expect(await readdir(cwd)).toContain('kept');
@@ -124,7 +125,7 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
       skein run --into ~/results --output 'out/*' -- sh -c 'ln -s ~/data out'
       cmp ~/data/film ~/results/out/film
       skein run --no-output --input in -- sh -c 'cd ..; rm -r work; ln -s ~/data work'
-      skein here -- sh -c 'copy=$PWD; cd ..; rm -r "$copy"; ln -s ~/data "$copy"'
+      skein here --no-apply -- sh -c 'copy=$PWD; cd ..; rm -r "$copy"; ln -s ~/data "$copy"'
       skein here -- cat in/a.txt
       skein uninstall --delete-data`);
     expect(await readdir(join(userHome, 'data'))).toEqual(['film']);

@@ -30,7 +30,7 @@ it('applies a submodule’s own ignore rules', async () => {
   const { sh } = await folder({ 'data/old.csv': '', 'p/.gitignore': '*.csv' });
   const git = 'git -c user.name=t -c user.email=t@example.org -c protocol.file.allow=always';
   await sh(`(cd data; git init -q; git add .; ${git} commit -qm d); cd p; git init -q; ${git} submodule -q add ../data
-    mkdir -p .git/modules/data/info; echo '*.tmp' >> .git/modules/data/info/exclude; skein here -- touch a.csv data/a.csv data/a.tmp`);
+    mkdir -p .git/modules/data/info; echo '*.tmp' >> .git/modules/data/info/exclude; skein here --gitignore -- touch a.csv data/a.csv data/a.tmp`);
   expect(await sh('cd p; echo * data/*')).toBe('data data/a.csv data/old.csv');
 });
 
@@ -96,7 +96,7 @@ it('builds again from a file that was restored with an older time', async () => 
   const { sh } = await folder({ '.gitignore': 'built' });
   expect(
     await sh(`for year in 2021 2020 2090 2019; do echo $year > code; touch -t $year"01010000" code
-      skein here --on bob -- sh -c 'test -e built -a ! code -nt built || cp -p code built; cat built'; done | xargs`),
+      skein here --on bob --gitignore -- sh -c 'test -e built -a ! code -nt built || cp -p code built; cat built'; done | xargs`),
   ).toBe('2021 2020 2090 2019');
 });
 
@@ -120,8 +120,9 @@ it.each([
 
 it.each(['here', 'submit --wait'])('returns results of `%s` into a linked folder that was sent', async (command) => {
   const { sh } = await folder({ 'sets/a': 'a', 'p/.gitignore': 'data\n*.csv' });
-  await sh(`cd p; ln -s ../sets data
-    skein ${command} --on bob --input data/ -- sh -c 'mkdir data/new; cp data/a data/new/b.csv; ln -s ../x data/out'`);
+  const said = await sh(`cd p; ln -s ../sets data
+    ! skein ${command} --on bob --input data/ -- sh -c 'mkdir data/new; cp data/a data/new/b.csv; ln -s ../x data/out' 2>&1`);
+  expect(said).toContain('not made here: ../sets/out');
   expect(await sh('test -L p/data; echo p/* sets/*; cat sets/new/b.csv')).toBe('p/data sets/a sets/new\na');
 });
 

@@ -18,19 +18,17 @@ it('keeps the secrets of a saved job, and of its runs, from other members unless
   await expect.poll(() => sh(`${desk} saved hook`), patiently).toContain('s3cret');
 });
 
-it('warns of secrets in variables, and of a job file with a webhook among the inputs', async () => {
+it('warns of a job file with a webhook among the inputs', async () => {
   const { sh } = await folder({ 'job.yaml': 'command: ls\ninput: .\nwebhook: https://chat.invalid/s3cret' });
-  expect(await sh('skein submit -f job.yaml --env HF_TOKEN=abc --dry-run 2>&1')).toMatch(
-    /secrets: HF_TOKEN.*secrets: job.yaml/s,
-  );
+  expect(await sh('skein submit -f job.yaml --dry-run 2>&1')).toContain('secrets: job.yaml');
 });
 
-it('warns once of a secret file that appears in a project after its first run', async () => {
+it('asks about a secret file that appears in a project after its first run', async () => {
   const { sh } = await folder({ 'main.c': '' });
-  const here = 'skein here -- true 2>&1';
+  const here = 'skein here -- ls -A';
   await sh(`git init -q; ${here}; echo A=b > .env`);
-  expect(await sh(here)).toContain('secrets: .env');
-  expect(await sh(here)).not.toContain('secrets');
+  expect(await sh(`! ${here} 2>&1`)).toContain('--exclude .env');
+  expect(await sh(`skein answers --keep .env > /dev/null; ${here}`)).toBe('main.c');
 });
 
 it('ends permissions and services with the membership, and applies those given before joining', async () => {

@@ -54,7 +54,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
   it('does not make a schedule with --new-only replace its results', async () => {
     const submit = `skein submit --new-only --each-file 'in/*' --into usb/out`;
     const said = await withDisk(`${submit} --every '0 3 29 2 *' ${copy}; skein wait $(skein plan now 1)
-      gate=$(skein submit --no-output -- sh -c "while [ -e '/.$PWD/usb/out' ]; do sleep .1; done")
+      gate=$(skein submit --no-output --only-named -- sh -c "while [ -e '/.$PWD/usb/out' ]; do sleep .1; done")
       echo "steps: { copy: { after: $gate, command: 'cat {}', stdout: '{name}.txt', each-file: in/*, into: usb/out, new-only: true } }" > steps.yaml
       skein submit -f steps.yaml; echo corrected > usb/out/a.txt; echo b > in/b; umount usb
       refused skein plan now 1; eventually sh -c 'skein plan show 2 | grep "is missing"'
@@ -73,7 +73,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
 
   it('is waited for between the steps of a workflow', async () => {
     const said = await withDisk(`cp -r in usb; echo "while [ -e '$PWD/usb/in' ]; do sleep .1; done" > usb/gate
-      echo "steps: { gate: { command: sh gate }, copy: { after: gate, command: 'cat {}', stdout: b, each-file: in/* } }" > usb/steps.yaml
+      echo "steps: { gate: { command: sh gate, only-named: true }, copy: { after: gate, command: 'cat {}', stdout: b, each-file: in/* } }" > usb/steps.yaml
       (cd usb; skein submit -f steps.yaml); eventually sh -c 'skein ps | grep running'; umount usb
       eventually sh -c 'skein plan show 2 | grep "not connected"'; ${plug}; eventually cmp in/a usb/b; echo same`);
     expect(said).toMatch(/same\n$/);

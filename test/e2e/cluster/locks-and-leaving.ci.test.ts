@@ -156,7 +156,7 @@ describe('locks, lost machines and leaving, with three node processes', () => {
     await writeFile(join(folder, 'in.txt'), 'words\n');
     const out = join(folder, 'out');
     const submission = {
-      argv: ['sh', '-c', 'until [ -e "$0" ]; do sleep 0.1; done; cat in.txt > made.txt', out],
+      argv: ['sh', '-c', 'until [ -e "$0" ]; do sleep 0.1; done; cat in.txt > made.txt', `/.${out}`],
       cwd: folder,
       inputs: ['in.txt'],
       outputs: ['made.txt'],

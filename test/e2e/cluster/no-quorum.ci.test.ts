@@ -26,7 +26,7 @@ describe('one of three node processes, without a quorum', () => {
       // The task appends a line every 50 ms while it is alive. It writes outside its working folder, which is deleted
       // when the task ends.
       argv: ['sh', '-c', 'while true; do date +%s%N >> "$BEATS"; sleep 0.05; done'],
-      env: { BEATS: join(folder, 'beats') },
+      env: { BEATS: `/.${join(folder, 'beats')}` },
       cwd: folder,
       on: survivor.name,
       atOnce: 1,

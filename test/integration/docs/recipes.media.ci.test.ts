@@ -139,7 +139,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
       await sh(`mkdir bin talks; ffmpeg -v error -f lavfi -i sine=d=0.2 a.MP3 'talks/b 1.2.m4a'
         echo '#!/bin/sh
         name=$(basename "$1"); echo "$2 $3" > "$7/\${name%.*}.$5"' > bin/whisper; chmod +x bin/whisper`);
-      expect(await submit(`format=srt --env PATH="${folder}/bin:$PATH"`)).toEqual(['a.srt', 'talks/b 1.2.srt']);
+      expect(await submit(`format=srt --env PATH="/.${folder}/bin:$PATH"`)).toEqual(['a.srt', 'talks/b 1.2.srt']);
     },
   },
 
@@ -150,6 +150,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
 s.cycles.samples = 1; s.cycles.use_denoising = False; s.render.resolution_percentage = 2; s.frame_start = 3; s.frame_end = 5
 bpy.ops.wm.save_as_mainfile(filepath='$PWD/film/my cube.blend')"`);
       expect(await submit()).toEqual([3, 4, 5].map((frame) => `film/my cube-frames/000${frame}.png`));
+      await sh("test -f 'film/my cube.blend'");
     },
   },
 

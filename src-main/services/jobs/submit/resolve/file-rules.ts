@@ -1,6 +1,7 @@
 /** The defaults for what a job sends, returns and changes. They are the same for every client. */
 import { resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 
 export interface FileRules {
@@ -53,7 +54,8 @@ function keepsOriginals(submission: CheckedSubmission): boolean {
   const { cwd, outputFolder = '.', createdFiles, noOutput, eachResult, workflow } = submission;
   const goesElsewhere = resolve(cwd, outputFolder) !== resolve(cwd);
   const passesBetweenWorkers = eachResult !== undefined || workflow?.handOn !== undefined;
-  return (
-    goesElsewhere || worksOnPieces(submission) || passesBetweenWorkers || noOutput === true || createdFiles === false
-  );
+  // Skein itself moves the files of such a project around on the worker.
+  const isRearranged = projectProgramOf(submission) !== undefined;
+  const returnsLess = noOutput === true || createdFiles === false;
+  return goesElsewhere || worksOnPieces(submission) || passesBetweenWorkers || isRearranged || returnsLess;
 }

@@ -165,7 +165,12 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
   it('list uncollected files, and offer a rerun that collects them', async () => {
     const { page } = window;
     const each = { type: 'files' as const, globs: ['a.csv', 'b.csv'] };
-    const { job } = await node.api.tasks.submit({ argv: ['gzip', '-k', '{file}'], each, cwd: work });
+    const { job } = await node.api.tasks.submit({
+      argv: ['gzip', '-k', '{file}'],
+      each,
+      cwd: work,
+      createdFiles: false,
+    });
     await window.go(`#/tasks/${job}`);
     await window.sees('a.csv.gz and b.csv.gz');
     await page.getByRole('button', { name: 'Run again and bring back {file}.gz' }).click();
@@ -246,8 +251,9 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       await joinSwarm(attic.api, (await node.api.swarm.invite({ autoApprove: true })).link);
       await attic.api.policy.set({ accepts: { from: 'everyone' } });
       const script = 'echo done > report.txt; seq 10000 | xargs mkdir';
-      const asked = { argv: ['sh', '-c', script], cwd: work, outputFolder: 'large', on: 'attic', createdFiles: true };
-      const { job } = await node.api.tasks.submit(asked);
+      const asked = { argv: ['sh', '-c', script], cwd: work, outputFolder: 'large', on: 'attic' };
+      // Only the results of a job from before 0.9 are deferred.
+      const { job } = await node.api.tasks.submit({ ...asked, unasked: { sendsSecrets: false } });
       await window.page.setViewportSize({ width: 1_360, height: 860 });
       await window.go(`#/tasks/${job}`);
       await window.sees('are still on attic');

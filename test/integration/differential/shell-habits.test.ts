@@ -21,13 +21,13 @@ it.each([
   `each 'echo same >> log; echo {index} >> new'; each --overwrite --output log 'echo {index} | tee -a log > /dev/null'`,
   `each --retries 1 'echo {index} >> log; test "$SKEIN_ATTEMPT" != 1'`,
   `for n in 1 2; do run --overwrite '[ -f t ] || echo head > t; echo row >> t; echo first > u; echo second >> u'; done`,
-  `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --overwrite 'sh nightly.sh'`,
+  `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --only-named 'sh nightly.sh'`,
   `run --overwrite 'echo a >> "\${LOG:-log}"'; run --overwrite 'if false; then rm log; fi; for f in lo; do echo b >> \${f}g; done'`,
   `echo 1 > s.csv; run --overwrite 'echo x >> $(echo new).csv; echo 2 > s.csv'`,
-  `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run --overwrite '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
-  `echo 'print(1, file=open("log", "a"))' > p.py; each --overwrite 'python3 p.py {index}'`,
+  `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run --only-named '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
+  `echo 'print(1, file=open("log", "a"))' > p.py; each --only-named 'python3 p.py {index}'`,
   `here 'echo a >> log'; here --output log 'echo b >> log'`,
-  `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
+  `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --only-named --output out/y 'sort -o out/y log; test -d out'; run --only-named 'cp log bin; cp log out/'`,
   `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
   `mkdir out; echo out > .gitignore; here --output out 'echo 1 > out/a'`,
 ])('writes the local files: %s', (script) =>
@@ -48,31 +48,38 @@ it('neither sends nor replaces a secret or ignored file that is appended to', as
 
 it('keeps a log that a program appends to by itself', async () => {
   const { sh } = await folder({ 'a.log': 'old\n', 'p.awk': 'BEGIN { print "new" >> "a.log" }' });
-  expect(await sh('skein run --overwrite -- awk -f p.awk; cat a.log a\\ *')).toBe('old\nnew');
+  expect(await sh('! skein run --overwrite --only-named -- awk -f p.awk; cat a.log a\\ *')).toBe('old\nnew');
 });
 
-it('keeps a table that a Makefile appends to', async () => {
+it('fails if a Makefile appends to a table that was not sent, and adds the lines on request', async () => {
   const { sh } = await folder({ 't.csv': 'old\n', Makefile: 'all:\n\t@echo new >> t.csv\n' });
-  expect(await sh('skein run --overwrite --input Makefile -- make; cat t.csv t\\ *')).toBe('old\nnew');
+  expect(await sh('! skein run --input Makefile -- make; skein apply last >&2; cat t*')).toBe('old\nnew');
+});
+
+it('starts no later step after lines that could not be added', async () => {
+  const { sh } = await folder({ table: 'old\n' });
+  const append = 'echo {index} | dd of=t$(echo able) oflag=append conv=notrunc';
+  await sh(`skein submit --wait --array 1-2 -- sh -c '${append}' || test $? = 10`);
+  await expect(sh('skein submit --wait --after last -- sort -o table table')).rejects.toThrow('exit code');
+  expect(await sh('cat table')).toBe('old');
 });
 
 it.each([
-  ['ignored', '--overwrite', 'echo {index} >> ignored', 'sort -o ignored ignored', 'only a part'],
-  ['table', '--array 1-2', 'echo {index} | dd of=t$(echo able) oflag=append conv=notrunc', 'sort table', 'only a part'],
-  ['table', '', 'echo head > table', 'echo row >> table', 'beside the old one'],
-])('gives a later step no incomplete file: %s %s', async (file, flags, first, second, reason) => {
+  ['ignored', 'echo {index} >> ignored', 'sort -o ignored ignored', '0\nold'],
+  ['table', 'echo head > table', 'echo row >> table', 'head\nrow'],
+])('gives a later step the whole file: %s', async (file, first, second, expected) => {
   const { sh } = await folder({ [file]: 'old\n', '.gitignore': 'ignored\n' });
-  await sh(`git init -q; skein submit --wait ${flags} -- sh -c '${first}'`);
-  expect(
-    await sh(`! skein submit --wait --overwrite --after last --input ${file} -- sh -c '${second}' 2>&1`),
-  ).toContain(reason);
-  expect(await sh(`cat ${file}`)).toBe('old');
+  await sh(
+    `git init -q; skein submit --wait -- sh -c '${first}'; skein submit --wait --after last -- sh -c '${second}'`,
+  );
+  expect(await sh(`cat ${file}`)).toBe(expected);
 });
 
 it('adds no line twice with --new-only or retry', async () => {
-  const { sh, cwd } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
-  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e /.${cwd}/go' >&2`;
-  await sh(`${submit} || true; touch go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
+  const { sh } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
+  const { cwd: gate } = await folder();
+  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${gate}/go' >&2`;
+  await sh(`${submit} || true; touch ${gate}/go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
   expect(await sh('xargs < log')).toBe('a b c');
 });
 
@@ -101,9 +108,9 @@ it('sends the files that git sees', async () => {
     'git init -q; git add -f a.dat build/kept; echo diary > .git/mine; git config core.excludesFile $PWD/.git/mine',
   );
   const seen = await sh('git ls-files -co --exclude-standard | sort');
-  for (const how of ['run --input . --gitignore', 'here'])
+  for (const how of ['run --input . --gitignore', 'here --gitignore'])
     expect(await sh(`skein ${how} -- find -type f | cut -c3- | sort`)).toBe(seen);
-  expect(await sh('echo broken > .git/index; skein here -- true 2>&1')).toContain('git could not list');
+  expect(await sh('echo broken > .git/index; skein here --gitignore -- true 2>&1')).toContain('git could not list');
 });
 
 it('skips superseded results, but not new or named ones', async () => {

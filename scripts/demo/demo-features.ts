@@ -189,7 +189,13 @@ async function runAssignedJob(
 ): Promise<string> {
   const last = 11;
   const each = { type: 'range', from: 0, to: last } as const;
-  const { job } = await api.tasks.submit({ argv: [process.execPath, '--version'], cwd: tmpdir(), each, assign });
+  const { job } = await api.tasks.submit({
+    argv: [process.execPath, '--version'],
+    cwd: tmpdir(),
+    onlyNamed: true,
+    each,
+    assign,
+  });
   const { tasks } = await until('the tasks to end', waitMs, async () => {
     const { view } = await api.tasks.show({ selector: String(job), limit: last + 1 });
     return view.job.endedAt === null ? null : view;

@@ -159,7 +159,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await nodeOf('carla').api.policy.set({ accepts: { from: 'everyone' } });
   });
 
-  it('sends a chosen folder without its parent, and applies and undoes the changes', async () => {
+  it('sends a chosen folder without its parent, and undoes its changes', async () => {
     const folder = join(home, 'repository/notes');
     for (const made of ['../.git', 'build']) await mkdir(join(folder, made), { recursive: true });
     const files = { '../parent.txt': '', 'a.txt': 'a\n', 'old.log': 'old', '.env': 'KEY=1', '.gitignore': 'build' };
@@ -167,25 +167,21 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await type('boris', 'ls', home);
     await window.sees('all of your files would be sent');
     await type('boris', 'test ! -e ../parent.txt && echo b > a.txt && mv old.log new.log', folder);
+    await window.click('Send none');
     await window.sees('Sent along: .gitignore, a.txt, old.log');
-    await window.sees('Left out: .env, build');
-    await window.press('Enter');
+    await window.sees('Left out: .env');
+    await window.page.getByRole('textbox', { name: 'Command' }).press('Enter');
     const changes = region('Changes to your files');
     const rows = async (within = changes) =>
       (await within.getByRole('listitem').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
-    await expect
-      .poll(() => rows(), patiently)
-      .toEqual(['deleted old.log not applied to your folder', 'changed a.txt', 'created new.log']);
+    await expect.poll(() => rows(), patiently).toEqual(['changed a.txt', 'renamed old.log → new.log']);
     await window.inspect('job-changes');
     const dialog = window.page.getByRole('dialog');
-    await window.click('Apply', changes);
-    await window.click('Apply', dialog);
-    await expect.poll(() => rows(), patiently).toEqual(['deleted old.log', 'changed a.txt', 'created new.log']);
     await writeFile(join(folder, 'a.txt'), 'mine\n');
     await window.click('Undo', changes);
     await expect
       .poll(() => rows(dialog))
-      .toEqual(['delete new.log', 'restore old.log', 'stays a.txt The file here has changed since.']);
+      .toEqual(['restore new.log → old.log', 'stays a.txt The file here has changed since.']);
     expect(await readdir(folder)).not.toContain('old.log');
     await window.click('Undo', dialog);
     await window.sees('2 changes undone.');
@@ -253,7 +249,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.click('Duplicate and edit');
     await window.sees('The same on the command line');
     expect(await window.page.locator('pre.code-block').innerText()).toMatch(
-      /^skein submit --array 1-60 --name '[^']+' --cwd \S+ --no-output --on boris -- sh -c 'case/,
+      /^skein submit --array 1-60 --name '[^']+' --cwd \S+ --on boris -- sh -c 'case/,
     );
     expect(window.consoleErrors).toEqual([]);
   });

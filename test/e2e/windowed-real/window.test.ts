@@ -335,6 +335,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
         argv: ['sh', '-c', script, '{file}'],
         each: { type: 'files', globs: ['*.csv'] },
         cwd: work,
+        createdFiles: false,
       });
       await studio.go(`#/tasks/${job}`);
       await studio.sees('1 failed, 2 succeeded');

@@ -65,8 +65,10 @@ describe.skipIf(!canRun)('an environment file', { timeout: 300_000 }, () => {
       ${makeVenv} venv; git init -q study; cd study/envs; ../../venv/bin/python -m pip install -r local.txt`);
     const local = () => sh('A={index} B=flag venv/bin/python -B study/show.py');
     expect(await local()).toBe('own other direct one {index} flag');
-    const flags = '--on bob --only-named --env B=flag --with';
-    expect(await sh(`cd study; skein run ${flags} envs/environment.yml -- python show.py`)).toBe(await local());
+    const flags = '--on bob --env B=flag --with';
+    expect(await sh(`cd study; skein run --only-named ${flags} envs/environment.yml -- python show.py`)).toBe(
+      await local(),
+    );
     const here = `cd study/lists; skein here ${flags} ../envs/environment.yml --setup 'python -Bc "import linked"; cat limits.txt # after pip' -- python -B ../show.py`;
     expect(await sh(here)).toBe(await local());
     await sh(`echo 'value = "edited"' > study/src/own.py`);

@@ -45,7 +45,7 @@ it('a split that was half done before the restore is joined after a retry', { ti
   await cp(laptop.home, `${laptop.home}-backup`, { recursive: true });
   await laptop.start();
   const job = await sh(`on laptop skein submit --on desk --each-file in.csv --split 1lines --stdout out.csv -- \
-    sh -c "sed s/id/key/ | tee piece; ! grep -q c piece || until test -e /.$PWD/go; do sleep 0.1; done"`);
+    sh -c "sed s/id/key/ | tee piece; ! grep c piece > /dev/null || until test -e /.$PWD/go; do sleep 0.1; done"`);
   await expect
     .poll(async () => (await tasksOf(job)).map(({ state }) => state), { timeout: 60_000 })
     .toEqual(['succeeded', 'succeeded', 'running']);

@@ -109,7 +109,10 @@ async function placeInProject(
   const moveIntoWorkdir = await outsideEntryMover(folder);
   const others = inputs.filter(({ path }) => !isAtOrBelowAny(path, dotGits));
   return [
-    ...others.map((entry) => (entry.path === stdinStagingPath ? entry : moveIntoWorkdir(entry))),
+    // The set-up finds the files of packages by their paths from the top.
+    ...others.map((entry) =>
+      entry.path === stdinStagingPath || entry.reason === 'packages' ? entry : moveIntoWorkdir(entry),
+    ),
     ...because('declared', await selectGitFolders(folder.root, dotGits, store)),
   ];
 }

@@ -184,7 +184,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
       .toEqual(['restore new.log → old.log', 'stays a.txt The file here has changed since.']);
     expect(await readdir(folder)).not.toContain('old.log');
     await window.click('Undo', dialog);
-    await window.sees('2 changes undone.');
+    await window.sees('1 change undone.');
     expect(await readdir(folder)).toEqual(['.env', '.gitignore', 'a.txt', 'build', 'old.log']);
     expect(await readFile(join(folder, 'a.txt'), 'utf8')).toBe('mine\n');
   });

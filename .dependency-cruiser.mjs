@@ -379,7 +379,13 @@ export default {
       comment: 'programs start in adapters/process; the desktop host and the command line start only the node process',
       from: {
         path: '^src-main/',
-        pathNot: ['^src-main/adapters/process/', ...windows, '^src-main/hosts/(electron|cli)/'],
+        pathNot: [
+          '^src-main/adapters/process/',
+          ...windows,
+          // The file worker runs `ls` there if koffi cannot be loaded.
+          '^src-main/os/mac-metadata\\.ts$',
+          '^src-main/hosts/(electron|cli)/',
+        ],
       },
       to: { path: '^(node:)?child_process$' },
     },

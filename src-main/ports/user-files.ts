@@ -51,7 +51,8 @@ type Preparation =
   | { readonly type: 'symlink'; readonly target: string }
   /**
    * Copies the owner and attributes from each file in `like`, and then sets `metadata`. On macOS and Windows, the tags, streams and
-   * access list are not merged: they come from one of those files, by preference the last.
+   * access list are not merged: they come from one of those files, by preference the last. Fails if the file cannot get those of
+   * one in its own folder.
    */
   | { readonly type: 'finish'; readonly like: readonly string[]; readonly metadata: Metadata }
   /** Cuts a copy to this length, and makes it private and writable. */

@@ -1,5 +1,6 @@
 /** Windows ignores POSIX modes, so files that only this user may open need an access control list. */
-import { toNamespacedPath } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { join, toNamespacedPath } from 'node:path';
 import { win32, withHandle, type Win32 } from './win32.ts';
 
 const READ_CONTROL_AND_WRITE_DAC = 0x2_0000 | 0x4_0000;
@@ -14,6 +15,12 @@ const SE_DACL_AUTO_INHERIT_REQ = 0x1_00;
 const SE_DACL_AUTO_INHERITED = 0x4_00;
 /** The offset of the flags in a security descriptor. */
 const controlAt = 2;
+/** Where a self-relative security descriptor has the offset of its list, which is 0 if there is none. */
+const listOffsetAt = 16;
+/** ACL and ACE_HEADER. */
+const listHeader = { bytes: 8, count: 4 };
+const entryHeader = { flags: 1, size: 2 };
+const INHERITED_ACE = 0x10;
 const TOKEN_QUERY = 8;
 /** TOKEN_USER, which is followed by the SID that it points to. */
 const tokenUser = { kind: 1, bytes: 128, sid: 16 };
@@ -46,6 +53,30 @@ export function copyAccessList(from: string, to: string): void {
   const control = descriptor.readUInt16LE(controlAt);
   if ((control & SE_DACL_AUTO_INHERITED) !== 0) descriptor.writeUInt16LE(control | SE_DACL_AUTO_INHERIT_REQ, controlAt);
   api.SetFileSecurityW(toNamespacedPath(to), DACL_SECURITY_INFORMATION, descriptor);
+}
+
+/** Whether a file's access control list has entries that it has not inherited from its folder. */
+export function hasOwnAccessList(path: string): boolean {
+  const api = win32();
+  if (api === null) return hasOwnEntryInIcacls(path);
+  const descriptor = readDescriptor(api, path);
+  const listAt = descriptor?.readUInt32LE(listOffsetAt) ?? 0;
+  if (descriptor === null || listAt === 0) return false;
+  const count = descriptor.readUInt16LE(listAt + listHeader.count);
+  let entryAt = listAt + listHeader.bytes;
+  for (let index = 0; index < count; index++) {
+    if ((descriptor.readUInt8(entryAt + entryHeader.flags) & INHERITED_ACE) === 0) return true;
+    entryAt += descriptor.readUInt16LE(entryAt + entryHeader.size);
+  }
+  return false;
+}
+
+/** In every language, `icacls` prints an entry as `NAME:(F)`, and an inherited one as `NAME:(I)(F)`. */
+function hasOwnEntryInIcacls(path: string): boolean {
+  const icacls = join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'icacls.exe');
+  const { error, stdout } = spawnSync(icacls, [toNamespacedPath(path)], { encoding: 'latin1', windowsHide: true });
+  if (error !== undefined) throw error;
+  return /:\((?!I\))/.test(stdout);
 }
 
 /** A security descriptor that has only the file's access control list. */

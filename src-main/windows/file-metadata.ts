@@ -13,12 +13,13 @@ const FILE_ATTRIBUTE_ENCRYPTED = 0x40_00;
 /** WIN32_FIND_STREAM_DATA. */
 const streamData = { bytes: 600, name: 8 };
 
-/** Copies the named streams, such as `Zone.Identifier`, which marks a download. Throws system errors. */
-export function copyStreams(api: Win32, from: string, to: string): void {
-  for (const name of listStreams(api, from)) writeFileSync(`${to}:${name}`, readFileSync(`${from}:${name}`));
-}
+export const readStream = (path: string, name: string): Buffer => readFileSync(`${path}:${name}`);
 
-function listStreams(api: Win32, path: string): readonly string[] {
+export const writeStream = (path: string, name: string, content: Buffer): void =>
+  writeFileSync(`${path}:${name}`, content);
+
+/** The names of a file's streams, such as `Zone.Identifier`, which marks a download. */
+export function listStreams(api: Win32, path: string): readonly string[] {
   const data = Buffer.alloc(streamData.bytes);
   const search = api.FindFirstStreamW(toNamespacedPath(path), 0, data, 0);
   if (search === INVALID_HANDLE_VALUE) return [];

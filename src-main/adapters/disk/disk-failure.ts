@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
@@ -57,10 +58,20 @@ const isWriteDeniedOnWindows = (error: unknown): boolean =>
   errorCode(error) === 'EPERM' &&
   ['open', 'mkdir'].includes((error as NodeJS.ErrnoException).syscall ?? '');
 
+const metadataLostCode = 'SKEIN_METADATA_LOST';
+
+/** Says that the new version of this file lacks its tags or access list. Like a system error, it can be sent from the file worker. */
+export const metadataLostError = (path: string): Error =>
+  Object.assign(new Error(metadataLostCode), { code: metadataLostCode, path });
+
 /** Like `diskFailure`, for a file in a folder that the user has chosen. That may be read-only, and the file protected or in use. */
 export function placingFailure(error: unknown, path: string): Failure {
   const failure = diskFailure(error, 'placing', path);
   const code = errorCode(error);
+  if (code === metadataLostCode) {
+    const message = msg('disk.metadataLost', { path: readableName(errorPath(error) ?? path) });
+    return makeFailure('disk-failed', message, msg('disk.removeMetadata'));
+  }
   if (code === 'EACCES' || code === 'EROFS' || isWriteDeniedOnWindows(error))
     return { ...failure, message: msg('disk.writeDenied', { folder: dirname(path), code }) };
   if (code === 'EPERM' || code === 'EBUSY')

@@ -66,7 +66,7 @@ async function run(options: NodeOptions): Promise<void> {
       'koffi cannot be loaded: detached programs can outlive their tasks, and --memory and --cores are not enforced',
     );
   if (process.platform === 'darwin' && libSystem() === null)
-    log.warn('koffi cannot be loaded: replaced files lose their tags and access lists');
+    log.warn('koffi cannot be loaded: files with tags or an access list of their own cannot be replaced');
   if (process.platform === 'win32') followStoredPath();
   const tryClaim = () => claimHome(options.home, () => isNodeAnswering(options.home));
   const claim = await tryClaim().catch(async (error: unknown) => {

@@ -1,12 +1,13 @@
 /**
  * A stand-in for koffi on macOS, with the functions of libSystem that Skein calls. It follows Apple's copyfile.c. Tags are
- * Linux's extended attributes, and one of those stands for the access list.
+ * Linux's extended attributes, and one of those stands for the access list, with commas between its entries.
  */
 import { constants } from 'node:os';
 import { createRequire } from 'node:module';
 import type { Koffi } from '../../../src-main/os/koffi.ts';
 
 export const accessListName = 'user.acl';
+const tagsName = 'user.tags';
 const COPYFILE_ACL = 1 << 0;
 const COPYFILE_XATTR = 1 << 2;
 const DELETE_OK = 1 << 12;
@@ -41,10 +42,30 @@ export function failWith(code: keyof typeof constants.errno): number {
   return -1;
 }
 
+const attributeOf = (path: Buffer, name: string): string | undefined => attributesOf(String(path).slice(0, -1))[name];
+
+/** The entries of the list that `acl_get_file` has read last. */
+let entries: readonly string[] = [];
+
 export const functions = {
   access(path: Buffer, mode: number): number {
     if (mode !== DELETE_OK) return failWith('EINVAL');
-    return attributesOf(String(path).slice(0, -1))[accessListName]?.includes('deny delete') ? failWith('EACCES') : 0;
+    return attributeOf(path, accessListName)?.includes('deny delete') ? failWith('EACCES') : 0;
+  },
+  acl_get_file(path: Buffer): number {
+    entries = attributeOf(path, accessListName)?.split(',') ?? [];
+    return entries.length === 0 ? 0 : 1;
+  },
+  acl_copy_ext(into: Buffer): number {
+    into.writeUInt32BE(entries.length, 36);
+    for (const [index, entry] of entries.entries())
+      into.writeUInt32BE(entry.includes('inherited') ? 0x11 : 0x1, 44 + 24 * index + 16);
+    return 44 + 24 * entries.length;
+  },
+  acl_free: (): number => 0,
+  getxattr(path: Buffer, name: string): number {
+    const value = name === 'com.apple.metadata:_kMDItemUserTags' ? attributeOf(path, tagsName) : undefined;
+    return value?.length ?? failWith('ENODATA');
   },
   /** Replaces the target's attributes, and does not merge them. */
   fcopyfile(from: number, to: number, _state: null, flags: number): number {

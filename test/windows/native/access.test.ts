@@ -9,7 +9,7 @@ import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { makeHome } from '../../../src-main/hosts/make-home.ts';
 import { listenPrivately } from '../../../src-main/hosts/private-socket.ts';
-import { restrictToUser } from '../../../src-main/windows/access-control.ts';
+import { hasOwnAccessList, restrictToUser } from '../../../src-main/windows/access-control.ts';
 import { win32 } from '../../../src-main/windows/win32.ts';
 
 interface Koffi {
@@ -67,6 +67,7 @@ it('a private, hidden file stays so when it is replaced', async () => {
   await writeFile(temporary, 'new');
   win32()!.SetFileAttributesW(path, FILE_ATTRIBUTE_HIDDEN);
   restrictToUser(path);
+  expect(hasOwnAccessList(path)).toBe(true);
   const trustees = trusteesOf(path);
   expect(trustees).not.toEqual(trusteesOf(temporary));
 

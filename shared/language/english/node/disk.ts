@@ -14,6 +14,8 @@ export const disk = {
   'disk.writeDenied': 'Skein may not write to {folder} ({code}). Change the folder’s permissions.',
   'disk.changeDenied':
     'Skein may not change {path} ({code}). It may be open in another program, locked, or another user’s file.',
+  'disk.metadataLost': '{path} was left as it is, because its new version could not be given its tags or access list.',
+  'disk.removeMetadata': 'Work on a copy in another folder, or remove the file’s tags and its own access list.',
   'disk.undoCopyFailed': '{path} was left as it is, because it could not be copied for undo.',
   'disk.readDenied': 'You do not have permission to read {path}.',
   'disk.changePermissions': 'Change its permissions, or leave it out.',

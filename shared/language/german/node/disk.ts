@@ -16,6 +16,10 @@ export const disk: Record<keyof typeof english, string> = {
   'disk.writeDenied': 'Skein darf nicht in {folder} schreiben ({code}). Ändere die Rechte des Ordners.',
   'disk.changeDenied':
     'Skein darf {path} nicht ändern ({code}). Die Datei ist vielleicht in einem anderen Programm geöffnet, gesperrt oder gehört jemand anderem.',
+  'disk.metadataLost':
+    '{path} blieb unverändert, weil sich die Tags oder die Zugriffsliste nicht auf die neue Version übertragen ließen.',
+  'disk.removeMetadata':
+    'Arbeite mit einer Kopie in einem anderen Ordner, oder entferne die Tags und die eigene Zugriffsliste der Datei.',
   'disk.undoCopyFailed': '{path} blieb unverändert, weil sich keine Kopie zum Rückgängigmachen anlegen ließ.',
   'disk.readDenied': 'Dieser Benutzer darf {path} nicht lesen.',
   'disk.changePermissions': 'Ändere die Rechte, oder lass es weg.',

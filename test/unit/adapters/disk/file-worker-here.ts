@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { handleRequest } from '../../../../src-main/adapters/disk/blobs/file-worker.ts';
-import type { OperationReply } from '../../../../src-main/adapters/disk/blobs/file-worker-messages.ts';
+import { type OperationReply, serializeError } from '../../../../src-main/adapters/disk/blobs/file-worker-messages.ts';
+import { metadataLostError } from '../../../../src-main/adapters/disk/disk-failure.ts';
 import type { FileOperation } from '../../../../src-main/ports/user-files.ts';
 
 /** Returns a function that gives the path of a name in a new folder with these files. Each contains its own name. */
@@ -23,3 +24,9 @@ export function perform(...operations: readonly FileOperation[]): readonly Opera
 
 export const finish = (path: string, ...like: readonly string[]): OperationReply | undefined =>
   perform({ type: 'finish', path, like, metadata: {} })[0];
+
+/** The reply to `finish` if the new file lacks metadata of the one at this path. */
+export const metadataLost = (path: string): OperationReply => ({
+  type: 'failed',
+  error: serializeError(metadataLostError(path)),
+});

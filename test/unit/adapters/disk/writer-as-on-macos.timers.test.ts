@@ -1,13 +1,17 @@
+import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { existsSync, fsyncSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { handleRequest } from '../../../../src-main/adapters/disk/blobs/file-worker.ts';
+import { libSystem } from '../../../../src-main/os/libsystem.ts';
 import type * as StandIn from '../../../integration/macos/koffi.ts';
-import { folderWith, finish, perform } from './file-worker-here.ts';
+import { folderWith, finish, metadataLost, perform } from './file-worker-here.ts';
 
 vi.mock('node:fs', async (original) => ({ ...(await original<object>()), fsyncSync: vi.fn() }));
 vi.mock('../../../../src-main/os/koffi.ts', () => ({ bindWithKoffi: (bind: (koffi: object) => unknown) => bind(mac) }));
+vi.mock('../../../../src-main/os/libsystem.ts', { spy: true });
+vi.mock('node:child_process', async (original) => ({ ...(await original<object>()), spawnSync: vi.fn() }));
 
 let mac: typeof StandIn;
 
@@ -21,7 +25,7 @@ describe.runIf(process.platform === 'linux')('the file worker on macOS', () => {
   afterAll(() => void Object.defineProperty(process, 'platform', { value: 'linux' }));
   afterEach(() => {
     vi.restoreAllMocks();
-    vi.mocked(fsyncSync).mockReset();
+    vi.resetAllMocks();
   });
 
   it('gives a new file the tags and the access list of the last source that exists', () => {
@@ -40,19 +44,81 @@ describe.runIf(process.platform === 'linux')('the file worker on macOS', () => {
   });
 
   it('makes no link or copy that it could not delete again', () => {
-    const path = folderWith('old', 'copy');
+    const path = folderWith('old');
+    const copy = folderWith('copy')('copy');
     mac.setAttributes(path('old'), { 'user.tags': 'Red', 'user.acl': 'everyone deny delete' });
     perform({ type: 'hard-link', path: path('link'), source: path('old') });
-    finish(path('copy'), path('old'));
-    expect([existsSync(path('link')), mac.attributesOf(path('copy'))]).toEqual([false, { 'user.tags': 'Red' }]);
+    expect(finish(copy, path('old'))).toEqual({ type: 'done' });
+    expect([existsSync(path('link')), mac.attributesOf(copy)]).toEqual([false, { 'user.tags': 'Red' }]);
   });
 
-  it('still sets the access list on a share that refuses the tags', () => {
+  it('does not replace a file without its access list because that forbids deleting', () => {
+    const path = folderWith('old', 'new');
+    mac.setAttributes(path('old'), { 'user.acl': 'everyone deny delete' });
+    expect(finish(path('new'), path('old'))).toEqual(metadataLost(path('old')));
+    expect(mac.attributesOf(path('new'))).toEqual({});
+  });
+
+  it('does not replace a file whose tags are refused', () => {
     const path = folderWith('old', 'new');
     mac.setAttributes(path('old'), tagged);
     vi.spyOn(mac.functions, 'fcopyfile').mockImplementationOnce(() => mac.failWith('EPERM'));
+    expect(finish(path('new'), path('old'))).toEqual(metadataLost(path('old')));
+  });
+
+  it('does not replace a file whose access list is refused, which fcopyfile does not report', () => {
+    const path = folderWith('old', 'new');
+    mac.setAttributes(path('old'), { 'user.acl': 'staff inherited allow read,anna allow read' });
+    mac.setAttributes(path('new'), { 'user.acl': 'staff inherited allow read' });
+    vi.spyOn(mac.functions, 'fcopyfile').mockReturnValue(0);
+    expect(finish(path('new'), path('old'))).toEqual(metadataLost(path('old')));
+  });
+
+  it.each([
+    ['no metadata', {}, {}],
+    ['only attributes of the system', { 'user.com.apple.macl': 'x' }, {}],
+    ['only inherited entries', { 'user.acl': 'staff inherited allow read' }, {}],
+    [
+      'the list that a share makes up for its owner',
+      { 'user.acl': 'anna allow read' },
+      { 'user.acl': 'ben allow read' },
+    ],
+  ])('replaces a file with %s on a disk that refuses all metadata', (_, old, fresh) => {
+    const path = folderWith('old', 'new');
+    mac.setAttributes(path('old'), old);
+    mac.setAttributes(path('new'), fresh);
+    vi.spyOn(mac.functions, 'fcopyfile').mockImplementation(() => mac.failWith('ENOTSUP'));
     expect(finish(path('new'), path('old'))).toEqual({ type: 'done' });
-    expect(mac.attributesOf(path('new'))).toEqual({ 'user.acl': 'anna allow read' });
+  });
+
+  it('makes an undo copy on a disk that refuses the tags, and still sets its access list', () => {
+    const old = folderWith('old')('old');
+    const copy = folderWith('copy')('copy');
+    mac.setAttributes(old, tagged);
+    vi.spyOn(mac.functions, 'fcopyfile').mockImplementationOnce(() => mac.failWith('EPERM'));
+    expect(finish(copy, old)).toEqual({ type: 'done' });
+    expect(mac.attributesOf(copy)).toEqual({ 'user.acl': 'anna allow read' });
+  });
+
+  it('gives a file that is restored from a copy the access list of the file that it replaces', () => {
+    const path = folderWith('current', 'restored');
+    mac.setAttributes(path('current'), tagged);
+    expect(finish(path('restored'), path('current'), folderWith('copy')('copy'))).toEqual({ type: 'done' });
+    expect(mac.attributesOf(path('restored'))).toEqual({ 'user.acl': 'anna allow read' });
+  });
+
+  it.each([
+    ['done', '\tcom.apple.provenance\t11 '],
+    ['done', ' 0: group:staff inherited allow read'],
+    ['failed', '\tcom.apple.metadata:_kMDItemUserTags\t50 '],
+    ['failed', ' 0: user:anna deny read'],
+  ])('without koffi, replies %s if ls lists %j', (type, line) => {
+    const path = folderWith('old', 'new');
+    vi.mocked(libSystem).mockReturnValue(null);
+    vi.mocked(spawnSync, { partial: true }).mockImplementation((_, args) => ({
+      stdout: `-rw-r--r-- 1 anna staff 3 Jan 1 12:00 file\n${args?.includes(path('old')) ? line : ''}\n`,
+    }));
+    expect(finish(path('new'), path('old'))).toEqual(type === 'done' ? { type } : metadataLost(path('old')));
   });
 
   it('fails if the disk has no space for the tags', () => {

@@ -1,21 +1,25 @@
-import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { english } from '../../../../shared/language/message.ts';
 import { deserializeError, serializeError } from '../../../../src-main/adapters/disk/blobs/file-worker-messages.ts';
-import { placingFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
-import { folderWith, finish, perform } from './file-worker-here.ts';
+import { metadataLostError, placingFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
+import { win32 } from '../../../../src-main/windows/win32.ts';
+import { folderWith, finish, metadataLost, perform } from './file-worker-here.ts';
 
 vi.mock('node:fs', async (original) => {
-  const fs = await original<{ renameSync: typeof renameSync }>();
-  return { ...fs, renameSync: vi.fn(fs.renameSync) };
+  const fs = await original<{ renameSync: typeof renameSync; writeFileSync: typeof writeFileSync }>();
+  return { ...fs, renameSync: vi.fn(fs.renameSync), writeFileSync: vi.fn(fs.writeFileSync) };
 });
+vi.mock('node:child_process', async (original) => ({ ...(await original<object>()), spawnSync: vi.fn() }));
 vi.mock('../../../../src-main/windows/win32.ts', async (original) => ({
   ...(await original<object>()),
-  win32: () => api,
+  win32: vi.fn(() => api),
 }));
 
 const FILE_ATTRIBUTE_ENCRYPTED = 0x40_00;
+const INHERITED_ACE = 0x10;
 const ERROR_ACCESS_DENIED = 5;
 const ERROR_SHARING_VIOLATION = 32;
 
@@ -26,7 +30,20 @@ function nextStream(data: Buffer): number {
   return name === undefined ? 0 : data.write(`:${name}:$DATA\0`, 8, 'utf16le');
 }
 
-/** A stand-in for Win32. The stream `a:b` is the Linux file of that name, and a file's access list is its name. */
+/** The files whose access list has an entry of its own after the inherited one, apart from those named `private`. */
+const ownLists = new Set<string>();
+
+function descriptorOf(path: string): Buffer {
+  const descriptor = Buffer.alloc(64);
+  const isOwn = ownLists.has(path) || basename(path) === 'private';
+  descriptor.write(basename(path), 4);
+  descriptor.writeUInt32LE(20, 16);
+  descriptor.writeUInt16LE(isOwn ? 2 : 1, 24);
+  descriptor.set([0, INHERITED_ACE, 20, 0], 28);
+  return descriptor;
+}
+
+/** A stand-in for Win32. The stream `a:b` is the Linux file of that name, and a file's security descriptor contains its name. */
 const api = {
   FindFirstStreamW(path: string, _level: number, data: Buffer) {
     const files = readdirSync(dirname(path)).map((name) => name.split(':'));
@@ -38,10 +55,13 @@ const api = {
   GetFileAttributesW: (path: string) => (path.endsWith('encrypted') ? FILE_ATTRIBUTE_ENCRYPTED : 0),
   EncryptFileW: vi.fn(() => 1),
   GetFileSecurityW(path: string, _parts: number, descriptor: Buffer | null, _bytes: number, needed: Buffer) {
-    needed.writeUInt32LE(32);
-    return descriptor?.write(basename(path), 4) ?? 0;
+    needed.writeUInt32LE(64);
+    return descriptor === null ? 0 : descriptorOf(path).copy(descriptor);
   },
-  SetFileSecurityW: vi.fn(() => 1),
+  SetFileSecurityW: vi.fn((path: string, _parts: number, descriptor: Buffer): number => {
+    if (descriptor.includes('private')) ownLists.add(path);
+    return 1;
+  }),
   CreateFileW: vi.fn(() => 1),
   CloseHandle: () => 1,
   GetLastError: vi.fn(() => 0),
@@ -63,6 +83,57 @@ describe.runIf(process.platform === 'linux')('the file worker on Windows', () =>
     expect(finish(path('new'), path('old'))).toEqual({ type: 'done' });
     const texts = ['new', 'new:Zone.Identifier', 'new:tags'].map((name) => readFileSync(path(name), 'utf8'));
     expect(texts).toEqual(['new', 'old:Zone.Identifier', 'old:tags']);
+  });
+
+  it('does not replace a file whose stream is refused, but makes an undo copy of it', () => {
+    const path = folderWith('old', 'old:tags', 'new');
+    const copy = folderWith('copy')('copy');
+    vi.mocked(writeFileSync).mockImplementation(() => {
+      throw denied('open');
+    });
+    expect(finish(path('new'), path('old'))).toEqual(metadataLost(path('old')));
+    expect(finish(copy, path('old'))).toEqual({ type: 'done' });
+  });
+
+  it('skips a stream that cannot be read, and copies the others', () => {
+    const path = folderWith('old', 'old:tags', 'new');
+    mkdirSync(path('old:system'));
+    expect(finish(path('new'), path('old'))).toEqual({ type: 'done' });
+    expect(readFileSync(path('new:tags'), 'utf8')).toBe('old:tags');
+  });
+
+  it('replaces a file with its own access list', () => {
+    const path = folderWith('private', 'new');
+    expect(finish(path('new'), path('private'))).toEqual({ type: 'done' });
+  });
+
+  it('on a share that refuses access lists, replaces only files that have inherited theirs', () => {
+    const path = folderWith('private', 'plain', 'new');
+    api.SetFileSecurityW.mockReturnValue(0);
+    expect(finish(path('new'), path('private'))).toEqual(metadataLost(path('private')));
+    expect(finish(path('new'), path('plain'))).toEqual({ type: 'done' });
+  });
+
+  it('does not replace a file without its access list because that forbids deleting', () => {
+    const path = folderWith('private', 'new');
+    api.CreateFileW.mockReturnValue(-1);
+    api.GetLastError.mockReturnValue(ERROR_ACCESS_DENIED);
+    expect(finish(path('new'), path('private'))).toEqual(metadataLost(path('private')));
+  });
+
+  it('without koffi, replaces only files that have inherited their access list', () => {
+    const path = folderWith('private', 'plain', 'new');
+    vi.mocked(win32).mockReturnValue(null);
+    vi.mocked(spawnSync, { partial: true }).mockImplementation((_, args) => ({
+      stdout: `C:\\file PC\\anna:${args?.includes(path('private')) ? '(F)' : '(I)(F)'}\r\n`,
+    }));
+    expect(finish(path('new'), path('private'))).toEqual(metadataLost(path('private')));
+    expect(finish(path('new'), path('plain'))).toEqual({ type: 'done' });
+  });
+
+  it('names the user’s file, and not the temporary one, if metadata would be lost', () => {
+    const error = deserializeError(serializeError(metadataLostError('/team/notes.txt')));
+    expect(english(placingFailure(error, '/team/temporary').message)).toMatch(/^\/team\/notes.txt was left as it is/);
   });
 
   it('encrypts the new version of an encrypted file, or fails', () => {

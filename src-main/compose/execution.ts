@@ -6,6 +6,7 @@ import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { watchConnections } from '../services/common/watch-connections.ts';
 import { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
+import { OutsideResults } from '../services/jobs/run/finish/outside-results.ts';
 import { GpuAllocator } from '../services/jobs/run/resources/gpu-allocator.ts';
 import { TaskServices } from '../services/jobs/run/resources/task-services.ts';
 import { TaskExecutor } from '../services/jobs/run/task-executor.ts';
@@ -24,7 +25,7 @@ export interface AllExecutionParts extends ExecutionParts {
 
 export function createExecutionParts(
   machine: MachineContext,
-  { self, home, replica, network, membership, connected, roleOf }: StackWithJobs,
+  { self, home, replica, network, membership, connected, roleOf, rpc }: StackWithJobs,
   parts: AllSchedulingParts & LockParts & AllFileParts,
   peer: () => RunningPeer,
 ): AllExecutionParts {
@@ -46,6 +47,7 @@ export function createExecutionParts(
     workspaces,
     sandboxPolicy,
     attachedTasks,
+    outsideResults: new OutsideResults({ ...parts, self, replica, rpc, connected }),
     gpus,
     roleOf,
     connected,

@@ -28,6 +28,7 @@ import { variableValuesSchema } from './job-variables.ts';
 export const rangeBytesMax = MiB;
 export const outputsPerRequestMax = 256;
 export const concurrentResultUploadsMax = 6;
+export const outsideFilesMax = 8;
 export const sourcesPerRequestMax = 200;
 const rangeBytes = count.check(z.lte(rangeBytesMax));
 const again = z.object({ again: z.literal(true) });
@@ -51,6 +52,23 @@ export const jobRequests = {
     response: message(256, z.object({ has: z.boolean(), version: orElse(clipped(50), null) })),
     // The executable has to be started.
     timeoutMs: 5_000,
+  }),
+  /** Whether the submitter sees the files that a task has written outside its folder. `folder` identifies the one that holds a file. */
+  outsideResults: defineRequest({
+    service: 'outside-results',
+    who: anyMember,
+    request: message(
+      64 * KiB,
+      z.object({
+        job: jobIdField,
+        task: count,
+        files: z
+          .array(z.object({ path: z.string(), changedAt: z.number(), folder: z.nullable(z.string()) }))
+          .check(z.maxLength(outsideFilesMax)),
+      }),
+    ),
+    response: message(256, z.object({ seen: z.array(z.boolean()) })),
+    timeoutMs: 3_000,
   }),
   /** A `task` of null stands for the shared inputs, whose hashes are in the manifest itself. */
   manifestPart: defineRequest({

@@ -96,9 +96,9 @@ export type ProcessExit =
     readonly lostProcess?: boolean;
     /** Files that another member's process has left in its home, and that were deleted. */
     readonly leftInHome?: readonly string[];
-    /** Some of the files that it has left in its own temporary folders, which were deleted. */
+    /** Some of the files that it has left in its own temporary folders, which were deleted, or at paths that its command names. */
     readonly leftInTemporary?: readonly StrayFile[];
-    /** The path of one of them that its command names as a result. Set only in a sandbox. */
+    /** The path of one of them that its command names as a result, and that the submitter does not have. */
     readonly lostResult?: string;
     /** Set if it did not have the real home. */
     readonly homeUse?: HomeUse;

@@ -85,6 +85,7 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;
   readonly uploader: ResultUploader;
+  readonly outsideResults: FinishContext['outsideResults'];
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
   readonly logger: Logger;
@@ -407,11 +408,12 @@ export class TaskExecutor {
   }
 
   #finishContext(common: AttemptContext, work: AttemptWork, isConfined: boolean): FinishContext {
-    const { replica, disk, uploader, taskFiles, runTool } = this.#options;
+    const { replica, disk, uploader, outsideResults, taskFiles, runTool } = this.#options;
     return {
       ...common,
       disk,
       uploader,
+      outsideResults,
       taskFiles,
       runTool,
       isConfined,

@@ -28,7 +28,9 @@ export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal)
       if (exit.leftInHome !== undefined && exitCode === 0) return leftInHomeOutcome(exit.leftInHome);
       if (exit.lostResult !== undefined && exitCode === 0) {
         const path = readableName(exit.lostResult).slice(0, shownPathCharsMax);
-        return broken(msg('run.leftInTemporary', { path }), false).outcome;
+        const isOnWorker = exit.homeUse?.isConfined === false;
+        return broken(isOnWorker ? msg('run.leftOnWorker', { path }) : msg('run.leftInTemporary', { path }), false)
+          .outcome;
       }
       return { type: 'exited', exitCode, ...peak };
     }

@@ -1,4 +1,4 @@
-/** Tells the files that a command was asked to write to a temporary folder from its scratch files. It does not look at the disk. */
+/** Tells the files that a command was asked to write outside its folder from its scratch files. It does not look at the disk. */
 import { posix } from 'node:path';
 import { tokenizeWithTargets } from '../../../common/command-words/command-tokenizer.ts';
 import { delimitedParts } from '../../../common/command-words/delimited-parts.ts';
@@ -13,6 +13,7 @@ interface Mention {
   readonly step: number;
 }
 
+const absolutePath = /^([A-Za-z]:)?\//;
 const writingUses: readonly Use[] = ['written', 'appended', 'destination', 'created'];
 
 /**
@@ -26,6 +27,10 @@ export function namedResultsOf(argv: readonly string[]): (file: string) => boole
     return mentions.length > 0 && !mentions.some((later) => mentions.some((earlier) => usesAgain(later, earlier)));
   };
 }
+
+/** The absolute paths in a command, with forward slashes. */
+export const namedPathsOf = (argv: readonly string[]): readonly string[] =>
+  argv.some((word) => /[\\/]/.test(word)) ? [...new Set(mentionsIn(argv).map(({ path }) => path))] : [];
 
 /** Whatever follows `mkdir` fills the folder, unless it makes that the working folder. */
 const usesAgain = (later: Mention, earlier: Mention): boolean =>
@@ -51,7 +56,7 @@ function mentionsIn(argv: readonly string[]): readonly Mention[] {
     const isVariable = use === 'assigned' && variables.has(word.text.split('=', 1)[0]);
     const texts = isVariable || program === 'mktemp' ? [] : shell.pathsOf(word);
     const paths = new Set(texts.flatMap(delimitedParts).map(normalizePath));
-    for (const path of paths) if (posix.isAbsolute(path)) mentions.push({ path, use, step });
+    for (const path of paths) if (absolutePath.test(path)) mentions.push({ path, use, step });
     shell.follow(word, use);
   }
   return mentions;

@@ -11,6 +11,7 @@ import { nameFromBytes } from '../../../../../shared/domain/file-name-encoding.t
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { HomeUse, StrayFile } from '../../../../ports/process-runner.ts';
+import { normalizePath } from '../../../common/command-words/shell-state.ts';
 import { machineFileKindOf } from '../../../files/inputs/machine-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
@@ -29,6 +30,12 @@ const sharedTemporaryFolders = (): readonly { readonly path: string; readonly pl
   process.platform === 'win32'
     ? [{ path: ownersTmp(), place: '%TMP%' }]
     : ['/tmp', '/var/tmp', '/dev/shm'].map((path) => ({ path, place: path }));
+
+/** `path` has forward slashes. */
+export const isSharedTemporaryFolder = (path: string): boolean =>
+  [tmpdir(), '/private/tmp', ...sharedTemporaryFolders().map((folder) => folder.path)]
+    .map(normalizePath)
+    .includes(path);
 
 interface Search {
   /** How the task's user calls the folder that is searched. */
@@ -131,7 +138,7 @@ async function searchFolder(root: string, search: Search): Promise<readonly Stra
   return found;
 }
 
-const isCacheOrDependency = (path: string, stats: Stats): boolean =>
+export const isCacheOrDependency = (path: string, stats: Stats): boolean =>
   machineFileKindOf(path, stats.isDirectory()) !== null ||
   (stats.isDirectory() && existsSync(toFsPath(join(path, 'CACHEDIR.TAG'))));
 
@@ -141,7 +148,7 @@ async function liesIn(root: string, path: string): Promise<boolean> {
   return real !== null && pathWithin(await realFolder(root), real) !== null;
 }
 
-const namesIn = async (folder: string): Promise<readonly string[]> =>
+export const namesIn = async (folder: string): Promise<readonly string[]> =>
   ((await readdir(toFsPath(folder), 'buffer').catch(nullIfGone)) ?? []).map(nameFromBytes);
 
 const statsOf = (path: string): Promise<Stats | null> => lstat(toFsPath(path)).catch(nullIfGone);

@@ -55,7 +55,9 @@ export async function finishAttempt(
   const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
   // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
-  const end = await returnOutputs(work, { ...task, exit, lostOutput, wasDiskFull }, context, signal);
+  const outside = await context.outsideResults.check(work, { ...task, exit });
+  const ended = { ...task, exit: { ...exit, ...outside }, lostOutput, wasDiskFull };
+  const end = await returnOutputs(work, ended, context, signal);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };
 }

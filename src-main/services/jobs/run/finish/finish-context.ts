@@ -3,6 +3,7 @@ import type { TaskFiles } from '../../../files/copies/task-files.ts';
 import type { ResultUploader } from '../../../files/results/transport/result-uploader.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
+import type { OutsideResults } from './outside-results.ts';
 
 /** The dependencies of an attempt's finish phase, which decides the outcome and returns the task's files. */
 export interface FinishContext extends AttemptContext {
@@ -12,6 +13,7 @@ export interface FinishContext extends AttemptContext {
   readonly isConfined: boolean;
   readonly uploader: Pick<ResultUploader, 'deliver'>;
   readonly taskFiles: Pick<TaskFiles, 'put'>;
+  readonly outsideResults: Pick<OutsideResults, 'check'>;
   readonly runTool: RunTool;
   /** How many tasks of the same job are known to have succeeded. */
   readonly succeeded: () => number;

@@ -263,7 +263,7 @@ export function narrowJobToTask<Asking extends Pick<Job, 'spec'>>(job: Asking, i
 }
 
 /** Whether the job's machine constraints (`on`, `among`, `notOn`) allow `node`. */
-export const isJobAllowedOn = ({ on, among, notOn }: JobSpec, node: NodeId): boolean =>
+export const isJobAllowedOn = ({ on, among, notOn }: Pick<JobSpec, 'on' | 'among' | 'notOn'>, node: NodeId): boolean =>
   (on === null || on === node) && (among === undefined || among.includes(node)) && notOn?.includes(node) !== true;
 
 /** A job that another writer reopened while it was being deleted stays visible until it has ended again. */

@@ -1,12 +1,14 @@
 /** Finds the questions that a submission still has, for `tasks.questions` and for plans, which must ask before they run. */
 import type { Question } from '../../../shared/contract/questions.ts';
-import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
+import type { CheckedSubmission, ResolvedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { gitRulesFor } from '../files/inputs/git-rules.ts';
 import { planOnly } from './preview-submission.ts';
 import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
-import { blindMachineFor } from './submit/plan/possible-workers.ts';
+import { expandOnAll } from './submit/plan/each-machine.ts';
+import { filesOfPlan } from './submit/plan/planned-files.ts';
+import { blindMachineFor, blindMachineForLater } from './submit/plan/possible-workers.ts';
 import { scopeIfUnwatched, scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
@@ -48,8 +50,12 @@ async function findOpenQuestion(
 
 /** Asks even if the tasks get all that the folder has now, since it may have more when a plan runs. Throws a FailureError. */
 async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
-  const { watchFor, job, spec } = await planOnly(peer, given);
-  if (watchFor.listings) await scopeIfUnwatched(peer, job.submission, blindMachineFor(peer, spec));
+  const plan = await planOnly(peer, given);
+  if (!plan.watchFor.listings) return;
+  await scopeIfUnwatched(peer, plan.job.submission, {
+    blindMachine: blindMachineFor(peer, plan.spec),
+    sendsFiles: filesOfPlan(plan).length > 0,
+  });
 }
 
 /** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
@@ -69,8 +75,9 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
   await stayingSecrets(peer, submission, files, new Set());
 }
 
-async function sendsWholeFolder(peer: TasksDependencies, submission: CheckedSubmission): Promise<boolean> {
+async function sendsWholeFolder(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
   const scope = await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] });
   if (scope !== 'assumed' && scope !== 'complete') return scope === 'folder';
-  return (await scopeIfUnwatched(peer, submission, blindMachineFor(peer))) === 'folder';
+  const blindMachine = blindMachineForLater(peer, expandOnAll(peer, submission));
+  return (await scopeIfUnwatched(peer, submission, { blindMachine, sendsFiles: true })) === 'folder';
 }

@@ -106,21 +106,29 @@ export async function scopeOf(
   throw await folderQuestion(files, { folder, canTravel, reason, examples });
 }
 
+interface UnaskedJob {
+  /** A machine that may run the tasks and cannot notice a listing, so that the user must answer. */
+  readonly blindMachine: string | undefined;
+  readonly sendsFiles: boolean;
+}
+
 /**
- * Decides for a job whose tasks get a part of a folder unasked. `blindMachine` names a machine that may run them and cannot notice
- * a listing, so that the user must answer. Returns null if there is no answer and none is needed. Throws an OpenQuestionError.
+ * Decides for a job whose tasks get a part of a folder unasked. Returns null if there is no answer and none is needed. Throws an
+ * OpenQuestionError.
  */
 export async function scopeIfUnwatched(
   peer: FolderQuestionDependencies,
   submission: CheckedSubmission,
-  blindMachine: string | undefined,
+  { blindMachine, sendsFiles }: UnaskedJob,
 ): Promise<'folder' | 'named' | null> {
   const answers = await Answers.for(peer, submission);
   const travels = answers.travels({ type: 'folder' });
   if (travels === false) return 'named';
-  if (blindMachine === undefined) return null;
   const { folder } = answers;
   const canTravel = !(await containsHome(folder));
+  // Such a command, like `hostname`, is about the machine that runs it.
+  if (!sendsFiles && (!canTravel || submission.each.type === 'machines')) return 'named';
+  if (blindMachine === undefined) return null;
   if (travels === true && canTravel) return 'folder';
   // Nobody is there to ask when a stored plan runs again. That machine refuses its tasks, and others can run them.
   if (submission.answers !== undefined) return null;

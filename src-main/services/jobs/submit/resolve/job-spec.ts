@@ -34,8 +34,7 @@ export function specOf(
     retries: submission.retries ?? jobFields.retries.kind.usual,
     timeoutMs: submission.timeoutMs ?? null,
     ...stopAfterOf(submission),
-    ...machinesOf(submission.on, resolveMember),
-    ...parsePlacementConstraints(submission, resolveMember),
+    ...placementOf(submission, resolveMember),
     policy: submission.policy ?? 'fastest',
     slots: submission.slots ?? jobFields.slots.kind.usual,
     ...specFieldsOf(submission),
@@ -50,6 +49,18 @@ export function specOf(
   checkSpecSize(spec);
   return spec;
 }
+
+/** The part of a spec that says on which machines the job may run. */
+export type Placement = Pick<JobSpec, 'on' | 'among' | 'notOn' | 'needs'>;
+
+/** Throws a FailureError that names what is wrong. */
+export const placementOf = (
+  submission: CheckedSubmission,
+  resolveMember: (text: string) => Result<NodeId>,
+): Placement => ({
+  ...machinesOf(submission.on, resolveMember),
+  ...parsePlacementConstraints(submission, resolveMember),
+});
 
 const defaultName = { wordsMax: 4, charsMax: 120 };
 

@@ -1,6 +1,7 @@
 /** The first step of a submission, which previews and dry runs share. `plan/submission-plan.ts` describes its stages. */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
+import { filesOfPlan } from '../plan/planned-files.ts';
 import { blindMachineFor } from '../plan/possible-workers.ts';
 import { scopeIfUnwatched } from '../questions/folder-question.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
@@ -30,7 +31,10 @@ export async function planJob(
   const plan = await finishPlan(peer, tasks);
   if (plan.evidence.partialFolders === undefined) return plan;
 
-  const scope = await scopeIfUnwatched(peer, job.submission, blindMachineFor(peer, plan.spec));
+  const scope = await scopeIfUnwatched(peer, job.submission, {
+    blindMachine: blindMachineFor(peer, plan.spec),
+    sendsFiles: filesOfPlan(plan).length > 0,
+  });
   if (scope === 'folder') return planAsProject();
   return scope === 'named' ? { ...plan, evidence: { ...plan.evidence, mayRunUnwatched: true } } : plan;
 }

@@ -21,12 +21,19 @@ const members = [
 
 export async function planOnDisk(
   submission: Submission,
+  ...machine: Parameters<typeof peerOnDisk>
+): Promise<SubmissionPlan> {
+  const peer = peerOnDisk(...machine);
+  return planJob(peer, await resolveSubmission(peer, submissionSchema.parse(submission)), null);
+}
+
+export function peerOnDisk(
   statReader: FileStatReader = testFileStats,
   level = supportedLevel,
   /** Replaces parts of the machine. */
   parts: object = {},
-): Promise<SubmissionPlan> {
-  const peer = {
+): SubmissionPlanDependencies {
+  return {
     store: { statReader, userFiles: { areOpenDatabases: async () => [] } },
     membership: { members: () => members, formerMembers: () => [], onceNamed: () => [] },
     jobUploads: { resolveSubmission: async (asked: Submission) => asked, contains: () => false },
@@ -38,5 +45,4 @@ export async function planOnDisk(
     runTool,
     ...parts,
   } as unknown as SubmissionPlanDependencies;
-  return planJob(peer, await resolveSubmission(peer, submissionSchema.parse(submission)), null);
 }

@@ -1,11 +1,12 @@
 import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
 import { supportedLevel } from '../../../../../../src-main/core/levels/feature-levels.ts';
+import { openQuestions } from '../../../../../../src-main/services/jobs/open-questions.ts';
 import { locateSubmission } from '../../../../../../src-main/services/jobs/submit/stages/resolve-submission.ts';
-import { planOnDisk } from '../plan-on-disk.ts';
+import { peerOnDisk, planOnDisk } from '../plan-on-disk.ts';
 
 let root: string;
 let cwd: string;
@@ -118,11 +119,13 @@ describe('the worker is told to watch', () => {
 });
 
 describe('a member that cannot notice listings', () => {
-  /** Plans in a swarm whose member `there` has this operating system, with the folder's remembered answer. */
-  function planWith(os: string, change: Change = {}, travels?: boolean) {
+  afterEach(() => vi.unstubAllEnvs());
+
+  /** A swarm whose member `there` has this operating system, with the folder's remembered answer. */
+  function swarmWith(os: string, travels?: boolean) {
     const members = ['here', 'there'].map((name) => ({ id: name, name }));
     const inventory = { attributesOf: (node: string) => ({ os: node === 'there' ? os : 'linux' }) };
-    const parts = {
+    return {
       self: 'here',
       membership: {
         members: () => members,
@@ -134,7 +137,15 @@ describe('a member that cannot notice listings', () => {
       jobs: { view: { workers: () => [] } },
       answers: { of: async () => (travels === undefined ? [] : [{ subject: { type: 'folder' }, travels }]) },
     };
-    return planOnDisk({ argv: ['cat', 'a'], cwd, ...change }, undefined, undefined, parts);
+  }
+
+  const planWith = (os: string, change: Change = {}, travels?: boolean) =>
+    planOnDisk({ argv: ['cat', 'a'], cwd, ...change }, undefined, undefined, swarmWith(os, travels));
+
+  async function questionsOfPlan(change: Change) {
+    const peer = peerOnDisk(undefined, undefined, swarmWith('win32'));
+    const questions = await openQuestions(peer, submissionSchema.parse({ argv: ['cat', 'a'], cwd, ...change }));
+    return questions.map(({ kind }) => kind);
   }
 
   it('raises the folder question if tasks get only a part of a folder', async () => {
@@ -159,6 +170,36 @@ describe('a member that cannot notice listings', () => {
   ])('raises no question with %s and %j, and leaves the watch to the workers', async (os, change) => {
     await write('a', 'b');
     expect((await planWith(os, change)).evidence).toEqual({ partialFolders: ['.'] });
+  });
+
+  it('raises no question in the home folder, unless the command gets one of its files', async () => {
+    await write('a', 'b');
+    await expect(planWith('win32', { argv: ['hostname'] })).rejects.toMatchObject({ question: { kind: 'folder' } });
+    vi.stubEnv('HOME', cwd);
+    vi.stubEnv('USERPROFILE', cwd);
+    expect((await planWith('win32', { argv: ['hostname'] })).evidence).toMatchObject({ mayRunUnwatched: true });
+    await expect(planWith('win32')).rejects.toMatchObject({ question: { kind: 'folder' } });
+  });
+
+  it('raises no question for a command without files on each machine', async () => {
+    await write('a', 'b');
+    expect(await questionsOfPlan({ argv: ['hostname'], each: { type: 'machines' } })).toEqual([]);
+  });
+
+  it('raises it for a schedule, although its folder holds nothing else yet', async () => {
+    await write('a');
+    expect(await questionsOfPlan({})).toEqual(['folder']);
+  });
+
+  it.each<[Change, string[]]>([
+    [{}, ['folder']],
+    [{ on: 'all' }, ['folder']],
+    [{ on: 'here' }, []],
+    [{ needs: 'os=linux' }, []],
+  ])('raises it for a job whose files do not exist yet only if that member may run it: %j', async (change, kinds) => {
+    await write('b');
+    const later: Change = { argv: ['cat', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
+    expect(await questionsOfPlan({ ...later, ...change })).toEqual(kinds);
   });
 
   it('may run the job once the user has answered that the named files are enough', async () => {

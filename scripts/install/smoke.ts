@@ -14,7 +14,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 
@@ -110,6 +110,8 @@ function startApp(app: string, args: readonly string[]): void {
 
 const installed = new Installation('installed', options.package, options.home);
 const peer = new Installation('peer', options.peer ?? options.package);
+// The tasks run each package's own Node, and a sandbox shows only the programs on the PATH.
+process.env['PATH'] = [process.env['PATH'], dirname(installed.node), dirname(peer.node)].join(delimiter);
 // Check this before the cleanup below could stop a user's own node.
 if (options.home !== undefined && existsSync(options.home)) throw new Error(`${options.home} already exists`);
 

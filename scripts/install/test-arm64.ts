@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packageHeadless } from '../package/package-headless.ts';
 import { findSystemTool, installPackages, mayInstallPackages } from '../tools/system-tools.ts';
@@ -50,7 +50,9 @@ await packageHeadless({ platforms: ['linux-arm64', 'linux-x64'], withDeb: false 
 const folder = mkdtempSync(join(tmpdir(), 'skein-arm64-'));
 try {
   // A script rather than QEMU_LD_PREFIX, because tasks do not inherit the node's environment.
-  const interpreter = join(folder, 'qemu');
+  const bin = join(folder, 'bin');
+  mkdirSync(bin);
+  const interpreter = join(bin, 'qemu');
   writeFileSync(interpreter, `#!/bin/sh\nexec ${qemu} -L ${libraries} "$@"\n`, { mode: 0o755 });
   const binfmt = join(folder, 'binfmt_misc');
   mkdirSync(binfmt);
@@ -65,6 +67,8 @@ try {
   ];
   const handler = `:arm64:M::${arm64Elf}:${interpreter}:`;
   execFileSync('unshare', ['--map-root-user', '--mount', 'sh', '-c', withHandler, 'sh', binfmt, handler, ...command], {
+    // A sandbox shows only the programs on the PATH.
+    env: { ...process.env, PATH: [process.env['PATH'], bin].join(delimiter) },
     stdio: ['ignore', 'inherit', 'inherit'],
     timeout: stepMsMax,
   });

@@ -37,6 +37,7 @@ import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
 import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
 import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
 import { StdinStreams } from '../services/jobs/inputs/stdin-streams.ts';
+import { UnsentFiles } from '../services/jobs/inputs/unsent-files.ts';
 import { OutputHandover } from '../services/jobs/output/output-handover.ts';
 import { OutputReader } from '../services/jobs/output/output-reader.ts';
 import { TaskActivities } from '../services/jobs/output/task-activities.ts';
@@ -66,6 +67,7 @@ export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly parts: ManifestParts;
   readonly inputCopies: InputCopies;
   readonly uploader: ResultUploader;
+  readonly unsentFiles: UnsentFiles;
 }
 
 export async function openFileParts(
@@ -274,6 +276,7 @@ export async function openFileParts(
       hasSpaceFor,
     }),
     stdinStreams: new StdinStreams({ ...common, tailsHome: home.tails }),
+    unsentFiles: new UnsentFiles({ ...common, isAway: (job) => jobs.keepsResults(job) }),
   };
   await removeStaleWorkFolders(home.attempts, logger);
   await Promise.all([linkRates.load(), taskActivities.load()]);

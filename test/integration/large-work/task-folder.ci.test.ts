@@ -42,6 +42,26 @@ describe('a task that lacks files', slow, () => {
     );
   });
 
+  it('fails if it warns about a file that was not sent, changes nothing, and works with the remedy', async () => {
+    const { sh } = await folder({ report: 'img/my plot.png', other: 'img/none.png' });
+    await sh('mkdir img; echo plot > "img/my plot.png"');
+    const embed = (document: string) => `cat "$(cat ${document})" > made; true`;
+    for (const command of [run(embed('report')), run(embed('report')).replace('bob', 'ada')]) {
+      const output = await sh(failureOf(command));
+      expect(output).toMatch(/missed a file.*--project/);
+      expect(output).toContain('could not open img/my plot.png');
+    }
+    expect(JSON.stringify(await tasksOf('last'))).not.toContain('plot.png');
+    expect(await sh('ls')).toBe('img\nother\nreport');
+    for (const command of [
+      run(embed('other')),
+      run(embed('report'), '--exclude img'),
+      run(embed('report'), '--only-named'),
+    ])
+      expect(await sh(`${command}; cat made; rm made`)).toBe('');
+    expect(await sh(`${run(embed('report'), '--project')}; cat made`)).toBe('plot');
+  });
+
   it('fails if it asks git in vain, changes nothing, and works with the remedy', async () => {
     const { sh } = await folder({ a: '' });
     await sh('git init -q; git add a');

@@ -31,6 +31,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Enter that folder under --input',
   'run.cannotWatchListings':
     'the command did not start, because only the files that it names were sent, and this machine cannot notice whether it looks for others. Enter what it needs under --input',
+  'run.missedUnsentFile':
+    'the command missed a file that is in your folder, but only the files that it names were sent, so nothing was changed here. Enter all that it needs under --input',
   'run.usedUnsentFolder':
     'the command used the folder {path}, but none of its files were sent, so nothing was changed here. Enter that folder under --input',
   'run.askedForGit':

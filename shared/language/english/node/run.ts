@@ -37,6 +37,8 @@ export const run = {
     'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Send that folder with --input or everything with --project, or add --only-named if these files are enough',
   'run.cannotWatchListings':
     'the command did not start, because only the files that it names were sent, and this machine cannot notice whether it looks for others. Send the whole folder with --project, or add --only-named if these files are enough',
+  'run.missedUnsentFile':
+    'the command missed a file that is in your folder, but only the files that it names were sent, so nothing was changed here. Send the whole folder with --project or all that it needs with --input, or add --only-named if these files are enough',
   'run.usedUnsentFolder':
     'the command used the folder {path}, but none of its files were sent, so nothing was changed here. Send it with --input {path} or everything with --project, or add --only-named if it is not needed',
   'run.askedForGit':

@@ -41,6 +41,8 @@ export const run: Record<keyof typeof english, string> = {
     'der Befehl hat den Ordner {path} aufgelistet, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage diesen Ordner unter --input ein',
   'run.cannotWatchListings':
     'der Befehl wurde nicht gestartet, weil nur die Dateien gesendet wurden, die er nennt, und dieser Rechner nicht erkennen kann, ob er weitere sucht. Trage unter --input ein, was er braucht',
+  'run.missedUnsentFile':
+    'dem Befehl hat eine Datei aus deinem Ordner gefehlt, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage unter --input alles ein, was er braucht',
   'run.usedUnsentFolder':
     'der Befehl hat den Ordner {path} verwendet, von dem aber keine Datei gesendet wurde; hier wurde nichts geändert. Trage diesen Ordner unter --input ein',
   'run.askedForGit':

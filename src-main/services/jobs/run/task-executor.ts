@@ -31,6 +31,7 @@ import type { CatchUpGuard } from '../assign/catch-up-guard.ts';
 import type { SchedulingView } from '../assign/scheduling-view.ts';
 import type { AttachedTasks } from '../attach/attached-tasks.ts';
 import type { StdinStreams } from '../inputs/stdin-streams.ts';
+import type { UnsentFiles } from '../inputs/unsent-files.ts';
 import type { JobStores } from '../log/job-store.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
@@ -88,6 +89,7 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly outsideResults: FinishContext['outsideResults'];
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
+  readonly unsentFiles: Pick<UnsentFiles, 'check'>;
   readonly logger: Logger;
   /** How long a process gets to exit after it is asked to, before it is killed. */
   readonly killGraceMs: number;
@@ -408,12 +410,13 @@ export class TaskExecutor {
   }
 
   #finishContext(common: AttemptContext, work: AttemptWork, isConfined: boolean): FinishContext {
-    const { replica, disk, uploader, outsideResults, taskFiles, runTool } = this.#options;
+    const { replica, disk, uploader, outsideResults, unsentFiles, taskFiles, runTool } = this.#options;
     return {
       ...common,
       disk,
       uploader,
       outsideResults,
+      unsentFiles,
       taskFiles,
       runTool,
       isConfined,

@@ -20,6 +20,7 @@ import { GpusFilledError } from '../resources/gpu-allocator.ts';
 import { NoDiskSpaceError } from '../resources/task-disk-space.ts';
 import type { FinishContext } from './finish-context.ts';
 import { diskFilledUp, ranOutOfSpace } from './full-disk.ts';
+import { checkMissedFiles } from './missed-files.ts';
 import { returnOutputs } from './return-outputs.ts';
 
 interface EndedTask extends PreparedTask {
@@ -45,8 +46,15 @@ export async function finishAttempt(
 
   const wasDiskFull = !folder.mode.keepsChangesOfFailure && (await ranOutOfSpace(exit, startedAtMonotonic, context));
 
-  // If a job returns no files, its first tasks record the files that they wrote, so that the user can be told.
   const hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
+  const unsent = hasSucceeded && exit.isSilent !== true ? await checkMissedFiles(work, task, context, signal) : 'none';
+  if (unsent === 'some') {
+    await folder.markReturned();
+    return broken(msg('run.missedUnsentFile'), false);
+  }
+  const remarks = [...(exit.remarks ?? []), ...(unsent === 'unknown' ? [msg('results.unsentUnchecked')] : [])];
+
+  // If a job returns no files, its first tasks record the files that they wrote, so that the user can be told.
   const discardsFiles = !returnsFiles(work.spec) && work.spec.handOn === undefined && !folder.mode.runsInWorkspace;
   const recordsLeftovers = hasSucceeded && discardsFiles && isInLeftoverSample(work.key.index, context.succeeded());
   const hasLeftovers = recordsLeftovers && (await noteDiscardedFiles(folder, context));
@@ -55,8 +63,8 @@ export async function finishAttempt(
   const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
   // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
-  const outside = await context.outsideResults.check(work, { ...task, exit });
-  const ended = { ...task, exit: { ...exit, ...outside }, lostOutput, wasDiskFull };
+  const outside = await context.outsideResults.check(work, { ...task, exit: { ...exit, remarks } });
+  const ended = { ...task, exit: { ...exit, remarks, ...outside }, lostOutput, wasDiskFull };
   const end = await returnOutputs(work, ended, context, signal);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };

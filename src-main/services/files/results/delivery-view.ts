@@ -104,14 +104,16 @@ export function describeDelivery(
   const delivered = record?.delivered.size ?? 0;
   const error = deliveryError(job, loggedJob);
   const heldPatterns = record?.settlement?.unfinished?.heldPatterns;
-  if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
+  const remarks = resultRemarks(loggedJob, record);
+  const isEmpty = delivered + pending + deferred.length + remarks.length === 0 && error === '';
+  if (spec.createdFiles === true && isEmpty) return null;
   return {
     delivered,
     pending,
     folder: record?.folder ?? '',
     error,
     remarks: [
-      ...firstRemarks([...joinFailures(tasks, { id, record }), ...resultRemarks(loggedJob, record)]),
+      ...firstRemarks([...joinFailures(tasks, { id, record }), ...remarks]),
       ...describeChanges(id, record?.settlement),
     ],
     ...(record?.settlement?.unfinished && { isUnfinished: true }),

@@ -18,10 +18,10 @@ const wordsMax = 8;
 
 /** A line that merely mentions a file, as in “see README.md”, is no evidence. */
 const complaints = [
-  "(?:could|can|does|did) ?n[o'’]t|can['’]t|unable|failed|missing|no such|ENOENT",
-  'not (?:found|exist|readable)',
-  'nicht|fehlt|fehlgeschlagen',
-];
+  /(?:could|can|does|did) ?n[o'’]t|can['’]t|unable|failed|missing|no such|ENOENT/,
+  /not (?:found|exist|readable)/,
+  /nicht|fehlt|fehlgeschlagen/,
+].map(({ source }) => source);
 const complaint = new RegExp(String.raw`(?<![\w./-])(?:${complaints.join('|')})(?![\w/-]|\.\w)`, 'i');
 const pathStart = /(?<=^|[\s"'`‘“„«»([<=:])[^\s"'`‘“„«»([<]/g;
 /** A path must end in an extension, so that an ordinary word is not taken for a file of that name. */

@@ -143,7 +143,7 @@ describe('a member that cannot notice listings', () => {
     planOnDisk({ argv: ['cat', 'a'], cwd, ...change }, undefined, undefined, swarmWith(os, travels));
 
   async function questionsOfPlan(change: Change) {
-    const peer = peerOnDisk(undefined, undefined, swarmWith('win32'));
+    const peer = peerOnDisk(undefined, undefined, swarmWith('win32')) as Parameters<typeof openQuestions>[0];
     const questions = await openQuestions(peer, submissionSchema.parse({ argv: ['cat', 'a'], cwd, ...change }));
     return questions.map(({ kind }) => kind);
   }

@@ -70,7 +70,7 @@ it('a job that only a sleeping machine can run triggers a Wake-on-LAN packet to 
 
   const heard = once(listener, 'message');
   const { job } = await services.tasks.submit(
-    z.parse(submissionSchema, { argv: ['true'], cwd: folder, on: 'sleeper' }),
+    z.parse(submissionSchema, { argv: ['true'], cwd: folder, on: 'sleeper', onlyNamed: true }),
     call,
   );
   const [packet] = (await heard) as [Buffer];

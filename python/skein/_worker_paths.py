@@ -58,7 +58,7 @@ class Paths:
 
 def _prefixes(folders: list[str]) -> tuple[str, ...]:
     # On macOS, the temporary folders lie behind links.
-    return tuple({resolve(folder) + os.sep for folder in folders for resolve in (os.path.abspath, os.path.realpath)})
+    return tuple({path + os.sep for folder in folders for path in (os.path.abspath(folder), os.path.realpath(folder))})
 
 
 def _below(path: str, *folders: str) -> str:

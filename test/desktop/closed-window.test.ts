@@ -28,7 +28,19 @@ test('the tray shows progress without changing its menu, which would close it', 
   // The tasks may run in any order. The first one that ends after `all` was made fails.
   const script = `cd ${computer.folder}; until [ -e all ] || rm turn 2>/dev/null; do sleep 0.1; done
     if [ -e all ] && mkdir failed 2>/dev/null; then echo '<b>disk</b> & more' >&2; exit 3; fi`;
-  await computer.skein('submit', '--name', 'letters', '--each-line', 'lines', '--', 'sh', '-c', script, '{}');
+  await computer.skein(
+    'submit',
+    '--name',
+    'letters',
+    '--each-line',
+    'lines',
+    '--only-named',
+    '--',
+    'sh',
+    '-c',
+    script,
+    '{}',
+  );
   await app.traySays('25 % done; 1 task here');
   const menus = () => app.inMain(({ calls }) => calls['setContextMenu']?.length);
   const before = await menus();

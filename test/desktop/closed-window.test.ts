@@ -26,21 +26,10 @@ test('a hidden start draws no page', async () => {
 test('the tray shows progress without changing its menu, which would close it', async () => {
   await computer.desktop.run('sh', '-c', 'printf "%s\n" a b c d >lines; touch turn');
   // The tasks may run in any order. The first one that ends after `all` was made fails.
-  const script = `cd ${computer.folder}; until [ -e all ] || rm turn 2>/dev/null; do sleep 0.1; done
+  const script = `cd /.${computer.folder}; until [ -e all ] || rm turn 2>/dev/null; do sleep 0.1; done
     if [ -e all ] && mkdir failed 2>/dev/null; then echo '<b>disk</b> & more' >&2; exit 3; fi`;
-  await computer.skein(
-    'submit',
-    '--name',
-    'letters',
-    '--each-line',
-    'lines',
-    '--only-named',
-    '--',
-    'sh',
-    '-c',
-    script,
-    '{}',
-  );
+  const options = ['--name', 'letters', '--each-line', 'lines', '--only-named', '--on', 'laptop'];
+  await computer.skein('submit', ...options, '--', 'sh', '-c', script, '{}');
   await app.traySays('25 % done; 1 task here');
   const menus = () => app.inMain(({ calls }) => calls['setContextMenu']?.length);
   const before = await menus();

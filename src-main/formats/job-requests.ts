@@ -71,6 +71,7 @@ export const jobRequests = {
     ),
     response: message(256, z.object({ seen: z.array(z.boolean()) })),
     timeoutMs: 3_000,
+    retry: { firstMs: 500, longestMs: 2_000, triesMax: 4 },
   }),
   /** A `task` of null stands for the shared inputs, whose hashes are in the manifest itself. */
   manifestPart: defineRequest({

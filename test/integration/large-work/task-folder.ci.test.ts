@@ -62,6 +62,12 @@ describe('a task that lacks files', slow, () => {
     expect(await sh(`${run(embed('report'), '--project')}; cat made`)).toBe('plot');
   });
 
+  it('fails if it warns about a file beside its folder', async () => {
+    const { sh } = await folder({ 'text/report': '../img/a.png', 'text/other': '', 'img/a.png': 'plot' });
+    const output = await sh(`cd text; ${failureOf(run('cat "$(cat report)" > made; true'))}`);
+    expect(output).toContain('could not open ../img/a.png');
+  });
+
   it('fails if it asks git in vain, changes nothing, and works with the remedy', async () => {
     const { sh } = await folder({ a: '' });
     await sh('git init -q; git add a');

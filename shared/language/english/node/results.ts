@@ -20,6 +20,8 @@ export const results = {
   'results.notSubmittedHere': 'the job was not submitted by this machine',
   'results.foreignAttempt': 'the attempt belongs to another machine',
   'results.attemptEnded': 'the attempt has ended',
+  'results.outsideUnchecked':
+    'The command wrote {path}, which is outside the job’s folder. Unless that is on a shared drive, the file is only on the machine that ran the task.',
   'results.unsentFile': 'The command could not open {path}, which was not sent.',
   'results.unsentUnchecked':
     'The command may have missed a file that was not sent. That could not be checked while this machine was unreachable, so read the warnings in its output.',

@@ -23,6 +23,8 @@ export const results: Record<keyof typeof english, string> = {
   'results.notSubmittedHere': 'das ist kein Auftrag dieses Rechners',
   'results.foreignAttempt': 'der Versuch gehört nicht jenem Rechner',
   'results.attemptEnded': 'der Versuch ist vorbei',
+  'results.outsideUnchecked':
+    'Der Befehl hat {path} geschrieben, außerhalb des Ordners des Auftrags. Wenn das kein gemeinsames Laufwerk ist, liegt die Datei nur auf dem Rechner, der die Aufgabe ausgeführt hat.',
   'results.unsentFile': 'Der Befehl konnte {path} nicht öffnen; die Datei wurde nicht gesendet.',
   'results.unsentUnchecked':
     'Dem Befehl hat vielleicht eine Datei gefehlt, die nicht gesendet wurde. Das ließ sich nicht prüfen, solange dieser Rechner nicht erreichbar war; lies deshalb die Warnungen in seiner Ausgabe.',

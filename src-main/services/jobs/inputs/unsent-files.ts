@@ -3,7 +3,7 @@
  * member can read why a task failed. So the files are named in a notice, which stays on the submitter.
  */
 import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, isAbsolute, join, posix } from 'node:path';
 import * as z from 'zod/mini';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
@@ -18,6 +18,7 @@ import type { PeerRpc } from '../../common/peer-rpc.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { Exclusions } from '../../files/inputs/exclusions.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import { containsHome } from '../../files/paths/contains-home.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
 import type { Replica } from '../../replica/replica.ts';
@@ -79,15 +80,19 @@ export class UnsentFiles {
     return { hasSome: unsent.length > 0 };
   }
 
-  /** Those of the paths that are files in the job's folder. What the user has excluded is meant to stay. */
+  /** Those of the paths that are files in the job's folder or beside it. What the user has excluded is meant to stay. */
   async #filesAmong(paths: readonly string[], hash: ContentHash): Promise<readonly string[]> {
     const { records, manifests } = this.#options;
     const manifest = await manifests.read(hash);
     const root = (await records.read(hash))?.sentFrom?.folder;
     if (manifest === null || !mayLackFiles(manifest) || root === undefined) return [];
 
+    // Documents often have their pictures in `../images`. A worker must not learn what else a home folder holds.
+    const top = (await containsHome(dirname(root))) ? root : dirname(root);
+    const isInReach = (path: string): boolean =>
+      !isAbsolute(path) && posix.normalize(path) === path && pathWithin(top, join(root, path)) !== null;
     const files: string[] = [];
-    for (const path of paths) if (pathWithin(root, path) === path && (await isFile(join(root, path)))) files.push(path);
+    for (const path of paths) if (isInReach(path) && (await isFile(join(root, path)))) files.push(path);
     if (files.length === 0) return [];
     const request = await records.readRequest(hash);
     const exclusions = new Exclusions(root, { exclude: z.array(z.string()).safeParse(request?.['exclude']).data });

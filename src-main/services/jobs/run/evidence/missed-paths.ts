@@ -55,7 +55,7 @@ export async function readComplaints(stderrPath: string): Promise<readonly strin
   return [...new Set(lines.filter((line) => line.length <= lineCharsMax && complaint.test(line)))];
 }
 
-/** Returns paths relative to the task's folder. */
+/** Returns paths relative to the task's folder, at most one level above it. */
 export function missedPathsIn(lines: readonly string[], { folder, roots, inputs }: SearchedTask): readonly string[] {
   // Some programs name an input without its folder.
   const given = new Set(inputs.flatMap((path) => [path, posix.basename(path)]));
@@ -84,7 +84,7 @@ function mentionsIn(line: string): readonly Mention[] {
       .filter((start) => start <= index)
       .slice(-wordsMax)
       .map((start) => ({ path: posix.normalize(line.slice(start, end)), start, end }))
-      .filter(({ path }) => path.length <= missedPathCharsMax && !/^\/|^\.\.\/|[:"\0]/.test(path));
+      .filter(({ path }) => path.length <= missedPathCharsMax && !/^\/|^\.\.\/\.\.\/|[:"\0]/.test(path));
   });
 }
 

@@ -63,8 +63,9 @@ export async function finishAttempt(
   const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
   // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
-  const outside = await context.outsideResults.check(work, { ...task, exit });
-  const ended = { ...task, exit: { ...exit, remarks, ...outside }, lostOutput, wasDiskFull };
+  const outside = await context.outsideResults.check(work, { ...task, exit }, signal);
+  remarks.push(...(outside.remarks ?? []));
+  const ended = { ...task, exit: { ...exit, ...outside, remarks }, lostOutput, wasDiskFull };
   const end = await returnOutputs(work, ended, context, signal);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };

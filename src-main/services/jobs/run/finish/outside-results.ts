@@ -5,9 +5,11 @@
 import { opendir } from 'node:fs/promises';
 import { isAbsolute, posix } from 'node:path';
 import { fallbackOnFailure } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { changeTimeOf } from '../../../../../shared/domain/file-stamp.ts';
 import { jobId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import type { RequestOf, ResponseOf } from '../../../../formats/request-type.ts';
 import { requests } from '../../../../formats/requests.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
@@ -22,6 +24,7 @@ import type { Replica } from '../../../replica/replica.ts';
 import { namedResultsOf } from '../attempt/named-results.ts';
 import { isSharedTemporaryFolder } from '../attempt/stray-files.ts';
 import { quotedCommand } from '../attempt/task-command.ts';
+import type { VerifiedExit } from '../execute/verified-run.ts';
 import { findOutsideFiles, statOrNull } from './outside-files.ts';
 
 type Question = RequestOf<typeof requests.outsideResults>;
@@ -52,13 +55,14 @@ export class OutsideResults {
   }
 
   /**
-   * Returns what to add to the exit of a task. If the submitter does not answer, the task succeeds, but its files count as strays,
-   * which hold its deletions back.
+   * Returns what to add to the exit of a task. If the submitter does not answer, the task succeeds with a remark, and its files count
+   * as strays, which hold its deletions back.
    */
   async check(
     { key, spec, submitter }: AttemptWork,
     { manifest: { roots }, item, exit }: EndedTask,
-  ): Promise<Pick<ProcessExit, 'lostResult' | 'leftInTemporary'>> {
+    signal: AbortSignal,
+  ): Promise<Pick<VerifiedExit, 'lostResult' | 'leftInTemporary' | 'remarks'>> {
     const { rpc, connected } = this.#options;
     const { homeUse, leftInTemporary = [] } = exit;
     const hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
@@ -69,14 +73,15 @@ export class OutsideResults {
 
     const files = await Promise.all(found.map(async (file) => ({ ...file, folder: await folderIdOf(file.path) })));
     const question = { job: key.job, task: key.index, files };
-    const answer = connected().includes(submitter)
-      ? await rpc.ask(requests.outsideResults, submitter, question).catch(fallbackOnFailure(null))
-      : null;
+    const ask = () => rpc.ask(requests.outsideResults, submitter, question, signal).catch(fallbackOnFailure(null));
+    const answer = connected().includes(submitter) ? await rpc.retry(requests.outsideResults, signal, ask) : null;
     const left = found.filter((_, at) => answer?.seen[at] !== true).map(({ path }) => path);
     const [first] = left;
     if (first === undefined) return {};
     const strays = left.map((path) => ({ place: posix.dirname(path), path: posix.basename(path) }));
-    return { leftInTemporary: [...strays, ...leftInTemporary], ...(answer !== null && { lostResult: first }) };
+    const allStrays = [...strays, ...leftInTemporary];
+    if (answer !== null) return { leftInTemporary: allStrays, lostResult: first };
+    return { leftInTemporary: allStrays, remarks: [msg('results.outsideUnchecked', { path: readableName(first) })] };
   }
 
   /** A worker learns nothing about paths that the task's command does not name. */

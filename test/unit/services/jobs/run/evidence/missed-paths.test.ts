@@ -21,6 +21,7 @@ async function missedIn(stderr: string): Promise<readonly string[]> {
 describe('the paths that a command has missed', () => {
   it.each([
     ['[WARNING] Could not fetch resource img/a.png: replacing image with description', 'img/a.png'],
+    ['[WARNING] Could not fetch resource ../images/a.png', '../images/a.png'],
     ['[WARNING] Could not fetch resource my%20pl%C3%A4ne.png', 'my pläne.png'],
     ["ERROR: Failed to load image at 'file:///home/ada/my%20papers/img/a.png': URLError", 'img/a.png'],
     ['WARNING: image to embed not found or not readable: /home/ada/my papers/plot (1).png', 'plot (1).png'],

@@ -2,6 +2,7 @@
  * Intercepts the file system calls of the code under test. It runs the file worker in this thread, imitates other systems and disks, and
  * lets the model inject a fault or a user's action between any two system calls.
  */
+import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { posix } from 'node:path';
@@ -115,6 +116,8 @@ export async function interceptDisk(): Promise<void> {
   fs.createReadStream = (path, options) => createReadStream(spelled(String(path)), options);
   // The model simulates crashes of the process, not power cuts, so syncing is unnecessary.
   fs.fsyncSync = () => undefined;
+  // The writer asks `ls` and `icacls` of the imitated systems for tags and access lists, which the model's files do not have.
+  Object.assign(childProcess, { spawnSync: () => ({ stdout: '' }) });
   interceptAppends();
   await interceptHandles();
   syncBuiltinESMExports();

@@ -58,7 +58,7 @@ const isWriteDeniedOnWindows = (error: unknown): boolean =>
   errorCode(error) === 'EPERM' &&
   ['open', 'mkdir'].includes((error as NodeJS.ErrnoException).syscall ?? '');
 
-const metadataLostCode = 'SKEIN_METADATA_LOST';
+const metadataLostCode = 'METADATA_LOST';
 
 /** Says that the new version of this file lacks its tags or access list. Like a system error, it can be sent from the file worker. */
 export const metadataLostError = (path: string): Error =>

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
-/** Skein 0.8. */
-const lastRelease = '6427e7de';
+/** Skein 0.9. */
+const lastRelease = 'a5228234';
 
 function run(cwd: string, program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'], timeout: 15 * 60_000 });

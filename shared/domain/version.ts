@@ -1,2 +1,2 @@
 /** The version shown to users. A unit test checks that it matches `package.json`. */
-export const version = '0.9.0';
+export const version = '0.10.0';

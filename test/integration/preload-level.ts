@@ -4,7 +4,7 @@ import { rewriteSources } from '../simulator/mutants/rewrite-sources.ts';
 rewriteSources([
   {
     file: 'src-main/core/levels/feature-levels.ts',
-    original: 'supportedLevel = 40;',
+    original: 'supportedLevel = 41;',
     mutated: `supportedLevel = ${process.env['SUPPORTED_LEVEL']};`,
   },
 ]);

@@ -14,7 +14,7 @@
 export const baseLevel = 39;
 
 /** The highest level that this version supports. What it adds to the log is gated by this level until it is released. */
-export const supportedLevel = 40;
+export const supportedLevel = 41;
 
 /** Workers take the values of a job's variables from its manifest, so the log needs only their names. */
 export const hiddenVariablesLevel = 40;

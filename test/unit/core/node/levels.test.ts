@@ -11,7 +11,7 @@ import type { Command } from '../../../../src-main/core/state-machine/command.ts
 import { added, flag, requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
-import { firstJobLogLevel, level38, level39, level40 } from '../../../released-levels.ts';
+import { firstJobLogLevel, level38, level39, level41 } from '../../../released-levels.ts';
 import { capacity, Log, spec } from '../state-machine/harness.ts';
 import { admins, Cluster } from './cluster.ts';
 
@@ -96,23 +96,23 @@ describe('the signature of a job', () => {
 describe('the feature level of a swarm', () => {
   it('is the level of the founder in a new swarm', () => {
     const { state } = foundingSnapshot({ node: nodeId('a'), incarnation: 'i1' }, 100);
-    expect(JSON.parse(state.toString())).toMatchObject({ levels: { level: level40, machines: [] } });
+    expect(JSON.parse(state.toString())).toMatchObject({ levels: { level: level41, machines: [] } });
   });
 
   it('rises once every member, voter or not, has reported support for a higher one', () => {
     const swarm = new Swarm({ learners: 1 });
     const coordinator = swarm.settle();
-    for (const id of swarm.ids.slice(0, 3)) swarm.open(id, level40);
+    for (const id of swarm.ids.slice(0, 3)) swarm.open(id, level41);
     swarm.advance(5_000);
     expect(swarm.levels()).toEqual([level39, level39, level39, level39]);
     const [learner] = swarm.ids.slice(3);
     if (learner === undefined) throw new Error('no learner');
-    swarm.open(learner, level40);
+    swarm.open(learner, level41);
     swarm.advance(5_000);
-    expect(swarm.levels()).toEqual([level40, level40, level40, level40]);
+    expect(swarm.levels()).toEqual([level41, level41, level41, level41]);
     expect(swarm.events(coordinator, 'applied').flatMap(({ events }) => events)).toContainEqual({
       type: 'level-raised',
-      level: level40,
+      level: level41,
     });
   });
 
@@ -121,10 +121,10 @@ describe('the feature level of a swarm', () => {
     swarm.settle();
     const [a, b, c] = swarm.ids;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three voters');
-    for (const id of [a, b, c]) swarm.open(id, level40);
+    for (const id of [a, b, c]) swarm.open(id, level41);
     for (const id of [a, b, c]) swarm.input(id, { type: 'members-changed', members: admins(a, b, c) });
     swarm.advance(5_000);
-    expect(swarm.levels().slice(0, 3)).toEqual([level40, level40, level40]);
+    expect(swarm.levels().slice(0, 3)).toEqual([level41, level41, level41]);
   });
 
   it('stays while one machine runs an older version, and rises when that machine is updated', () => {
@@ -132,14 +132,14 @@ describe('the feature level of a swarm', () => {
     swarm.settle();
     const [a, b, c] = swarm.ids;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three voters');
-    swarm.open(a, level40);
+    swarm.open(a, level41);
     swarm.open(b, level39);
-    swarm.open(c, level40);
+    swarm.open(c, level41);
     swarm.advance(10_000);
     expect(swarm.levels()).toEqual([level39, level39, level39]);
-    swarm.open(b, level40, 2);
+    swarm.open(b, level41, 2);
     swarm.advance(5_000);
-    expect(swarm.levels()).toEqual([level40, level40, level40]);
+    expect(swarm.levels()).toEqual([level41, level41, level41]);
   });
 
   it('is raised no higher than the coordinator itself supports', () => {
@@ -165,7 +165,7 @@ describe('a swarm below the base level', () => {
   function withOldMachine(): Swarm {
     const swarm = new Swarm({ level: level38 });
     swarm.settle();
-    for (const [at, id] of swarm.ids.entries()) swarm.open(id, at < 2 ? level40 : level38);
+    for (const [at, id] of swarm.ids.entries()) swarm.open(id, at < 2 ? level41 : level38);
     swarm.advance(10_000);
     return swarm;
   }
@@ -191,9 +191,9 @@ describe('a swarm below the base level', () => {
     state.levels.initialize(level38);
     const members = new Set(['a', 'b', 'c'].map(nodeId));
     for (const node of members)
-      state.levels.record(node, node, { version: '', supports: node === 'a' ? level40 : level38 }, () => true);
+      state.levels.record(node, node, { version: '', supports: node === 'a' ? level41 : level38 }, () => true);
     const config = { voters: voters.map((node) => ({ node })) } as never;
-    expect(levelToRaiseTo({ state, members, config, connected: new Set() }, level40)).toBe(level);
+    expect(levelToRaiseTo({ state, members, config, connected: new Set() }, level41)).toBe(level);
   });
 
   it('refuses a command of the base level on the requesting node, naming the old machine', () => {
@@ -244,9 +244,9 @@ it('the coordinator refuses a command that needs a level above the swarm’s', (
 describe('a machine whose version is too old', () => {
   /** `node-c` reported support for level 40 and was then started with an older version. */
   const downgraded = (): Swarm => {
-    const swarm = new Swarm({ supports: [level40, level40, level39] });
+    const swarm = new Swarm({ supports: [level41, level41, level39] });
     swarm.settle();
-    for (const id of swarm.ids) swarm.open(id, level40);
+    for (const id of swarm.ids) swarm.open(id, level41);
     swarm.advance(5_000);
     return swarm;
   };
@@ -254,7 +254,7 @@ describe('a machine whose version is too old', () => {
 
   it('stops when the level is raised, reports that once, and sends nothing more', () => {
     const swarm = downgraded();
-    expect(swarm.at(old).outdated).toEqual({ level: level40, supports: level39 });
+    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level39 });
     expect(swarm.events(old, 'outdated')).toHaveLength(1);
     expect(swarm.at(old).role).toBe('learner');
     const silent: NodeId[] = [];
@@ -264,23 +264,23 @@ describe('a machine whose version is too old', () => {
     };
     swarm.advance(10_000);
     expect(silent).not.toContain(old);
-    expect(swarm.levels().slice(0, 2)).toEqual([level40, level40]);
+    expect(swarm.levels().slice(0, 2)).toEqual([level41, level41]);
   });
 
   it('stops at the first heartbeat of a coordinator, however far behind its log is', () => {
-    const swarm = new Swarm({ supports: [level40, level40, level39] });
+    const swarm = new Swarm({ supports: [level41, level41, level39] });
     const coordinator = swarm.settle();
     swarm.shouldDeliver = ({ to, message }) => to !== old || message.type === 'heartbeat';
-    for (const id of swarm.ids) swarm.open(id, level40);
+    for (const id of swarm.ids) swarm.open(id, level41);
     swarm.advance(5_000);
-    expect(swarm.at(coordinator).state.levels.level).toBe(level40);
+    expect(swarm.at(coordinator).state.levels.level).toBe(level41);
     expect(swarm.at(old).committed).toBeLessThan(swarm.at(coordinator).committed);
-    expect(swarm.at(old).outdated).toEqual({ level: level40, supports: level39 });
+    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level39 });
   });
 
   it('persists nothing in the step in which it stops, so data it cannot fully read is not stored', () => {
     const state = createState();
-    state.levels.initialize(level40);
+    state.levels.initialize(level41);
     const machine = createNode({
       self: { node: old, incarnation: 'i1' },
       recovered: { snapshot: null, facts: [] },
@@ -313,7 +313,7 @@ describe('a machine whose version is too old', () => {
 
   it('detects this from its disk at the next start, and resumes with a newer version', () => {
     const state = createState();
-    state.levels.initialize(level40);
+    state.levels.initialize(level41);
     const founding = foundingSnapshot({ node: old, incarnation: 'i1' }, 100);
     const recovered = { snapshot: { ...founding, state: takeSnapshot(state) }, facts: [] };
     const start = (supports: number): string[] => {
@@ -329,6 +329,6 @@ describe('a machine whose version is too old', () => {
       return effects.flatMap((effect) => (effect.type === 'emit' ? effect.event.type : effect.type));
     };
     expect(start(level39)).toEqual(['outdated']);
-    expect(start(level40)).not.toContain('outdated');
+    expect(start(level41)).not.toContain('outdated');
   });
 });

@@ -287,7 +287,7 @@ READS = frozenset("""
 
 
 # The oldest release whose node this package works with.
-OLDEST_NODE = [0, 8]
+OLDEST_NODE = [0, 9]
 RESTART_SECONDS = 30
 # A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer.
 ANSWER_SECONDS = 1
@@ -352,21 +352,11 @@ class Connection:
         self.home, self.timeout = pathlib.Path(home or home_folder()), timeout
         deadline = self._deadline(None, "the node")
         self._connect(0, deadline).close()
-        # The record saves a request, but a node of Skein 0.8 does not write its version there.
-        version = self._recorded_version or self._ask_version(deadline)
+        # An outdated node records no version.
+        version = self._recorded_version or "0.0"
         if [int(part) for part in version.split(".")[:2]] < OLDEST_NODE:
             oldest = ".".join(map(str, OLDEST_NODE))
             raise SkeinError("unsupported-version", f"The running node is older than Skein {oldest}.", "Update Skein on this machine if you have not yet, then run: skein daemon restart")
-
-    def _ask_version(self, deadline: Deadline | None) -> str:
-        try:
-            with _whole(), self._begin("host/process", {}, deadline) as answer:
-                return str(json.load(answer)["version"])
-        except SkeinError as error:
-            # An outdated node may lack the procedure, or refuse its input.
-            if error.code not in ("not-found", "bad-input"):
-                raise
-            return "0.0"
 
     def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""

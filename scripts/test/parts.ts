@@ -63,7 +63,7 @@ export const parts = {
     'scripts/bench/bench.ts household --quick',
   ),
   install: scriptPart('scripts/install/test-install.ts'),
-  update: scriptPart('scripts/install/test-update.ts', 'scripts/install/test-update-voters.ts'),
+  update: scriptPart('scripts/install/test-update.ts'),
   deb: scriptPart('scripts/install/test-deb.ts'),
   arm64: scriptPart('scripts/install/test-arm64.ts'),
   windows: { ...scriptPart(`scripts/test/test-windows.ts --exclude=${windowsClone}`), projects: ['mixed-swarm'] },

@@ -4,7 +4,7 @@ import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
 
 /** The oldest release whose node the clients work with. */
-const oldest = { major: 0, minor: 8 };
+const oldest = { major: 0, minor: 9 };
 
 export type NodeProcess = Awaited<ReturnType<SkeinClient['host']['process']>>;
 

@@ -176,7 +176,7 @@ export interface StagedFile {
   readonly version?: string | undefined;
   /** For a result that an earlier command left in the workspace: what this one did to it. */
   readonly leftover?: 'untouched' | 'extended' | undefined;
-  /** The command has written this ignored file without having the version that had come back before. */
+  /** Only in the stored results of release 0.8: the command has written this ignored file without having its earlier version. */
   readonly lackedEarlier?: true | undefined;
   /** For a task that was meant to get a piece of this file. */
   readonly isWhole?: true | undefined;
@@ -401,11 +401,10 @@ export interface WorkspaceDetails {
   readonly followed?: FollowedState | undefined;
 }
 
-/** What a project's workspaces must drop in order to follow its folder. See `formats/followed-files.ts`. */
+/** When a project's workspaces were last asked to be emptied. */
 export interface FollowedState {
-  /** Grows with every drop. A workspace remembers the highest that it has seen. */
+  /** A workspace remembers the highest that it has seen, and is emptied for a higher one. */
   readonly serial: number;
+  /** Equal to `serial`. Workers of release 0.9 require it. */
   readonly emptiedAt: number;
-  /** The blob that lists the drops. */
-  readonly list?: ContentHash | undefined;
 }

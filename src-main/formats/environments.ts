@@ -52,8 +52,7 @@ const solveRequest = {
 export const packageLockField = z.object({ ...solveRequest, builds, solvedAt: z.number() });
 
 const who = noObservers(msg('run.submitterIsObserver'));
-/** `isWrongHash` is true for the code `corrupt`; Skein 0.8 needs it. */
-const failed = z.object({ failure: failureField, isWrongHash: z.optional(z.boolean()) });
+const failed = z.object({ failure: failureField });
 /** The blobs of the requested files, in their order; null for those that the machine lacks. */
 const blobs = listOf(z.nullable(hashField), packagesMax);
 const pins = listOf(pinField, packagesMax);

@@ -36,7 +36,7 @@ const rangeBytes = count.check(z.lte(rangeBytesMax));
 const again = z.object({ again: z.literal(true) });
 const keyedTail = z.extend(tailSchema, { key: attemptKeyField });
 
-/** The answer to `offerResults`. Workers of release 0.8 need the list, and would send the blobs in it. */
+/** The answer to `offerResults`. Workers of release 0.9 require the empty list. */
 export const offerAccepted: { wanted: [] } = { wanted: [] };
 
 export const jobRequests = {

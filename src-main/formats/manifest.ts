@@ -63,7 +63,7 @@ export const manifestSchema = z.object({
       }),
       setupDir: z.string(),
       setupKey: z.string(),
-      followed: z.optional(z.object({ serial: count, emptiedAt: count, list: z.optional(hashField) })),
+      followed: z.optional(z.object({ serial: count, emptiedAt: count })),
     }),
   ),
   environment: z.optional(environmentDetailsField),

@@ -19,7 +19,7 @@ export const tailSchema = z.object({
   stdout: orElse(tailText, null),
   stderr: orElse(tailText, null),
   left: leftoverPaths,
-  /** Whether a full disk has cut off the end of a stream, which `totalBytes` does not count. Skein 0.8 does not say. */
+  /** Whether a full disk has cut off the end of a stream, which `totalBytes` does not count. Absent if that is unknown. */
   isCutOff: ifValid(z.boolean()),
 });
 export type Tail = z.infer<typeof tailSchema>;

@@ -18,7 +18,7 @@ export function recordedControlPath(home: string): string | null {
   return typeof path === 'string' && (locked !== true || isLockHeld(home)) ? path : null;
 }
 
-/** Null if the node has not recorded it, as one of Skein 0.8 does not. */
+/** Null if the node has not recorded it, as those before Skein 0.9 do not. */
 export function recordedVersion(home: string): string | null {
   const { version } = readRecord(home);
   return typeof version === 'string' ? version : null;

@@ -98,7 +98,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
         withAnswers: (submission) => withAnswers(requirePeer(holder), submission),
       }),
     },
-    { login: options.loginEnvironment, hidesValues: () => holder.current?.jobVariables.hidesValues !== false },
+    options.loginEnvironment,
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {

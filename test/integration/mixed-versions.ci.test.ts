@@ -8,7 +8,7 @@ import { english } from '../../shared/language/message.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import { decodeJournal, encodeDurableRecord, encodeSnapshot } from '../../src-main/wire/journal-records.ts';
-import { level38, level39 } from '../released-levels.ts';
+import { level39, level40 } from '../released-levels.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm | null = null;
@@ -109,7 +109,7 @@ async function foundAt(level: number) {
 }
 
 it('machines of the last release and of this one work together, and the level rises with the last update', async () => {
-  const { ada, bob, cyd, versions } = await foundAt(level39);
+  const { ada, bob, cyd, versions } = await foundAt(level40);
   await runJob(bob, 'ada');
   await runJob(ada, 'cyd');
   await ada.api.kv.put({ key: 'from ada', value: '1' });
@@ -124,8 +124,8 @@ it('machines of the last release and of this one work together, and the level ri
 }, 180_000);
 
 it('beside a running machine below the base level, jobs and values work, and queues wait until it has gone', async () => {
-  const { ada, bob, cyd, versions } = await foundAt(level38);
-  expect((await versions())?.words).toContain('Skein on ada is older than 0.8');
+  const { ada, bob, cyd, versions } = await foundAt(level39);
+  expect((await versions())?.words).toContain('Skein on ada is older than 0.9');
   await runJob(bob, 'cyd');
   await bob.api.kv.put({ key: 'from bob', value: '1' });
   expect((await ada.api.kv.get({ key: 'from bob' })).entry?.value).toBe('1');
@@ -135,7 +135,7 @@ it('beside a running machine below the base level, jobs and values work, and que
   expect(refused).toMatchObject({ code: 'unsupported-version', message: 'This needs an update of Skein on ada.' });
 
   await ada.stop();
-  await expect.poll(versions, { timeout: 2 * waitMs }).toMatchObject({ level: level39, waitsFor: ['ada'] });
+  await expect.poll(versions, { timeout: 2 * waitMs }).toMatchObject({ level: level40, waitsFor: ['ada'] });
   await put();
   expect((await cyd.api.queues.show({ queue: 'chores' })).messages).toMatchObject([{ body: 'dishes' }]);
 }, 180_000);

@@ -19,7 +19,7 @@ import { nodeProcess } from '../unit/api/sample-settings.ts';
 import { cliHarness, type CliHarness } from '../unit/hosts/cli/cli-harness.ts';
 
 const onLoopback = ['--listen=127.0.0.1', '--no-mdns', '--port=0'];
-const refusal = 'The running node is older than Skein 0.8.';
+const refusal = 'The running node is older than Skein 0.9.';
 const ignore = (): void => undefined;
 
 let cli: CliHarness;
@@ -30,8 +30,8 @@ afterEach(async () => {
   await cli.stop();
 });
 
-/** Starts a node that answers `host.process` so, and has no version in its record unless `isRecorded`. */
-async function startStub(process: () => Promise<typeof nodeProcess>, isRecorded = false): Promise<void> {
+/** Starts a node that answers `host.process` so, and has this version in its record, or none. */
+async function startStub(process: () => Promise<typeof nodeProcess>, version?: string): Promise<void> {
   let stopped: Promise<void> | undefined;
   stopStub = () => (stopped ??= host.stop().finally(() => rm(lock)));
   const host = await startNodeHost({
@@ -46,7 +46,7 @@ async function startStub(process: () => Promise<typeof nodeProcess>, isRecorded 
   await writeFile(lock, '');
   const file = join(cli.home, homeFiles.control);
   const record = JSON.parse(await readFile(file, 'utf8')) as object;
-  if (!isRecorded) await writeFile(file, JSON.stringify({ ...record, version: undefined }));
+  await writeFile(file, JSON.stringify({ ...record, version }));
 }
 
 const reporting = (version: string) => async () => ({ ...nodeProcess, version, args: onLoopback });
@@ -60,7 +60,7 @@ except skein.SkeinError as error: print(error.code, error)`;
 }
 
 describe.for([
-  ['0.7', reporting('0.7.0'), onLoopback],
+  ['0.8', reporting('0.8.0'), onLoopback],
   ['0.3, which cannot describe its process', () => Promise.reject(failureError('not-found', 'unknown')), ['--slots=1']],
 ] as const)('a node of Skein %s', ([, process, flagsOfSuccessor]) => {
   beforeEach(() => startStub(process));
@@ -69,7 +69,7 @@ describe.for([
     for (const command of [['ps'], ['daemon', 'restart', '--drain']])
       expect(await cli.skein(command)).toMatchObject({
         code: 1,
-        err: expect.stringMatching(/older than Skein 0\.8.*skein daemon restart/s),
+        err: expect.stringMatching(/older than Skein 0\.9.*skein daemon restart/s),
       });
     await expect(connect({ home: cli.home })).rejects.toMatchObject({
       code: 'unsupported-version',
@@ -86,7 +86,7 @@ describe.for([
 
   it('is replaced by the desktop app, with its own flags if it reports them', async () => {
     const run = vi.fn(async (...args: readonly string[]) => {
-      await (args[1] === 'stop' ? stopStub() : startStub(reporting('0.9.0'), true));
+      await (args[1] === 'stop' ? stopStub() : startStub(reporting('0.9.0'), '0.9.0'));
       return {};
     });
     const supervisor = new NodeSupervisor({
@@ -112,7 +112,7 @@ describe.for([
 });
 
 it('skein daemon restart replaces an outdated node, and keeps its flags', { timeout: 120_000 }, async () => {
-  await startStub(reporting('0.7.0'));
+  await startStub(reporting('0.8.0'));
   try {
     expect(await cli.skein(['daemon', 'restart'])).toMatchObject({ code: 0 });
     const node = await connectToNode(cli.home);
@@ -129,22 +129,15 @@ it.skipIf(process.platform === 'win32')(
     const server = createServer().on('upgrade', (_request, socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'));
     stopStub = async () => void server.close();
     await once(server.listen(await controlPath(cli.home)), 'listening');
-    expect((await cli.skein(['ps'])).err).toContain('older than Skein 0.8');
+    expect((await cli.skein(['ps'])).err).toContain('older than Skein 0.9');
   },
 );
 
-it.for([
-  ['0.8.0', false, 1],
-  ['0.10.0', false, 1],
-  ['0.9.0', true, 0],
-] as const)(
-  'a node of %s is used, and asked only if its record has no version',
-  async ([version, isRecorded, asked]) => {
-    const process = vi.fn(reporting(version));
-    await startStub(process, isRecorded);
-    expect(await cli.skein(['ps', '-o', 'name'])).toEqual({ code: 0, out: '81\n', err: '' });
-    await (await connect({ home: cli.home })).close();
-    expect(await connectFromPython()).toContain('connected');
-    expect(process).toHaveBeenCalledTimes(3 * asked);
-  },
-);
+it.for(['0.9.0', '0.10.0'])('a node of %s is used without being asked for its version', async (version) => {
+  const process = vi.fn(reporting(version));
+  await startStub(process, version);
+  expect(await cli.skein(['ps', '-o', 'name'])).toEqual({ code: 0, out: '81\n', err: '' });
+  await (await connect({ home: cli.home })).close();
+  expect(await connectFromPython()).toContain('connected');
+  expect(process).not.toHaveBeenCalled();
+});

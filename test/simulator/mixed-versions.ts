@@ -1,7 +1,7 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { level38, level39 } from '../released-levels.ts';
+import { level38, level40 } from '../released-levels.ts';
 import { chance, pick } from './random-streams.ts';
 import type { SimNode } from './sim-node.ts';
 import type { World } from './world.ts';
@@ -26,7 +26,7 @@ export class MixedVersions {
   constructor(world: World) {
     this.#world = world;
     this.#random = world.forks.named('versions');
-    this.#olderLevel = pick(world.forks.named('older release'), [level38, level39]);
+    this.#olderLevel = pick(world.forks.named('older release'), [level38, level40]);
   }
 
   get isMixed(): boolean {

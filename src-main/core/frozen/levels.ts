@@ -12,7 +12,12 @@ export const levelOf = {
   /** Attempts outlive sessions. */
   resilientJobs: 34,
   lockQueues: 36,
+  acceptedResults: 40,
+  jobControl: 40,
 } as const;
 
 /** Whether entries state the role of their requester. Earlier releases cannot read such an entry. */
 export const logsRoles = (level: number): boolean => level >= levelOf.roles;
+
+/** Whether the log refuses a member's request to control another member's job. */
+export const guardsJobs = (level: number): boolean => level >= levelOf.jobControl;

@@ -40,8 +40,8 @@ const rulesOf3: TaskRules = {
   movesPastMissingExecutable: false,
 };
 
-/** For levels up to 39. */
 export function taskRulesAt(level: number): TaskRules {
+  if (level >= levelOf.acceptedResults) return taskRules;
   if (level >= levelOf.lockQueues) return rulesOf39;
   if (level >= levelOf.resilientJobs) return rulesOf34;
   if (level >= levelOf.deepPrefetch) return rulesOf32;

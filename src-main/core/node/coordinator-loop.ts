@@ -147,7 +147,7 @@ export class CoordinatorLoop {
     else if (replica.serving) this.reviewVoters(now);
   }
 
-  /** A machine that is being removed says that it leaves, which a coordinator that runs Skein 0.8 understands too. */
+  /** A machine that is being removed says that it leaves, so that it first hands over if it is the coordinator. */
   get #announcedDeparture(): Departure | null {
     return this.#options.removals.has(this.#options.self) ? 'leave' : this.#departure;
   }

@@ -2,7 +2,7 @@ import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
-import { jobControlLevel } from '../levels/feature-levels.ts';
+import { guardsJobs } from '../frozen/levels.ts';
 import { refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import { applyCommand, jobControlledBy, permissionFor } from './command-table.ts';
 import type { Command, LoggedRequest, Request } from './command.ts';
@@ -31,7 +31,7 @@ export function apply(state: SwarmState, slot: Slot, logged: LoggedRequest): App
 
 function checkRequest({ levels, tasks }: SwarmState, role: Role, { client, command }: Request): Failure | null {
   const failure = checkPermission(role, permissionFor(command));
-  if (failure !== null || role === 'admin' || levels.level < jobControlLevel) return failure;
+  if (failure !== null || role === 'admin' || !guardsJobs(levels.level)) return failure;
   const id = jobControlledBy(command);
   const job = id === null ? null : tasks.job(id);
   if (job === null || client.startsWith(`${job.submitter}#`)) return null;

@@ -2,7 +2,7 @@ import type { JobId, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import { acceptedResultsLevel, baseLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
+import { baseLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
@@ -32,7 +32,7 @@ interface CommandRule<Cmd extends Command> {
     readonly right: CommandPermission;
     readonly is: (command: Cmd) => boolean;
   };
-  /** The job that the command controls. From `jobControlLevel` on, only its submitter and admins may request that. */
+  /** The job that the command controls. Only its submitter and admins may request that. */
   readonly controls?: (command: Cmd) => JobId;
   /** Whether the writer of the log may request the command for any job, because Skein has found that it is due. */
   readonly isUpkeep?: (command: Cmd) => boolean;
@@ -375,7 +375,6 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    since: acceptedResultsLevel,
     apply: tasks.acceptResults,
   },
   'job-deleted': {

@@ -20,7 +20,6 @@ import {
   type PlannedPlace,
   type TaskSize,
 } from '../../../shared/domain/task.ts';
-import { realHomeLevel, restrictedJobsLevel, scheduledJobsLevel, sideEffectsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -120,10 +119,10 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   environment: added(41, jobEnvironment),
   repeatable: added(42, flag),
   assumedBytes: added(43, count),
-  restricted: added(44, flag, restrictedJobsLevel),
-  realHome: added(45, flag, { level: realHomeLevel, what: '--real-home' }),
-  mayHaveEffects: added(46, flag, sideEffectsLevel),
-  isScheduled: added(47, flag, scheduledJobsLevel),
+  restricted: added(44, flag),
+  realHome: added(45, flag),
+  mayHaveEffects: added(46, flag),
+  isScheduled: added(47, flag),
   once: added(23, flag),
   assign: added(14, enumeration(assigners)),
   messages: added(15, jobMessages),

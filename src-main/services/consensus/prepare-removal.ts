@@ -5,7 +5,6 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { supportedLevel } from '../../core/levels/feature-levels.ts';
 import type { RemovalAttempt, RemovalRefusal, RemovalVerdict } from '../../core/membership/removal-rule.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -17,7 +16,6 @@ import type { Replica } from '../replica/replica.ts';
 const pollMs = 100;
 /** Short enough for the announcement to be repeated long before it expires. */
 const readTimeoutMs = 1_000;
-const pinTimeoutMs = 2_000;
 
 export interface RemovingPeer {
   readonly self: NodeId;
@@ -34,8 +32,7 @@ export interface RemovingPeer {
  * otherwise why the swarm still needs the target. Throws `cancelled` if `signal` aborts.
  */
 export async function prepareRemoval(peer: RemovingPeer, target: NodeId, signal: AbortSignal): Promise<Failure | null> {
-  const unpin = await pinOlderSoleVoter(peer, target);
-  const refusal = await waitForVerdict(peer, target, signal).finally(unpin);
+  const refusal = await waitForVerdict(peer, target, signal);
   return refusal && describeRefusal(peer, target, refusal);
 }
 
@@ -57,21 +54,6 @@ async function waitForVerdict(peer: RemovingPeer, target: NodeId, signal: AbortS
   throw failureError('cancelled', msg('swarm.removalCancelled'));
 }
 
-/**
- * A sole voter that runs Skein 0.8 ignores the announcement. Once it is pinned as `never`, it passes its vote to a machine
- * that has been online for ten minutes. Returns a function that restores the pin.
- */
-async function pinOlderSoleVoter({ self, membership, replica }: RemovingPeer, node: NodeId): Promise<() => void> {
-  const { config, coordinator } = replica.status();
-  const { levels, ranks } = replica.state();
-  const isOlder = (levels.versionOf(node)?.supports ?? Infinity) < supportedLevel;
-  if (!isOlder || coordinator !== node || config?.voters.length !== 1) return () => undefined;
-  const before = ranks.pinOf(node);
-  const command = { type: 'rank-pinned', node, by: nodeRef(membership, self).name } as const;
-  await replica.propose({ ...command, pin: 'never' }, { timeoutMs: pinTimeoutMs });
-  return () => void replica.propose({ ...command, pin: before });
-}
-
 /** Says why the swarm needs the target, and what to do. */
 export function describeRefusal(
   { self, membership }: Pick<RemovingPeer, 'self' | 'membership'>,
@@ -85,7 +67,7 @@ export function describeRefusal(
   const remedy =
     offline.length > 0
       ? msg('swarm.turnOnAndRetry', { names: formatNameList(offline.map(nameOf)) })
-      : msg(isOnlyVoter ? 'swarm.leaveThereOrUpdate' : 'swarm.retryOrLeaveThere', { name });
+      : msg('swarm.retryOrLeaveThere', { name });
   const lastResort = msg('swarm.removeAnyway', {
     machine: quoteShellCommand([name]),
     abandoned: quoteShellCommand([...new Set([target, ...offline])].map(nameOf)),

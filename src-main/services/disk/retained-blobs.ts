@@ -14,7 +14,7 @@ import { readManifest, readOutputList, type ResultList } from '../files/manifest
 import { mayHaveResults } from '../files/results/records/attempt-names.ts';
 import type { SubmissionHistory } from '../files/results/records/submission-history.ts';
 import type { RecordedAttempt, SubmissionRecords } from '../files/results/records/submission-records.ts';
-import { chunksOf, listsOf } from '../files/manifests/shared-input-lists.ts';
+import { chunksOf } from '../files/manifests/shared-input-lists.ts';
 
 /** Blobs retained for the same reason, and the number of jobs they belong to. */
 export interface RetainedBlobGroup {
@@ -155,7 +155,9 @@ async function readInputs(store: ContentStore, manifest: ContentHash) {
   if (found === null) return null;
   const { shared, items, environment } = found;
   const packages = blobsOfEnvironment(environment).map(({ hash }) => hash);
-  const files = [...shared, ...items.flatMap((item) => item.inputs)].flatMap(hashesOf).concat(packages, listsOf(found));
+  const files = [...shared, ...items.flatMap((item) => item.inputs)]
+    .flatMap(hashesOf)
+    .concat(packages, chunksOf(found));
   // What is in the store of a job that is read in place can be cut or read again.
   return {
     blobs: [...new Set(files)],

@@ -65,7 +65,6 @@ export interface SolveOptions {
 
 interface Failed {
   readonly failure: Failure;
-  readonly isWrongHash?: boolean | undefined;
 }
 
 interface Operation {
@@ -95,7 +94,7 @@ export class PackageExchange {
     const { rpc, cache, downloader, downloadsFor } = options;
     const answer = async <Value>(work: () => Promise<Value>): Promise<Value | Failed> => {
       const result = await toResult(work);
-      return result.ok ? result.value : { failure: result.failure, isWrongHash: result.failure.code === 'corrupt' };
+      return result.ok ? result.value : { failure: result.failure };
     };
     rpc.serve(requests.findPackages, async ({ pins }) => ({ blobs: await cache.find(pins) }));
     rpc.serve(requests.solvePackages, ({ specs, platforms, again = false }, { peer }, signal) =>

@@ -8,19 +8,13 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
-import { holdsCredential, isSecretVariable } from '../common/secret-text.ts';
+import { holdsCredential } from '../common/secret-text.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
 import { findActivatedProgram, findProgramOfLocalEnvironment } from './variables/activated-environment.ts';
 import { inheritedVariables } from './variables/inherited-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
-
-interface Options {
-  readonly login: LoginEnvironment;
-  /** Whether the values of variables stay out of the log. */
-  readonly hidesValues: () => boolean;
-}
 
 interface Resolved {
   readonly submission: CheckedSubmission;
@@ -48,7 +42,7 @@ function refuseSecretInCommand({ argv, setup = '', public: isPublic }: Omit<Chec
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
   { callerEnv, ...submission }: CheckedSubmission,
-  { login, hidesValues }: Options,
+  login: LoginEnvironment,
 ): Promise<Resolved> {
   refuseSecretInCommand(submission);
   const earlier = submission.surroundings;
@@ -57,42 +51,34 @@ async function resolveSurroundings(
   const zone = localTimeZone(callerEnv);
   const surroundings = {
     timeZone: isTimeZone(zone) ? zone : 'UTC',
-    env: { ...earlier?.env, ...(hidesValues() && env) },
+    env: { ...earlier?.env, ...env },
     // Python flushes each line only to a terminal, and a task has none.
     optionalEnv: {
       ...((submission.isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
       ...earlier?.optionalEnv,
       ...optionalEnv,
-      // Until then the log would have the values of `env`. Workers of release 0.8 run without these, as they always did.
-      ...(!hidesValues() && env),
     },
     activated:
       (await findProgramOfLocalEnvironment(programs, submission)) ??
       (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {})),
   };
   const staying = secrets.filter((name) => submission.env[name] === undefined);
-  const logged = hidesValues() ? [] : Object.entries(submission.env).filter((entry) => isSecretVariable(...entry));
   return {
     submission: { ...submission, surroundings },
-    warnings: [
-      ...(staying.length > 0 ? [msg('submit.secretVariablesStay', { names: formatNameList(staying) })] : []),
-      ...(logged.length > 0
-        ? [msg('submit.secretVariables', { names: formatNameList(logged.map(([name]) => name)) })]
-        : []),
-    ],
+    warnings: staying.length > 0 ? [msg('submit.secretVariablesStay', { names: formatNameList(staying) })] : [],
   };
 }
 
 /** Resolves the surroundings wherever a submission enters the node, so that the caller's whole environment is never stored. */
-export function withCallerSurroundings({ tasks, plans }: Services, options: Options): Services {
+export function withCallerSurroundings({ tasks, plans }: Services, login: LoginEnvironment): Services {
   const resolved = async (given: CheckedSubmission): Promise<CheckedSubmission> =>
-    (await resolveSurroundings(given, options)).submission;
+    (await resolveSurroundings(given, login)).submission;
   const resolvedSteps = <Step extends { readonly submission: CheckedSubmission }>(
     steps: readonly Step[],
   ): Promise<Step[]> =>
     Promise.all(steps.map(async (step) => ({ ...step, submission: await resolved(step.submission) })));
   const submit: Services['tasks']['submit'] = async (given, call) => {
-    const { submission, warnings } = await resolveSurroundings(given, options);
+    const { submission, warnings } = await resolveSurroundings(given, login);
     const submitted = await tasks.submit(submission, call);
     return { ...submitted, warnings: [...warnings, ...submitted.warnings] };
   };
@@ -107,7 +93,7 @@ export function withCallerSurroundings({ tasks, plans }: Services, options: Opti
     plans: {
       ...plans,
       add: async (plan, call) => {
-        const { submission, warnings } = await resolveSurroundings(plan.submission, options);
+        const { submission, warnings } = await resolveSurroundings(plan.submission, login);
         const added = await plans.add({ ...plan, submission }, call);
         return { ...added, warnings: [...warnings, ...added.warnings] };
       },

@@ -105,10 +105,10 @@ function resolveControlled(peer: TasksDependencies, selector: string): Controlle
   };
 }
 
-/** Throws `not-authorised` unless this machine submitted the job or is an admin. Below `jobControlLevel`, only this checks it. */
+/** Throws `not-authorised` unless this machine submitted the job or is an admin. */
 function requireControl({ self, membership, replica }: TasksDependencies, { id, submitter }: Job): void {
   const role = membership.member(self)?.role;
-  // The log refuses an observer at every level, and names its role as the reason.
+  // The log refuses an observer, and names its role as the reason.
   if (submitter === self || role === 'admin' || role === 'observer') return;
   const { name } = nodeRef(membership, submitter);
   const { tasks } = replica.state();

@@ -29,7 +29,7 @@ export function serveRemovalHandover(peer: Member & HandoverParts): void {
   });
 }
 
-/** Returns why the removal would or might lose files; null if it would not. A machine that is off, or runs Skein 0.8, cannot be asked. */
+/** Returns why the removal would or might lose files; null if it would not. A machine that is off cannot be asked. */
 export async function askToHandOver(
   peer: Member,
   target: NodeId,

@@ -26,8 +26,8 @@
   // The state of a machine that does not answer is shown above.
   const stored = new PolledValue(() => remote().policy.get());
   const policy = $derived(stored.value);
-  /** The owner's list, which stays on offer while nobody or everyone is accepted. A machine with 0.8 reports only a current one. */
-  const members = $derived(policy?.accepts.from === 'listed' ? policy.accepts.members : (policy?.lastListed ?? []));
+  /** The owner's list, which stays on offer while nobody or everyone is accepted. */
+  const members = $derived(policy?.lastListed ?? []);
   const listed = $derived(
     (app.peers.view?.peers ?? []).flatMap((each) => (members.includes(each.id) ? each.name : [])),
   );

@@ -138,7 +138,7 @@ export async function finishesInOrder(swarm: ReleasedSwarm, order: readonly Mach
   await swarm.expectNewJobToRun('cy');
 }
 
-/** ada and bob finish their work and take on more, at the level of 0.8. */
+/** ada and bob finish their work and take on more, at the level of 0.9. */
 async function goesOnWithoutCy(swarm: ReleasedSwarm): Promise<void> {
   await swarm.start('bob', 'ada');
   await swarm.expectWorkDone('ada', 'bob');
@@ -146,7 +146,7 @@ async function goesOnWithoutCy(swarm: ReleasedSwarm): Promise<void> {
   await swarm.expectNewJobToRun('bob');
   for (const name of ['ada', 'bob'] as const) {
     const versions = async () => (await swarm.client(name).swarm.overview()).view.versions;
-    await poll(versions).toMatchObject({ level: 39, waitsFor: ['cy'] });
+    await poll(versions).toMatchObject({ level: 40, waitsFor: ['cy'] });
     expect(swarm.skein(name, 'status')).toMatch(/\bcy\b.*\bupdate|\bupdate.*\bcy\b/i);
   }
 }

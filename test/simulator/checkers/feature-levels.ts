@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { lowestLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { level39 } from '../../released-levels.ts';
+import { level40 } from '../../released-levels.ts';
 import { expectedFeatureLevel } from '../older-version.ts';
 import type { AgreedEntry, AppliedEvent, ReportViolation, Checker, NodeRun } from './checker.ts';
 
@@ -13,7 +13,7 @@ export interface MixedWorld {
 }
 
 /**
- * Checks U1: no log holds a command before its feature level is reached, the level never falls, a level above 39 is reached only
+ * Checks U1: no log holds a command before its feature level is reached, the level never falls, a level above 40 is reached only
  * after every member has announced support, and a machine that does not support the level stops taking part.
  */
 export class FeatureLevelChecker implements Checker {
@@ -59,7 +59,7 @@ export class FeatureLevelChecker implements Checker {
   #raised(slot: number, level: number): void {
     if (level <= this.#level) this.#fail('level falls', `from ${this.#level} to ${level} at slot ${slot}`);
     this.#level = level;
-    if (level <= level39) return;
+    if (level <= level40) return;
     for (const node of this.#world.settledMembers()) {
       const announced = this.#announced.get(node) ?? 0;
       if (announced < level)

@@ -1,7 +1,7 @@
 import { nodeId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { english } from '../../../shared/language/message.ts';
-import { jobControlLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { level40 } from '../../released-levels.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
@@ -73,7 +73,7 @@ export class PermissionChecker implements Checker {
 
   #isForbidden(node: NodeId, role: Role, command: Command): boolean {
     if (role === 'observer') return isForbiddenToObservers(command);
-    if (role === 'admin' || this.#level < jobControlLevel) return false;
+    if (role === 'admin' || this.#level < level40) return false;
     return jobControls.has(command.type) && 'job' in command && this.#submitters.get(command.job) !== node;
   }
 }

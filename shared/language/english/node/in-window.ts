@@ -169,7 +169,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'left.approveAnyway': 'Look at the request again.',
   'swarm.leaveFirst': 'Leave it first, in Settings.',
   'swarm.listInvitations': 'It may have expired.',
-  'swarm.leaveThereOrUpdate': 'Leave the swarm in Settings on {name}, or update Skein there and try again.',
   'swarm.retryOrLeaveThere': 'Try again in a minute, or leave the swarm in Settings on {name}.',
   'swarm.removeAnyway':
     'If it is lost or stolen, remove it anyway. If no majority is left after that, continue without it on the Consensus page.',

@@ -86,8 +86,6 @@ export const submit = {
   'submit.sendOrExcludeLinks': 'To send those files, add {flags}. To leave a link here, list it in .skeinignore.',
   'submit.namePackages':
     'Name its packages with --with (such as --with requirements.txt), or install them with --setup and run that Python by its path, such as .venv/bin/python. To use what each machine has, deactivate the environment.',
-  'submit.secretVariables':
-    'Until all machines are updated, every member can read a job’s variables, and these look like secrets: {names}.',
   'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}. To send them: {flags}',
   'submit.sendingIgnoredFolders': 'Sending folders that are usually ignored: {folders}. To leave them out: {remedy}',
   'submit.alreadyFinished': 'Job {id} has already finished: {state}.',
@@ -230,8 +228,6 @@ export const submit = {
     'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. To send the whole folder, add --project.',
-  'submit.defaultsAwaitUpdates':
-    'Until all machines are updated to Skein 0.9, every member can see a job’s results and output unless you add --private, and a command may run twice unless you add --once.',
   'submit.secretInCommand': 'The command seems to contain a password or token, and every member can read commands.',
   'submit.passSecretAsVariable':
     'Put it in a variable, as in: skein run --env TOKEN -- sh -c \'login "$TOKEN"\'. If all may read it, add --public.',

@@ -31,7 +31,7 @@ export const swarm = {
   'swarm.ranksChanged': 'Coordinator preference, from 0 to 4: {moved}',
   'swarm.levelRaised': 'All machines are updated: the new features are available',
   'swarm.raisedToBase':
-    'The swarm now uses the features of Skein 0.8. A machine with an older version must be updated before it takes part again',
+    'The swarm now uses the features of Skein 0.9. A machine with an older version must be updated before it takes part again',
   'swarm.tasksDone': '{succeeded} of {taskCount} tasks done',
   'swarm.jobEnded': '{name} has {outcome}{done}',
   'swarm.endedAs': 'ended: {state}',
@@ -122,7 +122,6 @@ export const swarm = {
   'swarm.neededForMajority':
     'Without {name}, no majority of the voters could be reached, so locks, queues and values would stop.',
   'swarm.turnOnAndRetry': 'Turn on {names} and try again.',
-  'swarm.leaveThereOrUpdate': 'Run “skein leave” on {name}, or update Skein there and try again.',
   'swarm.retryOrLeaveThere': 'Try again in a minute, or run “skein leave” on {name}.',
   'swarm.removeAnyway':
     'If it is lost or stolen, run “skein peer revoke {machine} --force”. If no majority is left after that, run “skein recover --abandon {abandoned}”.',
@@ -136,7 +135,7 @@ export const swarm = {
   'swarm.notParticipating': 'It is not participating now.',
   'swarm.aboutToUpgrade': 'All machines are updated. The newest features are about to be turned on.',
   'swarm.upgradeBlocked': 'The newest features are unavailable until Skein is updated on {machines}.',
-  'swarm.olderThanBase': 'Skein on {machines} is older than 0.8, and shares no jobs with this version.',
+  'swarm.olderThanBase': 'Skein on {machines} is older than 0.9, and shares no jobs with this version.',
   'swarm.baseBlocked':
     'For now only updated machines share this machine’s jobs, and it cannot use queues or jobs with a lock. Still to be updated: {machines}.',
   'swarm.wakeOthers': 'wake other machines',

@@ -97,8 +97,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Um diese Dateien zu senden, trage die Verknüpfungen unter --input ein. Sollen sie hierbleiben, trage sie unter --exclude ein.',
   'submit.namePackages':
     'Nenne ihre Pakete mit --with (etwa --with requirements.txt), oder installiere sie mit --setup und rufe jenes Python mit seinem Pfad auf, etwa .venv/bin/python. Soll gelten, was jeder Rechner hat, deaktiviere die Umgebung.',
-  'submit.secretVariables':
-    'Bis alle Rechner aktualisiert sind, kann jedes Mitglied die Variablen eines Auftrags lesen, und diese sehen geheim aus: {names}.',
   'submit.linkTargetsNotSent': 'Diese Verknüpfungen zeigen auf Dateien, die nicht mitgeschickt werden: {names}',
   'submit.sendingIgnoredFolders':
     'Es gehen Ordner mit, die man meist ignoriert: {folders}. Zum Weglassen trag sie unter --exclude ein.',
@@ -249,8 +247,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Frühere Ergebnisse sind groß oder zahlreich und werden nicht gesendet: {names}. Was die Aufgaben davon brauchen, gehört unter --input.',
   'submit.unseenFiles':
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
-  'submit.defaultsAwaitUpdates':
-    'Bis alle Rechner auf Skein 0.9 aktualisiert sind, sieht ohne --private jedes Mitglied die Ergebnisse und die Ausgabe eines Auftrags, und ohne --once kann ein Befehl zweimal laufen.',
   'submit.secretInCommand':
     'Der Befehl scheint ein Passwort oder Token zu enthalten, und jedes Mitglied kann Befehle lesen.',
   'submit.passSecretAsVariable':

@@ -34,7 +34,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.ranksChanged': 'Als Koordinator gefragt, von 0 bis 4: <t>{moved}</t>',
   'swarm.levelRaised': 'Alle Rechner sind aktualisiert: Die neuen Funktionen stehen bereit',
   'swarm.raisedToBase':
-    'Der Schwarm nutzt jetzt die Funktionen von Skein 0.8. Ein Rechner mit einer älteren Version muss aktualisiert werden, bevor er wieder teilnimmt',
+    'Der Schwarm nutzt jetzt die Funktionen von Skein 0.9. Ein Rechner mit einer älteren Version muss aktualisiert werden, bevor er wieder teilnimmt',
   'swarm.tasksDone': '{succeeded} von {taskCount} Aufgaben fertig',
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
   'swarm.endedAs': '<t>{state}</t>',
@@ -127,8 +127,6 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.neededForMajority':
     'Ohne {name} wäre keine Mehrheit erreichbar. Sperren, Warteschlangen und Werte stünden still.',
   'swarm.turnOnAndRetry': 'Schalte <t>{names}</t> ein und versuche es noch einmal.',
-  'swarm.leaveThereOrUpdate':
-    'Verlasse den Schwarm in den Einstellungen von {name}, oder aktualisiere Skein dort und versuche es noch einmal.',
   'swarm.retryOrLeaveThere':
     'Versuche es in einer Minute noch einmal, oder verlasse den Schwarm in den Einstellungen von {name}.',
   'swarm.removeAnyway':
@@ -145,7 +143,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.notParticipating': 'Er macht gerade nicht mit.',
   'swarm.aboutToUpgrade': 'Alle Rechner sind aktualisiert. Die neuesten Funktionen werden gleich eingeschaltet.',
   'swarm.upgradeBlocked': 'Die neuesten Funktionen fehlen, bis Skein auf {machines} aktualisiert ist.',
-  'swarm.olderThanBase': 'Skein auf {machines} ist älter als 0.8 und teilt mit dieser Version keine Aufträge.',
+  'swarm.olderThanBase': 'Skein auf {machines} ist älter als 0.9 und teilt mit dieser Version keine Aufträge.',
   'swarm.baseBlocked':
     'Vorerst teilen nur aktualisierte Rechner die Aufträge dieses Rechners, und er kann weder Warteschlangen noch Aufträge mit Sperre nutzen. Noch zu aktualisieren: {machines}.',
   'swarm.wakeOthers': 'andere Rechner wecken',

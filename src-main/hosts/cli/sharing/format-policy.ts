@@ -33,10 +33,9 @@ export async function formatPolicy(context: CliContext, policy: Policy): Promise
 const formatAccepted = async (client: SkeinClient, accepts: Policy['accepts']): Promise<string> =>
   accepts.from === 'listed' ? formatMachines(client, accepts.members) : accepts.from;
 
-/** A machine that still runs 0.8 does not report `sandboxed`. */
-async function formatRights(client: SkeinClient, policy: Partial<Policy>): Promise<string[]> {
-  const { accepts, sandboxed, fullRights = [] } = policy;
-  if (accepts?.from === 'nobody' || sandboxed === undefined) return [];
+async function formatRights(client: SkeinClient, policy: Policy): Promise<string[]> {
+  const { accepts, sandboxed, fullRights } = policy;
+  if (accepts.from === 'nobody') return [];
   if (!sandboxed) return ['Sandbox: off.'];
   return [
     'Sandbox: on.',

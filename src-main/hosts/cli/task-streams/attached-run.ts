@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { asList } from '../../../../shared/domain/as-list.ts';
-import { ctrlCReason, type AttachChannel } from '../../../../shared/domain/attach.ts';
+import { ctrlCReason } from '../../../../shared/domain/attach.ts';
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
@@ -45,13 +45,8 @@ export async function runAttached(context: CliContext, submission: Submission): 
     if (!runsInWorkspace) return cancel(reason);
     const { attachTo } = await attachment();
     const signal = AbortSignal.timeout(interruptMs);
-    // Skein 0.8 refuses `ctrl-c`.
-    const channels: AttachChannel[] = reason === ctrlCReason ? ['ctrl-c', 'interrupt'] : ['interrupt'];
-    for (const channel of channels) {
-      const socket = await attachTo(context, id, channel, signal);
-      if (socket !== null) return socket.destroy();
-    }
-    return cancel(reason);
+    const socket = await attachTo(context, id, reason === ctrlCReason ? 'ctrl-c' : 'interrupt', signal);
+    return socket === null ? cancel(reason) : socket.destroy();
   };
   let interrupts = 0;
   let readerGoneCancel: Promise<unknown> | null = null;

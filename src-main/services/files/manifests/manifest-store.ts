@@ -7,7 +7,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
 import { encodeManifest, readManifest } from './manifest-codec.ts';
-import { listBytesMax, listsOf, SharedInputLists } from './shared-input-lists.ts';
+import { chunksOf, listBytesMax, SharedInputLists } from './shared-input-lists.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 
 const cachedManifestsMax = 8;
@@ -21,7 +21,6 @@ interface WriteOptions {
   readonly hold: BlobPin;
   /** The submitter; null if the job is public. */
   readonly owner: NodeId | null;
-  readonly bytesMax?: number | undefined;
 }
 
 /**
@@ -40,13 +39,13 @@ export class ManifestStore {
   }
 
   /** Stores the manifest and holds it. Throws a FailureError. */
-  async write(manifest: JobManifest, { hold, owner, bytesMax = listBytesMax }: WriteOptions): Promise<WrittenManifest> {
+  async write(manifest: JobManifest, { hold, owner }: WriteOptions): Promise<WrittenManifest> {
     // The hash of a list of shared files is only in the manifest, like the hashes of its files.
     const written = { ...manifest, ...(await this.#lists.write(manifest.shared, hold)) };
 
     const bytes = encodeManifest(written, owner);
-    if (bytes.length > bytesMax) {
-      const message = msg('files.manifestTooLarge', { count: bytes.length, max: bytesMax });
+    if (bytes.length > listBytesMax) {
+      const message = msg('files.manifestTooLarge', { count: bytes.length, max: listBytesMax });
       throw failureError('limit-reached', message, msg('files.splitJob'));
     }
     const { hash } = unwrapResult(await this.#store.putBytes(bytes, hold));
@@ -97,7 +96,7 @@ export class ManifestStore {
       ...filesOf([...shared, ...items.flatMap((item) => item.inputs)]),
       ...blobsOfEnvironment(environment),
     ];
-    const blobs = [...listsOf(manifest), ...files.map((file) => file.hash)];
+    const blobs = [...chunksOf(manifest), ...files.map((file) => file.hash)];
     const missing = await this.#store.missing(blobs.filter((blob) => !inPlace.has(blob)));
     return missing.size === 0;
   }

@@ -116,7 +116,7 @@ function cutIntoChunks(entries: readonly StagedEntry[]): (readonly StagedEntry[]
 export const compress = (bytes: Uint8Array): Promise<Buffer> => promisify(gzip)(bytes, { level: 1, chunkSize });
 
 /** Reads a blob of JSON, which may be compressed. Undefined for invalid data. Throws the store's failure. */
-export async function readJsonBlob(store: ContentStore, hash: ContentHash): Promise<unknown> {
+async function readJsonBlob(store: ContentStore, hash: ContentHash): Promise<unknown> {
   const bytes = unwrapResult(await store.read(hash, listBytesMax));
   const text =
     bytes[0] === gzipFirstByte
@@ -128,9 +128,3 @@ export async function readJsonBlob(store: ContentStore, hash: ContentHash): Prom
 /** The blobs that hold a manifest's list of shared inputs. */
 export const chunksOf = ({ sharedIn, sharedChunks = [] }: Pick<JobManifest, 'sharedIn' | 'sharedChunks'>) =>
   sharedIn === undefined ? sharedChunks : [sharedIn];
-
-/** The blobs that belong to a manifest besides its files and packages. */
-export function listsOf(manifest: JobManifest): readonly ContentHash[] {
-  const followed = manifest.workspace?.followed?.list;
-  return followed === undefined ? chunksOf(manifest) : [...chunksOf(manifest), followed];
-}

@@ -15,10 +15,7 @@ export interface ProjectToEmpty {
   /** The real path. */
   readonly root: string;
   readonly isFresh: boolean;
-  /**
-   * Set if a workspace may keep its copy of an ignored result that the user has deleted. That holds for workers of release 0.8, and
-   * for the jobs that it has stored.
-   */
+  /** Set if a workspace may keep its copy of an ignored result that the user has deleted, as in the plans that release 0.8 has stored. */
   readonly mayKeep: ((path: string) => boolean) | undefined;
 }
 

@@ -1,6 +1,5 @@
 /** Lets a job succeed that had failed only for changes which `skein apply` has now carried out. */
 import type { JobId } from '../../../../shared/domain/ids.ts';
-import { acceptedResultsLevel } from '../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { decidingNumber, type Task } from '../../../core/tasks/job.ts';
 import { isRejected } from '../../../core/tasks/rejected-results.ts';
@@ -17,11 +16,10 @@ export function tasksFailedForChanges(replica: Replica, id: JobId, record: Submi
   return tasks.filter((task) => hasFailedForChanges(task, record));
 }
 
-/** Returns whether the log has recorded it. While the swarm is being updated from 0.8, it cannot. */
+/** Returns whether the log has recorded it. */
 export async function acceptResults(replica: Replica, job: JobId, tasks: readonly Task[]): Promise<boolean> {
-  const state = replica.state();
-  const submitter = state.tasks.job(job)?.submitter;
-  if (submitter === undefined || state.levels.level < acceptedResultsLevel) return false;
+  const submitter = replica.state().tasks.job(job)?.submitter;
+  if (submitter === undefined) return false;
   const attempts = tasks.map((task) => ({ index: task.index, attempt: decidingNumber(task) }));
   return (await replica.propose({ type: 'results-accepted', job, submitter, attempts })).ok;
 }

@@ -55,7 +55,7 @@ export class Relocation {
   ): Promise<Relocation | undefined> {
     const { root, ignore } = details;
     const taskPath = mountedAt ?? (await realFolder(place.folder));
-    // The top of a disk is the start of every path. A submitter of release 0.8 sends no builds back.
+    // The top of a disk is the start of every path. A job stored by release 0.8 sends no builds back.
     const isNeeded = taskPath !== root && /[\\/]./.test(root) && ignore.staying !== undefined;
     return isNeeded ? new Relocation(place, taskPath, details) : undefined;
   }

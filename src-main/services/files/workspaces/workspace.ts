@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import { failureError, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
+import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { FollowedState, IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import { isSafeRelativePath } from '../../../formats/staged-entries.ts';
@@ -10,7 +11,6 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { findPackageFolders, isInstalled, isPackageFolder } from './installed-files.ts';
-import { dropPaths, findStalePaths } from './drop-files.ts';
 import { TreeIndex } from './tree-index.ts';
 import { updateMirror, type LastUse, type MirrorOptions, revertMirror } from './mirror.ts';
 import type { Mirrored, MirroredEntry } from './mirrored.ts';
@@ -22,9 +22,7 @@ import { FileWatches } from '../../../os/file-watches.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { Drop } from '../../../formats/followed-files.ts';
 
 type WorkspaceRecord = ValueOfRecord<typeof records.workspace>;
 
@@ -106,26 +104,11 @@ export class Workspace {
     return { store: this.#store, index: this.#index, installed: this.installedPaths, ignore, relocation };
   }
 
-  /**
-   * Removes the ignored files that were returned to the user and now differ from the user's version (see
-   * `drop-files.ts`). Empties the workspace if the job asks for that, or if it has missed drops that are no longer
-   * listed. Call it before `update`.
-   */
-  async applyDrops(
-    { serial, emptiedAt, list }: FollowedState,
-    { shared, own }: Pick<LastUse, 'shared' | 'own'>,
-    readDrops: (list: ContentHash) => Promise<readonly Drop[]>,
-  ): Promise<void> {
-    const { followedUpTo = 0 } = this.#record;
-    if (serial <= followedUpTo) return;
+  /** Empties the workspace, unless that has happened since the submitter asked for it. Call it before `update`. */
+  async emptyIfAsked({ serial }: FollowedState): Promise<void> {
+    if (serial <= (this.#record.followedUpTo ?? 0)) return;
     this.lastUse = null;
-    if (followedUpTo < emptiedAt) await this.#empty();
-    else if (list !== undefined && isOwnPath(this.folder)) {
-      const drops = (await readDrops(list)).filter((drop) => drop.serial > followedUpTo);
-      const stale = await findStalePaths(this.folder, drops, [...shared, ...own], this.#store.userFiles);
-      if (stale.some((path) => isInstalled(this.#record.installed, path))) await this.repeatSetup();
-      await dropPaths(this.folder, stale);
-    }
+    await this.#empty();
     await this.#save({ followedUpTo: serial });
   }
 
@@ -189,7 +172,10 @@ export class Workspace {
       );
     const stats = await this.#store.userFiles.inspect(sharedOutputs.map((path) => join(this.folder, path)));
     const files = sharedOutputs.filter((_, index) => stats[index]?.type === 'file');
-    await dropPaths(this.folder, files);
+    for (const path of files.map((file) => join(this.folder, file))) {
+      // A command may have replaced a parent folder with a symlink that leads out of the workspace.
+      if (isOwnPath(dirname(path))) await removeTree(path);
+    }
   }
 
   /**

@@ -24,7 +24,7 @@ import type { SchedulingView } from '../assign/scheduling-view.ts';
 import { byExpectedUptime } from '../assign/uptime-order.ts';
 import { batchBytes, planInputBatches, type InputBatch } from './input-batches.ts';
 import type { JobStores } from '../log/job-store.ts';
-import { listsOf } from '../../files/manifests/shared-input-lists.ts';
+import { chunksOf } from '../../files/manifests/shared-input-lists.ts';
 
 /** The delay before copying starts. A job that ends sooner is not worth copying. */
 const startDelayMs = 50;
@@ -322,7 +322,7 @@ class JobCopy {
     const options = { ...this.#fetchOptions(0, signal), storesPart: true };
     if (tasks === null) {
       await parts.prepareShared(this.#job, manifest, options);
-      const lists = [this.#job.manifest, ...listsOf(manifest)].map((hash) => ({ hash, at: 0, bytes: 0 }));
+      const lists = [this.#job.manifest, ...chunksOf(manifest)].map((hash) => ({ hash, at: 0, bytes: 0 }));
       const packages = blobsOfEnvironment(manifest.environment).map(({ hash, bytes }) => ({ hash, at: 0, bytes }));
       return [...lists, ...filesOf(manifest.shared), ...packages];
     }

@@ -90,7 +90,7 @@ export class OutputHandover {
     });
   }
 
-  /** Returns for each output whether the submitter now has it. Null if the submitter is away, or runs Skein 0.8. */
+  /** Returns for each output whether the submitter now has it. Null if the submitter does not answer. */
   async #offer(submitter: NodeId, batch: readonly OwedOutput[], signal: AbortSignal): Promise<boolean[] | null> {
     const { rpc, connected } = this.#options;
     if (!connected().includes(submitter)) return null;

@@ -9,7 +9,6 @@ import { isHiddenValue, withHiddenValues } from '../../../../shared/domain/job-v
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { hiddenVariablesLevel } from '../../../core/levels/feature-levels.ts';
 import { variableValuesSchema, type VariableValues } from '../../../formats/job-variables.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { KeyAgreement } from '../../../ports/key-agreement.ts';
@@ -32,6 +31,12 @@ interface JobVariablesOptions {
 
 const noValues: VariableValues = { env: {}, inherited: [], optionalEnv: {} };
 
+/** A job's specification as the log gets it. */
+export const specForLog = (spec: JobSpec): JobSpec => ({
+  ...spec,
+  env: withHiddenValues(spec.env, identityOf(spec).command),
+});
+
 export class JobVariables {
   readonly #options: JobVariablesOptions;
   /** What other machines have told this one, which was not a member yet when these jobs were submitted. */
@@ -44,16 +49,6 @@ export class JobVariables {
       const manifest = job?.where.has(peer) === true ? await options.manifests.read(job.manifest) : null;
       return { values: job && manifest && this.read(job.submitter, manifest) };
     });
-  }
-
-  /** Whether every member can take values from the manifest. Until then they are in the log too, for workers of 0.8. */
-  get hidesValues(): boolean {
-    return this.#options.replica.state().levels.level >= hiddenVariablesLevel;
-  }
-
-  /** A job's specification as the log gets it. */
-  forLog(spec: JobSpec): JobSpec {
-    return this.hidesValues ? { ...spec, env: withHiddenValues(spec.env, identityOf(spec).command) } : spec;
   }
 
   /** The fields of a new job's manifest that carry its variables and time zone. */

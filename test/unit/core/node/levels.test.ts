@@ -11,7 +11,7 @@ import type { Command } from '../../../../src-main/core/state-machine/command.ts
 import { added, flag, requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
-import { firstJobLogLevel, level38, level39, level41 } from '../../../released-levels.ts';
+import { firstJobLogLevel, level39, level40, level41 } from '../../../released-levels.ts';
 import { capacity, Log, spec } from '../state-machine/harness.ts';
 import { admins, Cluster } from './cluster.ts';
 
@@ -35,7 +35,7 @@ class Swarm extends Cluster {
     programs: { readonly supports?: readonly number[]; readonly learners?: number; readonly level?: number } = {},
   ) {
     super([300, 200, 100], programs.learners ?? 0, {
-      level: programs.level ?? level39,
+      level: programs.level ?? level40,
       supports: programs.supports ?? [],
     });
   }
@@ -104,7 +104,7 @@ describe('the feature level of a swarm', () => {
     const coordinator = swarm.settle();
     for (const id of swarm.ids.slice(0, 3)) swarm.open(id, level41);
     swarm.advance(5_000);
-    expect(swarm.levels()).toEqual([level39, level39, level39, level39]);
+    expect(swarm.levels()).toEqual([level40, level40, level40, level40]);
     const [learner] = swarm.ids.slice(3);
     if (learner === undefined) throw new Error('no learner');
     swarm.open(learner, level41);
@@ -133,10 +133,10 @@ describe('the feature level of a swarm', () => {
     const [a, b, c] = swarm.ids;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three voters');
     swarm.open(a, level41);
-    swarm.open(b, level39);
+    swarm.open(b, level40);
     swarm.open(c, level41);
     swarm.advance(10_000);
-    expect(swarm.levels()).toEqual([level39, level39, level39]);
+    expect(swarm.levels()).toEqual([level40, level40, level40]);
     swarm.open(b, level41, 2);
     swarm.advance(5_000);
     expect(swarm.levels()).toEqual([level41, level41, level41]);
@@ -163,35 +163,35 @@ describe('a swarm below the base level', () => {
 
   /** Two updated machines, and a third that runs Skein 0.7. */
   function withOldMachine(): Swarm {
-    const swarm = new Swarm({ level: level38 });
+    const swarm = new Swarm({ level: level39 });
     swarm.settle();
-    for (const [at, id] of swarm.ids.entries()) swarm.open(id, at < 2 ? level41 : level38);
+    for (const [at, id] of swarm.ids.entries()) swarm.open(id, at < 2 ? level41 : level39);
     swarm.advance(10_000);
     return swarm;
   }
 
   it('stays there while an old machine runs, without proposing a raise', () => {
     const swarm = withOldMachine();
-    expect([swarm.levels()[0], raises(swarm)]).toEqual([level38, []]);
+    expect([swarm.levels()[0], raises(swarm)]).toEqual([level39, []]);
   });
 
   it('is raised to the base level, and no further, once the old machine is absent', () => {
     const swarm = withOldMachine();
     stop(swarm, nodesOf(swarm)[2]);
     swarm.advance(20_000);
-    expect([swarm.levels()[0], raises(swarm).length]).toEqual([level39, 1]);
+    expect([swarm.levels()[0], raises(swarm).length]).toEqual([level40, 1]);
   });
 
   it.each([
     [['a', 'b', 'c'], null],
     [['a', 'b'], null],
-    [['a'], level39],
+    [['a'], level40],
   ])('whose voters are %j, of which only a is updated and running, is raised to %s', (voters, level) => {
     const state = createState();
-    state.levels.initialize(level38);
+    state.levels.initialize(level39);
     const members = new Set(['a', 'b', 'c'].map(nodeId));
     for (const node of members)
-      state.levels.record(node, node, { version: '', supports: node === 'a' ? level41 : level38 }, () => true);
+      state.levels.record(node, node, { version: '', supports: node === 'a' ? level41 : level39 }, () => true);
     const config = { voters: voters.map((node) => ({ node })) } as never;
     expect(levelToRaiseTo({ state, members, config, connected: new Set() }, level41)).toBe(level);
   });
@@ -210,7 +210,7 @@ describe('a swarm below the base level', () => {
     { type: 'lock-force-released', name: 'disk', expectedToken: 1, by: 'me', reason: '' },
     { type: 'job-lock-queued', job: 1, queued: false },
   ])('still takes $type, which frees a lock', (command) => {
-    expect(requiredLevelOf(command as Command).level).toBeLessThanOrEqual(level38);
+    expect(requiredLevelOf(command as Command).level).toBeLessThanOrEqual(level39);
   });
 
   it('lets the old machine go on under an updated coordinator', () => {
@@ -244,7 +244,7 @@ it('the coordinator refuses a command that needs a level above the swarm’s', (
 describe('a machine whose version is too old', () => {
   /** `node-c` reported support for level 40 and was then started with an older version. */
   const downgraded = (): Swarm => {
-    const swarm = new Swarm({ supports: [level41, level41, level39] });
+    const swarm = new Swarm({ supports: [level41, level41, level40] });
     swarm.settle();
     for (const id of swarm.ids) swarm.open(id, level41);
     swarm.advance(5_000);
@@ -254,7 +254,7 @@ describe('a machine whose version is too old', () => {
 
   it('stops when the level is raised, reports that once, and sends nothing more', () => {
     const swarm = downgraded();
-    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level39 });
+    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level40 });
     expect(swarm.events(old, 'outdated')).toHaveLength(1);
     expect(swarm.at(old).role).toBe('learner');
     const silent: NodeId[] = [];
@@ -268,14 +268,14 @@ describe('a machine whose version is too old', () => {
   });
 
   it('stops at the first heartbeat of a coordinator, however far behind its log is', () => {
-    const swarm = new Swarm({ supports: [level41, level41, level39] });
+    const swarm = new Swarm({ supports: [level41, level41, level40] });
     const coordinator = swarm.settle();
     swarm.shouldDeliver = ({ to, message }) => to !== old || message.type === 'heartbeat';
     for (const id of swarm.ids) swarm.open(id, level41);
     swarm.advance(5_000);
     expect(swarm.at(coordinator).state.levels.level).toBe(level41);
     expect(swarm.at(old).committed).toBeLessThan(swarm.at(coordinator).committed);
-    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level39 });
+    expect(swarm.at(old).outdated).toEqual({ level: level41, supports: level40 });
   });
 
   it('persists nothing in the step in which it stops, so data it cannot fully read is not stored', () => {
@@ -286,10 +286,10 @@ describe('a machine whose version is too old', () => {
       recovered: { snapshot: null, facts: [] },
       seed: 1,
       members: admins(nodeId('node-a'), old),
-      supports: level39,
+      supports: level40,
       wall: () => 0 as never,
     });
-    const founding = foundingSnapshot({ node: nodeId('node-a'), incarnation: 'i1' }, 100, level39);
+    const founding = foundingSnapshot({ node: nodeId('node-a'), incarnation: 'i1' }, 100, level40);
     const text = takeSnapshot(state);
     machine.step(instant(0), { type: 'started' });
     const effects = machine.step(instant(1), {
@@ -328,7 +328,7 @@ describe('a machine whose version is too old', () => {
       const effects = machine.step(instant(0), { type: 'started' });
       return effects.flatMap((effect) => (effect.type === 'emit' ? effect.event.type : effect.type));
     };
-    expect(start(level39)).toEqual(['outdated']);
+    expect(start(level40)).toEqual(['outdated']);
     expect(start(level41)).not.toContain('outdated');
   });
 });

@@ -3,12 +3,12 @@ import { fencingToken, kvKey, lockName, nodeId, slot, wallTime, type JobId } fro
 import { roles, type Role } from '../../../../shared/domain/member.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { KvOperation } from '../../../../src-main/core/kv/commands.ts';
-import { baseLevel, jobControlLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../../src-main/core/state-machine/command.ts';
 import { commandTable, isUpkeepOf, permissionFor } from '../../../../src-main/core/state-machine/command-table.ts';
 import { checkPermission } from '../../../../src-main/core/state-machine/permissions.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
+import { level39, level40 } from '../../../released-levels.ts';
 import { Log, run, spec } from './harness.ts';
 
 /** Applies an entry as the coordinator would write it for a machine with this role. */
@@ -98,11 +98,11 @@ describe('control of a job', () => {
   ];
 
   it.each([
-    [jobControlLevel, 'worker', 'a', true],
-    [jobControlLevel, 'submitter', 'a', true],
-    [jobControlLevel, 'admin', 'a', false],
-    [jobControlLevel, 'submitter', 'x', false],
-    [baseLevel, 'worker', 'a', false],
+    [level40, 'worker', 'a', true],
+    [level40, 'submitter', 'a', true],
+    [level40, 'admin', 'a', false],
+    [level40, 'submitter', 'x', false],
+    [level39, 'worker', 'a', false],
   ] as const)('at level %i, machine x as %s is refused for a job of %s: %s', (level, role, submitter, isRefused) => {
     const log = new Log();
     const job = jobOf(log.submit(1, {}, submitter));

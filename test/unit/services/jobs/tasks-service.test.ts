@@ -83,7 +83,7 @@ describe('a submission', () => {
       self: replica.self,
       signer,
       answers: new RememberedAnswers(root, silentLogger, systemClock),
-      jobVariables: { forManifest: () => ({}), forLog: (spec: unknown) => spec },
+      jobVariables: { forManifest: () => ({}) },
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },
       copyDelays: { whileSubmitting: (submit: () => unknown) => submit() },

@@ -37,10 +37,10 @@ function swarmOf(...names: readonly string[]) {
 it('a swarm with mixed versions lists the machines that need an update, until there are none', () => {
   const swarm = swarmOf('anna', 'mini', 'studio');
   swarm.open('anna', supportedLevel);
-  swarm.open('mini', 39);
-  swarm.replica.state().levels.initialize(39);
+  swarm.open('mini', 40);
+  swarm.replica.state().levels.initialize(40);
   expect(english(versionsView(swarm))).toEqual({
-    level: 39,
+    level: 40,
     supports: supportedLevel,
     waitsFor: ['mini', 'studio'],
     words: 'The newest features are unavailable until Skein is updated on mini, studio. ' + remedy,
@@ -49,15 +49,15 @@ it('a swarm with mixed versions lists the machines that need an update, until th
   expect(versionsView(swarm)).toBeNull();
 });
 
-it('a machine with a release before 0.8 is named, with what waits for it', () => {
+it('a machine with a release before 0.9 is named, with what waits for it', () => {
   const swarm = swarmOf('anna', 'mini');
   swarm.open('anna', supportedLevel);
-  swarm.open('mini', 38);
-  const tooOld = 'Skein on mini is older than 0.8, and shares no jobs with this version.';
+  swarm.open('mini', 39);
+  const tooOld = 'Skein on mini is older than 0.9, and shares no jobs with this version.';
   expect(english(versionsView(swarm))?.words).toBe(
     `${tooOld} For now only updated machines share this machine’s jobs, and it cannot use queues or jobs with a lock. Still to be updated: mini. ${remedy}`,
   );
-  swarm.replica.state().levels.initialize(39);
+  swarm.replica.state().levels.initialize(40);
   expect(english(versionsView(swarm))?.words).toBe(
     `${tooOld} The newest features are unavailable until Skein is updated on mini. ${remedy}`,
   );

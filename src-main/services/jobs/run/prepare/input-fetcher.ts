@@ -1,5 +1,5 @@
-import { FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
-import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
 import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -72,11 +72,6 @@ export class InputFetcher {
       this.#attempt.work.key.index,
       this.#fetchOptions(signal),
     );
-  }
-
-  /** Fetches a small blob with a list of files that the manifest refers to. */
-  async list(hash: ContentHash, signal: AbortSignal): Promise<void> {
-    unwrapResult(await this.#options.exchange.fetch([hash], { ...this.#fetchOptions(signal), isSmallTransfer: true }));
   }
 
   /** Fetches the contents of the files that the store lacks, and reports the transfer's progress. */

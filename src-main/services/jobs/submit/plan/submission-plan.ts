@@ -57,8 +57,6 @@ export interface ResolvedJob {
   readonly packages: PackagePlan | null;
   /** The specification as it was asked for. Later stages have their own, completed one. */
   readonly requestedSpec: JobSpec;
-  /** Whether the job lacks a protection that it would have by default if every member were updated. */
-  readonly awaitsUpdates: boolean;
 }
 
 /** Why an entry is sent to every task. */

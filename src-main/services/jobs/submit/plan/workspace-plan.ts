@@ -88,7 +88,7 @@ async function planMirror(
     setupDir: folder.setupDir,
     setupKey: await setupKeyOf(job, spec, setupFiles),
   };
-  const emptying = await emptyingFor(peer, submission, submission.project?.isFresh === true);
+  const emptying = await emptyingFor(submission, submission.project?.isFresh === true);
   const unsent = project.ignored.filter((path) => !addedPaths.has(path)).slice(0, unsentMax);
   return {
     workspace: { details, emptying, unsent, dependencies: project.dependencies.slice(0, unsentMax) },

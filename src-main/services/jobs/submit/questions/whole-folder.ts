@@ -5,7 +5,6 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 import type { IgnorePattern, IgnorePatterns } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
-import { exactMirrorsLevel } from '../../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { composed } from '../../../../os/composed-names.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -30,7 +29,6 @@ import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts'
 import type { ProjectLogs } from '../../../files/projects/project-logs.ts';
 import { tooManyFiles, type TreeScan } from '../../../files/workspaces/tree-index.ts';
 import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
-import type { Replica } from '../../../replica/replica.ts';
 import { selectInputs } from '../select/input-files.ts';
 import { gitIgnoredIn } from '../select/input-warnings.ts';
 import { Answers, isGitDeclined, type AnswerDependencies } from './answers.ts';
@@ -73,7 +71,7 @@ export async function selectWholeFolder(
   // Without a repository, the ignore files alone decide.
   const git = isRepository ? await readGitRules(peer.runTool, [root]) : undefined;
   const outer = {
-    // Workers of release 0.8 do not know that Python's bytecode stays, and every task would return its own.
+    // In a plan that release 0.8 has stored, every task would otherwise return its own Python bytecode.
     exclude: ['__pycache__/', ...(submission.exclude ?? [])].map((pattern) => asIgnorePattern(pattern, root)),
     git: patternsOutside(root, git),
   };
@@ -120,12 +118,8 @@ export async function selectWholeFolder(
 }
 
 /** What decides whether the workspaces of a project are emptied before this job. */
-export async function emptyingFor(
-  { replica }: { readonly replica: Pick<Replica, 'state'> },
-  { cwd, unasked }: CheckedSubmission,
-  isFresh: boolean,
-): Promise<ProjectToEmpty> {
-  const isMirrored = unasked === undefined && replica.state().levels.level >= exactMirrorsLevel;
+export async function emptyingFor({ cwd, unasked }: CheckedSubmission, isFresh: boolean): Promise<ProjectToEmpty> {
+  const isMirrored = unasked === undefined;
   const isIgnored = gitIgnoredIn(resolve(cwd));
   return { root: await realFolder(cwd), isFresh, mayKeep: isMirrored ? undefined : (path) => isIgnored(path, false) };
 }

@@ -36,7 +36,6 @@ export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promis
     stdin: messages === null ? submission.stdin?.type : 'file',
     ...(await planEvidence(tasks, peer.jobUploads.contains(submission.cwd))),
     remarks: [
-      ...(tasks.job.awaitsUpdates ? [msg('submit.defaultsAwaitUpdates')] : []),
       ...(await checkOpenDatabases(tasks, peer.store.userFiles)),
       // Other members can read the command. One that certainly has a credential was refused.
       ...(holdsSecret([...submission.argv, submission.setup ?? ''].join(' ')) ? [msg('jobFile.secretShared')] : []),

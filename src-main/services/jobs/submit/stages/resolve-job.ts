@@ -6,7 +6,6 @@ import { FailureError, usageError } from '../../../../../shared/domain/failure.t
 import { fileModeOf } from '../../../../../shared/domain/file-modes.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { restrictedJobsLevel, sideEffectsLevel } from '../../../../core/levels/feature-levels.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
@@ -63,19 +62,14 @@ export async function resolveJob(
 
   const returnsChanges = mode.addsOutputsToChanges || (rules.createdFiles && submission.outputs.length === 0);
   if (submission.public === true) refuseTogether('--public', { '--private': submission.private === true });
-  const { level } = peer.replica.state().levels;
-  const isRestricted = submission.public !== true && level >= restrictedJobsLevel;
   const spec = specOf(submission, template, (name) => resolveMember(peer.membership, name), messages?.claimed ?? null);
-  const hasEffects = mayHaveEffects(submission, spec, isRecipe);
-  const isOpenToAll = !isRestricted && submission.public !== true && submission.private !== true;
-  const mayRunTwice = hasEffects && level < sideEffectsLevel;
   const requestedSpec = {
     ...spec,
     ...workspace,
-    ...(isRestricted && { restricted: true }),
+    ...(submission.public !== true && { restricted: true }),
     ...(setup !== undefined && { setup }),
     ...(returnsChanges && submission.noOutput !== true && { createdFiles: true }),
-    ...(hasEffects && level >= sideEffectsLevel && { mayHaveEffects: true }),
+    ...(mayHaveEffects(submission, spec, isRecipe) && { mayHaveEffects: true }),
   };
   return {
     asked,
@@ -98,7 +92,6 @@ export async function resolveJob(
     gathered,
     packages,
     requestedSpec,
-    awaitsUpdates: isOpenToAll || mayRunTwice,
   };
 }
 

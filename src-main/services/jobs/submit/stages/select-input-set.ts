@@ -2,7 +2,6 @@
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { commandWarnings } from '../check/command-warnings.ts';
-import { realHomeLevel } from '../../../../core/levels/feature-levels.ts';
 import { refuseHomePaths } from '../check/home-paths.ts';
 import { refusePathsAbove } from '../check/paths-above.ts';
 import { selectCurrentVersions } from '../reuse/current-inputs.ts';
@@ -38,9 +37,7 @@ export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJo
 async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
   const { submission, selecting, template, packages } = job;
   const elements = await listElements(peer, job);
-  // Below that level, homes on a shared drive would have no remedy.
-  const checksHome = peer.replica.state().levels.level >= realHomeLevel;
-  const folderPaths = checksHome ? await refuseHomePaths(job, elements.items, peer.self) : [];
+  const folderPaths = await refuseHomePaths(job, elements.items, peer.self);
   const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
   const named = await selectRequestedInputs(job, patterns, elements);
   const scope = job.mode.findsFilesInCommand ? await scopeOfJob(peer, job, named) : 'named';

@@ -3,12 +3,12 @@ import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { FailureError, isIndeterminate, unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { scheduledJobsLevel } from '../../../../core/levels/feature-levels.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
 import { runIdOf } from '../../../files/ledger/runs.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { machinesToSkip } from '../../views/executable-probe.ts';
 import { signJob } from '../../log/job-signature.ts';
+import { specForLog } from '../../variables/job-variables.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { workspacePreference } from '../plan/workspace-preference.ts';
 import { workOf } from '../reuse/skip-up-to-date.ts';
@@ -30,10 +30,10 @@ export async function proposeJob(
   const outlook = await stored.outlook;
   const lacking = machinesToSkip(peer, outlook);
   const spec = {
-    ...peer.jobVariables.forLog(plan.spec),
+    ...specForLog(plan.spec),
     ...workspacePreference(peer, outlook, plan),
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
-    ...(isScheduled === true && peer.replica.state().levels.level >= scheduledJobsLevel && { isScheduled }),
+    ...(isScheduled === true && { isScheduled }),
   };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
   if (submission.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);

@@ -13,7 +13,6 @@ import type {
   StagedFolder,
   TaskItem,
 } from '../../../../../shared/domain/task.ts';
-import { pieceBytes } from '../../../../core/machine/limits.ts';
 import { isPublicJob } from '../../../../core/tasks/job.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
@@ -173,9 +172,7 @@ export async function storePlan(
     })),
   };
   const owner = isPublicJob(plan.spec) ? null : submitter;
-  // A worker of release 0.8 passes on the pieces of a manifest before it can tell whose it is.
-  const bytesMax = plan.spec.private === true && plan.spec.restricted !== true ? pieceBytes : undefined;
-  const written = await manifests.write(manifest, { hold: options.hold, owner, bytesMax });
+  const written = await manifests.write(manifest, { hold: options.hold, owner });
   if (hasUncopied || plan.items.some(({ file }) => file?.awaited))
     await onUncopied?.(written.hash, { shared: referenced.sources, tasks });
   return written;

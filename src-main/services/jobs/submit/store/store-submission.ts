@@ -22,7 +22,6 @@ import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
 import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/emptied-workspaces.ts';
-import { exactMirrorsLevel } from '../../../../core/levels/feature-levels.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultLookupDependencies &
@@ -42,7 +41,6 @@ export async function storeSubmission(
   },
 ): Promise<ContentHash> {
   const { resultsFolder: folder, mode, rules, selecting } = plan.job;
-  const areRootsObeyed = peer.replica.state().levels.level >= exactMirrorsLevel;
   const { workspace, reuse } = plan;
   const existing = await existingPartOf(folder, options.destination?.existing);
   const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, folder) : undefined;
@@ -73,7 +71,7 @@ export async function storeSubmission(
       isStrict: rules.isStrict,
       isOnTerminal,
       isSharded: submission.isSharded,
-      outsideFolder: await outsideFolderOf(plan, areRootsObeyed ? (selecting.roots ?? []) : []),
+      outsideFolder: await outsideFolderOf(plan, selecting.roots ?? []),
       resultsStayed: workspace?.resultsStayed,
       uncompared: workspace?.uncompared?.slice(),
       superseded: reuse.superseded?.length ? reuse.superseded.map(([task, texts]) => [task, texts]) : undefined,

@@ -1,10 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Submission } from '../../../../../shared/contract/submission.ts';
-import { english } from '../../../../../shared/language/message.ts';
-import { baseLevel, supportedLevel } from '../../../../../src-main/core/levels/feature-levels.ts';
 import { planOnDisk } from './plan-on-disk.ts';
 
 let cwd: string;
@@ -15,8 +13,8 @@ beforeAll(async () => {
 });
 afterAll(() => rm(cwd, { recursive: true, force: true }));
 
-const specOf = async (options: Partial<Submission>, level?: number) =>
-  (await planOnDisk({ argv: ['echo'], cwd, onlyNamed: true, ...options }, undefined, level)).spec;
+const specOf = async (options: Partial<Submission>) =>
+  (await planOnDisk({ argv: ['echo'], cwd, onlyNamed: true, ...options })).spec;
 
 it.each<Partial<Submission>>([
   {},
@@ -62,28 +60,4 @@ it('counts the outputs of skein.yaml only for its own command, also when the job
   expect(await marksOf({})).toEqual([false, false]);
   expect(await marksOf({ argv: ['send-invoice'] })).toEqual([true, true]);
   expect(await marksOf({ argv: ['cc'], outputs: ['dist'] })).toEqual([false, false]);
-});
-
-describe('while a member runs 0.8', () => {
-  it('no job is marked', async () => {
-    expect((await specOf({}, baseLevel)).mayHaveEffects).toBeUndefined();
-  });
-
-  it.each<[Partial<Submission>, number, number]>([
-    [{}, baseLevel, 1],
-    [{ once: true }, baseLevel, 1],
-    [{ private: true }, baseLevel, 1],
-    [{ private: true, once: true }, baseLevel, 0],
-    [{ public: true, repeatable: true }, baseLevel, 0],
-    [{}, supportedLevel, 0],
-  ])('a job with %j at level %i gets %i remarks about the missing defaults', async (options, level, count) => {
-    const { remarks } = await planOnDisk({ argv: ['echo'], cwd, onlyNamed: true, ...options }, undefined, level);
-    expect(remarks.filter((remark) => /updated.*--private.*--once/.test(english(remark)))).toHaveLength(count);
-  });
-
-  it('a path in the home folder is not refused, because --real-home would be', async () => {
-    const argv = ['cat', join(homedir(), 'on-a-shared-drive.txt')];
-    await expect(specOf({ argv })).rejects.toThrow('on-a-shared-drive.txt');
-    expect((await specOf({ argv }, baseLevel)).argv).toEqual(argv);
-  });
 });

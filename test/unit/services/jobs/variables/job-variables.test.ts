@@ -6,8 +6,7 @@ import type { AttemptWork } from '../../../../../src-main/services/common/attemp
 import { identityOf } from '../../../../../src-main/services/files/ledger/runs.ts';
 import { timeZoneVariable } from '../../../../../src-main/services/jobs/run/attempt/time-zone-variable.ts';
 import { inheritedVariables } from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
-import { JobVariables } from '../../../../../src-main/services/jobs/variables/job-variables.ts';
-import { level39, level40 } from '../../../../released-levels.ts';
+import { JobVariables, specForLog } from '../../../../../src-main/services/jobs/variables/job-variables.ts';
 
 type Options = ConstructorParameters<typeof JobVariables>[0];
 type Handler = (request: object, caller: { readonly peer: NodeId }) => Promise<object>;
@@ -16,7 +15,7 @@ const [ada, bob, cy] = await Promise.all([createIdentity(), createIdentity(), cr
 const { signal } = new AbortController();
 
 /** A job of Ada's for Bob, and the three machines' views of it. Only `workers` have attempts. */
-function submitted(level: number, workers: readonly Identity[] = []) {
+function submitted(workers: readonly Identity[] = []) {
   const planned = { name: '', argv: ['a'], outputs: [], env: { TOKEN: 'secret' }, on: bob.id } as unknown as JobSpec;
   const handlers = new Map<NodeId, Handler>();
   const job = { submitter: ada.id, where: new Set(workers.map(({ id }) => id)) };
@@ -24,7 +23,7 @@ function submitted(level: number, workers: readonly Identity[] = []) {
     new JobVariables({
       identity,
       membership: { members: () => [] },
-      replica: { state: () => ({ levels: { level }, tasks: { job: () => job } }) },
+      replica: { state: () => ({ tasks: { job: () => job } }) },
       manifests: { read: async () => manifest },
       connected: () => [...handlers.keys()],
       rpc: {
@@ -36,7 +35,7 @@ function submitted(level: number, workers: readonly Identity[] = []) {
     } as unknown as Options);
   const submitter = on(ada);
   const manifest = submitter.forManifest(planned, undefined) as JobManifest;
-  const spec = submitter.forLog(planned);
+  const spec = specForLog(planned);
   const work = { spec, submitter: ada.id, key: { job: 1 } } as AttemptWork;
   const envOn = async (identity: Identity, given = work) =>
     (await on(identity).forAttempt(given, manifest, signal)).env;
@@ -45,28 +44,24 @@ function submitted(level: number, workers: readonly Identity[] = []) {
 
 describe('the values of a job’s variables', () => {
   it('are neither in the log nor readable in the manifest, and the job stays the same work', () => {
-    const { planned, spec, manifest } = submitted(level40);
+    const { planned, spec, manifest } = submitted();
     expect(JSON.stringify([spec, manifest])).not.toContain('secret');
     expect(identityOf(spec)).toEqual(identityOf(planned));
   });
 
-  it('stay in the log while a member has 0.8', () => {
-    expect(submitted(level39).spec.env).toEqual({ TOKEN: 'secret' });
-  });
-
   it('reach a machine that they were not encrypted for only if it has an attempt', async () => {
-    await expect(submitted(level40).envOn(cy)).rejects.toThrow('could not be fetched');
-    expect(await submitted(level40, [cy]).envOn(cy)).toEqual({ TOKEN: 'secret' });
+    await expect(submitted().envOn(cy)).rejects.toThrow('could not be fetched');
+    expect(await submitted([cy]).envOn(cy)).toEqual({ TOKEN: 'secret' });
   });
 
   it('come from another worker while the submitter is away', async () => {
-    const { envOn, leave } = submitted(level40, [cy]);
+    const { envOn, leave } = submitted([cy]);
     leave();
     expect([await envOn(bob), await envOn(cy)]).toEqual([{ TOKEN: 'secret' }, { TOKEN: 'secret' }]);
   });
 
   it('add nothing to what the log names', async () => {
-    const { envOn, work, spec } = submitted(level40);
+    const { envOn, work, spec } = submitted();
     expect(await envOn(bob, { ...work, spec: { ...spec, env: {} } })).toEqual({});
   });
 });

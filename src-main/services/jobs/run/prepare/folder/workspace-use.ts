@@ -2,19 +2,14 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { win32 } from 'node:path';
 import { assert } from '../../../../../../shared/assert.ts';
-import { failureError } from '../../../../../../shared/domain/failure.ts';
 import type { FileMode } from '../../../../../../shared/domain/file-modes.ts';
-import type { ContentHash } from '../../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, WorkspaceDetails } from '../../../../../../shared/domain/task.ts';
-import { msg } from '../../../../../../shared/language/msg.ts';
-import { type Drop, dropsSchema } from '../../../../../formats/followed-files.ts';
 import { filesOf } from '../../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../../ports/content-store.ts';
 import type { FolderMount, ProcessRequest } from '../../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../../common/attempt-work.ts';
 import { setUpWithCleanPackages } from '../../../../environments/setup-packages.ts';
 import { sanitizePath } from '../../../../files/manifests/portable-paths.ts';
-import { readJsonBlob } from '../../../../files/manifests/shared-input-lists.ts';
 import { withPosixModes } from '../../../../files/manifests/windows-modes.ts';
 import type { TaskInputs } from '../../../../files/task-folders/work-folders.ts';
 import type { Mirrored } from '../../../../files/workspaces/mirrored.ts';
@@ -103,8 +98,7 @@ export class WorkspaceUse {
       setActivity(this.#activity);
       return isFromWindows ? withPosixModes(missing, store) : missing;
     };
-    if (followed !== undefined)
-      await workspace.applyDrops(followed, inputs, (list) => this.#readDrops(list, hold, signal));
+    if (followed !== undefined) await workspace.emptyIfAsked(followed);
     const { mode, submitterPaths } = this.#task;
     const relocation = mode.runsInWorkspace
       ? await Relocation.of(workspace, this.details, submitterPaths[0])
@@ -145,15 +139,6 @@ export class WorkspaceUse {
 
   get #activity(): 'starting' | 'setting-up' {
     return this.#task.work.spec.setup === undefined ? 'starting' : 'setting-up';
-  }
-
-  async #readDrops(list: ContentHash, hold: BlobPin, signal: AbortSignal): Promise<readonly Drop[]> {
-    const { fetcher, store } = this.#context;
-    hold.keep([list]);
-    await fetcher.list(list, signal);
-    const { data } = dropsSchema.safeParse(await readJsonBlob(store, list));
-    if (data === undefined) throw failureError('malformed', msg('files.invalidFileList', { hash: list.slice(0, 12) }));
-    return data;
   }
 }
 

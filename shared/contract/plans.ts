@@ -155,7 +155,7 @@ export const plans = {
       submission: submissionSchema,
       /** For a schedule that starts a workflow. `submission` is then that of its first step. */
       workflow: z.optional(namedStepsSchema),
-      /** Names the files that a watch leaves out. */
+      /** Names the files that a watch leaves out, or says that a schedule keeps the days of an earlier release. */
       warnings: z.optional(z.array(textSchema)),
     }),
   ),

@@ -165,6 +165,8 @@ export const storedPlanSchema = z.object({
   startedBy: ifValid(z.object({ plan: z.int(), dueAt: z.number() })),
   /** When the plan was created; relative times such as "tomorrow" count from here. */
   since: timeField,
+  /** Absent in schedules of releases up to 0.9, which keep their days. See `DayRules`. */
+  dayRules: ifValid(z.literal('current')),
   /** For a step of a workflow: orders its run among others, as `since` does for releases up to 0.8. */
   order: ifValid(z.number()),
   /** The manifest of the run being submitted, used to check whether the log already has that job. */

@@ -1,13 +1,19 @@
-import { Cron, CronPattern } from 'croner';
+import { Cron } from 'croner';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import type { PosixZone } from '../../../shared/domain/posix-time-zone.ts';
-import { localClockToTime, zoneRule } from '../../../shared/domain/time-zone.ts';
+import { localClockToTime, zoneOffsets, zoneRule, type OffsetAt } from '../../../shared/domain/time-zone.ts';
 
 /** The times at which a schedule is due. */
 export interface DueTimes {
   /** The first due time after `time`; null if there is none. */
   after(time: WallTime): WallTime | null;
 }
+
+/**
+ * How a recurrence selects its days. Schedules stored by releases up to 0.9 keep the `original` rules: a month that lacks
+ * the day is left out, and a wildcard with a step restricts a cron line's day like any other value.
+ */
+export type DayRules = 'current' | 'original';
 
 /** A time or recurrence as entered by the user. */
 export interface TimeExpression {
@@ -16,39 +22,61 @@ export interface TimeExpression {
   readonly timeZone: string;
   /** When the expression was entered; relative times count from here. */
   readonly since: WallTime;
+  readonly dayRules: DayRules;
 }
 
 type Next = (after: number) => number | null;
 
-const dialect = { mode: '5-part', fixedTimeRule: 'no-wildcard' } as const;
+/** How many values each field has. */
+const fieldSizes = [60, 24, 31, 12, 7];
+const fieldStarts = [0, 0, 1, 1, 0];
+
+const isWildcard = (field = ''): boolean => /^[*?]/.test(field);
 
 /**
- * Parses a five-field cron expression; throws for any other text. As in Vixie cron, a fixed time skipped by a daylight
- * saving change runs right after the change, and one that occurs twice runs once. Expressions with a step run in every
- * hour that elapses.
+ * Parses a five-field cron expression as Debian's cron does; throws for any other text. That cron looks only at the first
+ * character of a field to tell a wildcard, so one with a step counts too:
+ *
+ * - With a wildcard as the day of the month or of the week, a day must match both fields. Otherwise either is enough.
+ * - With a wildcard as the minute or hour, the line follows the clock through a daylight saving change. Otherwise a time that
+ *   is skipped runs right after the change, and one that occurs twice runs once.
  */
-export function cron(line: string, timeZone: string): DueTimes {
+export function cron(line: string, timeZone: string, dayRules: DayRules = 'current'): DueTimes {
+  const fields = (line === '@hourly' ? '0 * * * *' : line).split(' ');
+  const [minute, hour, day, , weekday] = fields;
+  const isFixedTime = !isWildcard(minute) && !isWildcard(hour);
   const rule = zoneRule(timeZone);
-  const pattern = new Cron(line, {
-    ...dialect,
-    ...(rule === null ? { timezone: timeZone } : { utcOffset: 0 }),
+  // In UTC, Croner finds the next wall-clock time, which is then converted to an instant. It knows no POSIX TZ rules, and
+  // has its own idea of which times are fixed.
+  const pattern = new Cron(fields.map(withoutLongSteps).join(' '), {
+    mode: '5-part',
+    domAndDow: dayRules === 'current' && (isWildcard(day) || isWildcard(weekday)),
+    ...(isFixedTime || rule !== null ? { utcOffset: 0 } : { timezone: timeZone }),
     paused: true,
   });
   const next: Next = (time) => pattern.nextRun(new Date(time))?.getTime() ?? null;
-  // Croner supports only named zones. For a POSIX TZ rule it finds the next wall-clock time, which the rule converts to
-  // an instant.
-  const inRule = new CronPattern(line, undefined, dialect).isFixedTime ? nextFixedTime : nextInterval;
+  const offsetAt = zoneOffsets(timeZone);
+  const find: Next = (time) => {
+    if (isFixedTime) return nextFixedTime(next, offsetAt, time);
+    return rule === null ? next(time) : nextInterval(next, rule, time);
+  };
   return {
     after(time) {
-      const found = rule === null ? next(time) : inRule(next, rule, time);
+      const found = find(time);
       return found === null ? null : wallTime(found);
     },
   };
 }
 
-function nextFixedTime(next: Next, rule: PosixZone, time: number): number | null {
-  for (let clock = next(time + rule.offsetAt(time)); clock !== null; clock = next(clock)) {
-    const due = localClockToTime(rule.offsetAt, clock);
+/** A step that is longer than its field selects only the start of its range. Croner would refuse it. */
+const withoutLongSteps = (field: string, at: number): string =>
+  field.replace(/(?<=^|,)(?:\*|(\w+)-\w+)\/(\d+)(?=,|$)/g, (range, start: string | undefined, step: string) =>
+    Number(step) > (fieldSizes[at] ?? Infinity) ? (start ?? String(fieldStarts[at])) : range,
+  );
+
+function nextFixedTime(next: Next, offsetAt: OffsetAt, time: number): number | null {
+  for (let clock = next(time + offsetAt(time)); clock !== null; clock = next(clock)) {
+    const due = localClockToTime(offsetAt, clock);
     if (due > time) return due;
   }
   return null;

@@ -4,7 +4,7 @@ import type { WallTime } from '../../../shared/domain/ids.ts';
 import { isTimeZone } from '../../../shared/domain/time-zone.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { cron, type TimeExpression, type DueTimes } from './cron-times.ts';
+import { cron, type DayRules, type TimeExpression, type DueTimes } from './cron-times.ts';
 import { parseRecurrence } from './parse-recurrence.ts';
 import { parseOneOffTime } from './parse-one-off-time.ts';
 
@@ -14,10 +14,14 @@ const examples: Partial<Record<ScheduleTime['type'], Text>> = {
 };
 
 /** Parses a schedule, with relative times counted from `since`. Fails with `bad-input` and examples. */
-export function parseSchedule({ type, text, timeZone }: ScheduleTime, since: WallTime): Result<DueTimes> {
+export function parseSchedule(
+  { type, text, timeZone }: ScheduleTime,
+  since: WallTime,
+  dayRules: DayRules = 'current',
+): Result<DueTimes> {
   if (!isTimeZone(timeZone))
     return fail('bad-input', msg('schedule.unknownTimeZone', { timeZone }), msg('schedule.timeZoneExample'));
-  const expression = { words: text.trim().toLowerCase().replace(/\s+/g, ' '), timeZone, since };
+  const expression = { words: text.trim().toLowerCase().replace(/\s+/g, ' '), timeZone, since, dayRules };
   const times = type === 'at' ? parseOnce(expression) : (parseRecurrence(expression) ?? parseCron(expression));
   return typeof times === 'object'
     ? ok(times)
@@ -42,10 +46,10 @@ function parseOnce(expression: TimeExpression): DueTimes | string {
 }
 
 /** Parses a cron expression. On failure, returns the suffix for the error message. */
-function parseCron({ words, timeZone }: TimeExpression): DueTimes | string {
+function parseCron({ words, timeZone, dayRules }: TimeExpression): DueTimes | string {
   if (!/^(@[a-z]+|[*\d]\S*( \S+){4})$/.test(words)) return '';
   try {
-    return cron(words, timeZone);
+    return cron(words, timeZone, dayRules);
   } catch (error) {
     return `: ${error instanceof Error ? error.message.replace(/^\w+: |\.$/g, '') : String(error)}`;
   }

@@ -12,7 +12,7 @@ import { destinationOf } from './results-disk.ts';
 import { withLastResolved } from './source-jobs.ts';
 import type { RunSubmitting } from './submit-run.ts';
 
-type Planned = Pick<StoredPlan, 'submission' | 'workflow' | 'since' | 'seen' | 'mount' | 'existing'> & {
+type Planned = Pick<StoredPlan, 'submission' | 'workflow' | 'since' | 'dayRules' | 'seen' | 'mount' | 'existing'> & {
   readonly shown: Pick<StoredPlan['shown'], 'name' | 'command' | 'folder' | 'when' | 'nextAt' | 'missed' | 'overlap'>;
 };
 
@@ -31,7 +31,7 @@ export async function planSchedule(
   const { name = '' } = workflow ?? submission;
   const command = workflow?.steps.map((step) => step.name).join(', ') ?? quoteShellCommand(submission.argv);
   const shown = { name, command, folder: submission.cwd, when, nextAt, missed, overlap };
-  return { shown, submission, workflow, since, seen, ...destination };
+  return { shown, submission, workflow, since, dayRules: 'current', seen, ...destination };
 }
 
 /** The change that makes a stored schedule the planned one. What it knows of unchanged times and folders stays. */
@@ -44,7 +44,7 @@ export function editOf(before: StoredPlan, planned: Planned): Parameters<PlanSto
   const hasSameResults = resultsFolderOf(before.submission) === resultsFolderOf(submission);
   return {
     ...planned,
-    ...(isSameRule && { since: before.since }),
+    ...(isSameRule && { since: before.since, dayRules: before.dayRules }),
     ...(hasSameResults && { mount: before.mount, existing: before.existing }),
     // Files that wait to be processed must not count as seen, and processed ones must not count as new.
     seen: isSameWatch ? before.seen : isWatch ? { ...planned.seen, ...before.seen } : undefined,

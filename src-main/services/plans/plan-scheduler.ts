@@ -22,7 +22,7 @@ import { findSubmittedJob } from './find-submitted-job.ts';
 import { FolderFeed } from './folder-feed.ts';
 import { withNotices } from './plan-notices.ts';
 import { editOf, planSchedule } from './plan-schedule.ts';
-import { submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
+import { keptDaysWarnings, submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { saysNoMachineLeft, type KnownMachines } from './removed-machines.ts';
 import { resultFeed } from './result-feed.ts';
 import { recordDestinations, restoreFolder, waitForFiles } from './results-disk.ts';
@@ -142,6 +142,12 @@ export class PlanScheduler {
     if (second !== undefined)
       throw usageError(msg('schedule.ambiguousPlan', { selector }), msg('schedule.givePlanNumber'));
     return { plan: this.#currentView(found), submission: found.submission, workflow: found.workflow };
+  }
+
+  /** What the user should know about a plan's times. */
+  timeWarnings(id: number): Text[] {
+    const plan = this.#options.store.get(id);
+    return plan === null ? [] : keptDaysWarnings(plan);
   }
 
   /**

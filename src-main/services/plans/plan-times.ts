@@ -2,8 +2,10 @@
 import type { Plan, ScheduleTime } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { wallTime } from '../../../shared/domain/ids.ts';
 import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
-import type { Unrendered } from '../../../shared/language/message.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import type { DueTimes } from './cron-times.ts';
 import { parseSchedule } from './parse-schedule.ts';
@@ -24,5 +26,26 @@ export const triesOf = ({ when }: Unrendered<Plan>): number => (when.type === 'w
 
 const never: DueTimes = { after: () => null };
 
-export const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
-  shown.when.type === 'after' || shown.when.type === 'watch' ? never : unwrapResult(parseSchedule(shown.when, since));
+export const timesOf = ({ shown, since, dayRules }: StoredPlan): DueTimes =>
+  shown.when.type === 'after' || shown.when.type === 'watch'
+    ? never
+    : unwrapResult(parseSchedule(shown.when, since, dayRules ?? 'original'));
+
+/** Enough days with a run to reach a February that has no 29th. */
+const daysCompared = 40;
+const dayMs = 24 * 3_600_000;
+
+/** Says so if a stored schedule runs on other days than it would if it were entered now. */
+export function keptDaysWarnings(plan: StoredPlan): Text[] {
+  if (plan.dayRules !== undefined || plan.shown.when.type !== 'every') return [];
+  const kept = timesOf(plan);
+  const current = timesOf({ ...plan, dayRules: 'current' });
+  let time = plan.since;
+  for (let day = 0; day < daysCompared; day++) {
+    const next = kept.after(time);
+    if (next !== current.after(time)) return [msg('schedule.keepsDays', { id: plan.shown.id })];
+    if (next === null) break;
+    time = wallTime(next + dayMs);
+  }
+  return [];
+}

@@ -51,7 +51,10 @@ export function createPlansService(
   const plans = () => requirePeer(holder).plans;
   const schedule = async (wanted: NewPlan, warnings: Text[]) => {
     const { plan, existing } = await plans().add(wanted);
-    warnings.push(...(await skippedByWatch(requirePeer(holder), plan, wanted.submission)));
+    warnings.push(
+      ...(await skippedByWatch(requirePeer(holder), plan, wanted.submission)),
+      ...plans().timeWarnings(plan.id),
+    );
     if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
     return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
   };
@@ -94,7 +97,8 @@ export function createPlansService(
         workflow === undefined
           ? await checked({ ...times, submission: given ?? submission }, call)
           : { wanted: { ...times, submission, workflow }, warnings: [] };
-      return { plan: await plans().edit(plan.id, wanted), warnings };
+      const edited = await plans().edit(plan.id, wanted);
+      return { plan: edited, warnings: [...warnings, ...plans().timeWarnings(plan.id)] };
     },
     addWorkflow: async ({ name, steps: given, ...times }, call) => {
       requireSubmitter(requirePeer(holder));
@@ -135,7 +139,8 @@ export function createPlansService(
     watch: ({ signal }) => changes.watch(view, signal),
     show: async ({ selector }) => {
       const found = plans().find(selector);
-      return { ...found, warnings: [...(await skippedByWatch(requirePeer(holder), found.plan, found.submission))] };
+      const skipped = await skippedByWatch(requirePeer(holder), found.plan, found.submission);
+      return { ...found, warnings: [...skipped, ...plans().timeWarnings(found.plan.id)] };
     },
     pause: async ({ selector }) => plans().pause(selector),
     resume: async ({ selector }) => plans().resume(selector),

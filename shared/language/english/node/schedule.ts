@@ -8,6 +8,8 @@ export const schedule = {
   'schedule.timeZoneExample': 'Use a name such as Europe/Berlin.',
   'schedule.invalidTime': '“{text}” cannot be read as a time{detail}.',
   'schedule.inThePast': 'is in the past',
+  'schedule.keepsDays':
+    'Plan {id} keeps the days that an earlier version of Skein gave it. A new schedule with the same words runs on other days. To get those, remove the plan and create it again.',
   'schedule.neverOccurs': 'never occurs',
   'schedule.waitsForMajority': 'It waits until a majority of the machines can accept it.',
   'schedule.missedWhileOff': 'This machine was off or asleep when it was due.',

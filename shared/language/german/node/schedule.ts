@@ -12,6 +12,8 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.timeZoneExample': 'Nenne sie nach einem Ort, etwa Europe/Berlin.',
   'schedule.invalidTime': '„{text}“ ist nicht als Zeit zu lesen<t>{detail}</t>.',
   'schedule.inThePast': 'ist vorbei',
+  'schedule.keepsDays':
+    'Plan {id} behält die Tage, die ihm eine frühere Version von Skein gegeben hat. Ein neuer Zeitplan mit demselben Wortlaut läuft an anderen Tagen. Wenn du diese willst, entferne den Plan und lege ihn neu an.',
   'schedule.neverOccurs': 'kommt nie',
   'schedule.waitsForMajority': 'Er wartet, bis eine Mehrheit der Rechner ihn annehmen kann.',
   'schedule.missedWhileOff': 'Dieser Rechner war aus oder schlief, als es so weit war.',

@@ -232,6 +232,27 @@ describe('a schedule', () => {
     ]);
   });
 
+  it.each([
+    ['month on the 30th', '2027-03-30', '2027-02-28'],
+    ['0 0 */2 * 1', '2027-02-11', '2027-02-15'],
+  ])('“%s” of an earlier release keeps its days until its times are changed', async (text, kept, current) => {
+    const when = { type: 'every', text, timeZone: 'UTC' } as const;
+    const { id } = await add({ when });
+    await plans.pause('backup');
+    await plans.stop();
+    await (await PlanStore.open(home, silentLogger)).change(id, { dayRules: undefined });
+    clock.moveWall(Date.parse('2027-02-10T12:00Z') - clock.wall());
+    await start();
+    const edit = (to: string) =>
+      plans.edit(id, { submission, when: { ...when, text: to }, missed: 'run', overlap: false });
+    await edit(text);
+    expect((await plans.resume('backup')).nextAt).toBe(Date.parse(kept));
+    expect(english(plans.timeWarnings(id))).toEqual([expect.stringContaining('keeps the days')]);
+    await edit('hour');
+    expect((await edit(text)).nextAt).toBe(Date.parse(current));
+    expect(plans.timeWarnings(id)).toEqual([]);
+  });
+
   it('for a single time ends after its run', async () => {
     await expect(add({ when: { ...nightly, type: 'at', text: 'today 9:00' } })).rejects.toMatchObject({
       failure: { code: 'bad-input' },

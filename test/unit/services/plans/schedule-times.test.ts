@@ -88,9 +88,48 @@ describe('schedule expressions', () => {
   });
 });
 
+describe('the days of a schedule', () => {
+  const days = (text: string, from = '2027-02-10T12:00Z'): string =>
+    next('every', text, { from })
+      .map((time) => time.slice(2, 10))
+      .join(' ');
+
+  it.each([
+    ['month on the 28th', '27-02-28 27-03-28 27-04-28'],
+    ['month on the 29th', '27-02-28 27-03-29 27-04-29'],
+    ['month on the 30th at 18:00', '27-02-28 27-03-30 27-04-30'],
+    ['month on the 31st', '27-02-28 27-03-31 27-04-30'],
+  ])('every %s takes the last day of a shorter month', (text, expected) => {
+    expect(days(text)).toBe(expected);
+  });
+
+  it.each(['29th', '30th'])('the %s runs once in the February of a leap year', (day) => {
+    expect(days(`month on the ${day}`, '2028-02-10T12:00Z')).toMatch(/^28-02-29 28-03-/);
+  });
+
+  it.each([
+    ['0 0 30 * *', '27-03-30 27-04-30 27-05-30'],
+    ['0 0 13 * 5', '27-02-12 27-02-13 27-02-19'],
+    ['0 0 1-31/2 * 1', '27-02-11 27-02-13 27-02-15'],
+    ['0 0 */2 * 1', '27-02-15 27-03-01 27-03-15'],
+    ['0 0 */1 * mon', '27-02-15 27-02-22 27-03-01'],
+    ['0 0 1 * */2', '27-04-01 27-05-01 27-06-01'],
+    ['0 0 1-7 * */7', '27-03-07 27-04-04 27-05-02'],
+    ['0 0 */100,1-7 * MON', '27-03-01 27-04-05 27-05-03'],
+    ['0 0 29 2 */7', '32-02-29 60-02-29 88-02-29'],
+    ['0 0 30 2 */2', ''],
+    ['0 0 * * 6-7', '27-02-13 27-02-14 27-02-20'],
+    ['0 0 * * */8', '27-02-14 27-02-21 27-02-28'],
+    ['0 0 1 feb-dec/20 *', '28-02-01 29-02-01 30-02-01'],
+    ['@weekly', '27-02-14 27-02-21 27-02-28'],
+  ])('%s has the days that Debian’s cron gives it', (line, expected) => {
+    expect(days(line)).toBe(expected);
+  });
+});
+
 describe('a POSIX rule as the time zone', () => {
   const said = [
-    ...['02:30', '0 1-3 * * *', '30 minutes', 'hour', '*/20 2 * * *', 'month', '0 0 29 2 *'].map(
+    ...['02:30', '0 1-3 * * *', '30 0-23/2 * * *', '30 minutes', 'hour', '*/20 2 * * *', 'month', '0 0 29 2 *'].map(
       (text) => ['every', text] as const,
     ),
     ...['tomorrow 2:30', 'sunday 1:45', '2031-07-01 12:00'].map((text) => ['at', text] as const),
@@ -152,6 +191,16 @@ describe('daylight saving changes', () => {
       }),
       { numRuns: 10 },
     );
+  });
+
+  it.each([
+    ['30 0-23/2 * * *', '2027-03-28T00:00Z', ['03:00', '04:30', '06:30']],
+    ['30 */2 * * *', '2027-03-28T00:00Z', ['04:30', '06:30', '08:30']],
+    ['30 0-23/2 * * *', '2027-10-30T23:00Z', ['02:30', '04:30', '06:30']],
+    ['30 */2 * * *', '2027-10-30T23:00Z', ['02:30', '02:30', '04:30']],
+    ['@hourly', '2027-10-30T23:00Z', ['02:00', '02:00', '03:00']],
+  ])('%s from %s follows the clock only if its minute or hour starts with *', (line, from, times) => {
+    expect(next('every', line, { from }).map((time) => time.slice(11))).toEqual(times);
   });
 
   it('skips no hour', () => {

@@ -1,4 +1,4 @@
-/** Swarms whose feature level is still that of Skein 0.7, below the oldest one that this version works at. */
+/** Swarms whose feature level is still that of Skein 0.8, below the oldest one that this version works at. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { until } from '../../swarm/node-process.ts';
@@ -9,19 +9,19 @@ import { assertNothingLost, readStoredData } from './stored-data.ts';
 import { nodeOf, UpdatingSwarm } from './updating-swarm.ts';
 import { Workload } from './workload.ts';
 
-const release7 = '51998f1c';
-const levelOf7 = 38;
+const release8 = '6427e7de';
 const levelOf8 = 39;
+const levelOf9 = 40;
 const thisVersion = join(import.meta.dirname, '../../..');
 
 type Clients = Record<'anna' | 'boris' | 'chloe', Client>;
 
-/** Runs `test` with a swarm of 0.7 in which each machine has a value and a running job. Afterwards, all work must be right. */
+/** Runs `test` with a swarm of 0.8 in which each machine has a value and a running job. Afterwards, all work must be right. */
 async function withBusySwarm(
   test: (swarm: UpdatingSwarm, work: Workload, clients: Clients) => Promise<void>,
   submitters: readonly (keyof Clients)[] = ['anna', 'boris', 'chloe'],
 ): Promise<void> {
-  await UpdatingSwarm.with(installRelease(release7), async (swarm) => {
+  await UpdatingSwarm.with(installRelease(release8), async (swarm) => {
     const clientOn = (name: string) => commandLineClient(installLastRelease(), swarm.node(name).home);
     const clients = { anna: await clientOn('anna'), boris: await clientOn('boris'), chloe: await clientOn('chloe') };
     const work = new Workload(join(swarm.folder, 'work'));
@@ -60,7 +60,7 @@ export const updateWithForgottenMember = (): Promise<void> =>
       await swarm.node('chloe').kill();
       for (const name of ['anna', 'boris']) await swarm.restart(name, nodeOf(installLastRelease()));
       const coordinator = await swarm.coordinator();
-      await swarm.untilLevel(coordinator, levelOf7);
+      await swarm.untilLevel(coordinator, levelOf8);
       for (const client of [anna, boris]) await work.submit(client, 5);
 
       // The coordinator goes last, because that of the last release does not raise the level.
@@ -71,7 +71,7 @@ export const updateWithForgottenMember = (): Promise<void> =>
       await work.submit(coordinator === 'anna' ? anna : boris, 5);
       await swarm.restart(coordinator);
 
-      for (const name of ['anna', 'boris']) await swarm.untilLevel(name, levelOf8);
+      for (const name of ['anna', 'boris']) await swarm.untilLevel(name, levelOf9);
       await work.verify([anna, boris]);
       await untilStatusSays(thisVersion, swarm.node('anna').home, /chloe/, /update/i);
       await runSkein(thisVersion, swarm.node('anna').home, ['peer', 'revoke', 'chloe', '--reason', 'gone', '--force']);
@@ -79,7 +79,7 @@ export const updateWithForgottenMember = (): Promise<void> =>
     ['anna', 'boris'],
   );
 
-/** A machine with 0.7 goes on running among updated ones, which name it and do not lock it out. */
+/** A machine with 0.8 goes on running among updated ones, which name it and do not lock it out. */
 export const updateAroundOlderNode = (): Promise<void> =>
   withBusySwarm(async (swarm, work, { anna, chloe }) => {
     for (const name of ['anna', 'boris']) await swarm.restart(name);
@@ -91,22 +91,22 @@ export const updateAroundOlderNode = (): Promise<void> =>
       await work.submit(client, 0);
       await work.runInProject(client);
     }
-    await swarm.untilLevel('anna', levelOf7);
+    await swarm.untilLevel('anna', levelOf8);
     await swarm.restart('chloe');
   });
 
-/** A machine with 0.7 was off while the others raised the level. */
+/** A machine with 0.8 was off while the others raised the level. */
 export const updateReturningNode = (): Promise<void> =>
   withBusySwarm(async (swarm, work, { anna }) => {
     const { home } = swarm.node('chloe');
     await swarm.node('chloe').stop();
     for (const name of ['anna', 'boris']) await swarm.restart(name);
-    await swarm.untilLevel('anna', levelOf8);
+    await swarm.untilLevel('anna', levelOf9);
     await work.coordinate(anna);
 
     const before = await readStoredData(home);
-    await swarm.restart('chloe', nodeOf(installRelease(release7)));
-    await untilStatusSays(installRelease(release7), home, /too old for the swarm/, /Update Skein on this machine/);
+    await swarm.restart('chloe', nodeOf(installRelease(release8)));
+    await untilStatusSays(installRelease(release8), home, /too old for the swarm/, /Update Skein on this machine/);
     await swarm.node('chloe').stop();
     assertNothingLost(before, await readStoredData(home));
     await swarm.restart('chloe');

@@ -216,7 +216,7 @@ it.each([
 // Each job was submitted in a folder of its own, and runs `echo new > edit.txt; rm gone.txt; ls > listed`. It must do what
 // it would have done under 0.8, whatever the defaults are now. The plain one and that with `--apply` named two inputs.
 it.each([
-  { level: 'the level of 0.8', revokes: false },
+  { level: 'the base level', revokes: false },
   { level: 'the newest level', revokes: true },
 ])(
   'in a home of Skein 0.8, the waiting jobs of every file mode finish at $level',
@@ -259,6 +259,7 @@ it.each([
   ['6396d61f', 'ada', []],
   ['51998f1c', 'ada', []],
   ['6427e7de', 'ada', []],
+  ['a5228234', 'ada', []],
 ])(
   'in the home %s, an update and an uninstall tell every file of Skein from the user’s',
   async (release, name, moved) => {

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, rename, stat, utimes, writeFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { pathKey } from '../../../src-main/services/files/ledger/runs.ts';
 import { folderFingerprint } from '../../../src-main/services/swarm/folder-fingerprint.ts';
@@ -12,7 +12,7 @@ import type { ClusterProcesses } from '../../e2e/cluster/node-processes.ts';
 
 export const launcher = join(import.meta.dirname, '../../../scripts/skein.cjs');
 
-/** Where the user's folder was when 0.8 wrote its home. */
+/** Where the user's folder was when 0.8 and 0.9 wrote their homes. */
 const originalWork = '/tmp/skein-home/work';
 
 export const poll = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
@@ -66,9 +66,19 @@ async function renameFollowedLogs(followed: string, work: string): Promise<void>
   }
 }
 
+const partsWithPaths = [
+  'submissions',
+  'plans',
+  'hooks',
+  '.skein-ledger',
+  '.skein-undo',
+  '.skein-hashes',
+  '.skein-answers.json',
+];
+
 /** Points a home at the user's folder `work`, whose path is stored as `@WORK@`, and renews what would have expired. */
 export async function adaptHome(home: string, work: string): Promise<void> {
-  for (const part of ['submissions', 'plans', 'hooks', '.skein-ledger', '.skein-undo', '.skein-hashes'])
+  for (const part of partsWithPaths)
     await replaceInFiles(join(home, part), /@WORK@/g, JSON.stringify(work).slice(1, -1));
   // A journal that looks like a copy would lose its votes.
   const fingerprint = JSON.stringify(await folderFingerprint(join(home, 'journal')));
@@ -80,6 +90,8 @@ export async function adaptHome(home: string, work: string): Promise<void> {
   for (const part of ['kept-results', 'held'])
     await replaceInFiles(join(home, part), /"madeAt":[\d.]+/g, `"madeAt":${Date.now()}`);
   await replaceInFiles(join(home, '.skein-table'), /^\[\d+,/gm, `[${Date.now()},`);
+  // A schedule would otherwise catch up on a missed run.
+  await replaceInFiles(join(home, 'plans'), /"nextAt":\d+/g, `"nextAt":${Date.now() + 3_600_000}`);
   // The copies for undo expire a week after their log was last written.
   for (const path of await pathsIn(join(home, '.skein-undo'))) await utimes(path, new Date(), new Date());
 }
@@ -95,11 +107,13 @@ export async function unpack(release: string, folder: string, homes = ['ada']): 
 /** The homes of 0.7 and 0.8 have the same first ten jobs. */
 export const release7 = { version: '0.7', commit: '51998f1c', jobCount: 13 };
 export const release8 = { version: '0.8', commit: '6427e7de', jobCount: 21 };
+export const release9 = { version: '0.9', commit: 'a5228234', jobCount: 10 };
 
 /** Starts a node on an unpacked home, and waits until it has all its jobs. */
 export async function startWithJobs(processes: ClusterProcesses, jobCount: number) {
   const { home, connection } = await processes.start('ada');
-  await poll(async () => (await connection.client.tasks.list()).view.jobs.length).toBe(jobCount);
+  const listed = async () => (await connection.client.tasks.list()).view.jobs;
+  await vi.waitFor(async () => expect(await listed()).toHaveLength(jobCount), { timeout: 60_000 });
   return { home, client: connection.client };
 }
 

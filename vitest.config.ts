@@ -63,7 +63,8 @@ export default defineConfig({
           exclude: [...jobs, ...media],
         },
       },
-      { test: { name: 'jobs', ...integration, include: jobs, exclude: media } },
+      // Without isolation, the files of one process can share its swarms (`sharedHousehold`).
+      { test: { name: 'jobs', ...integration, isolate: false, include: jobs, exclude: media } },
       { test: { name: 'media', ...slow, include: media, maxWorkers: 1, sequence: { groupOrder: 4 } } },
       {
         plugins: [svelte({ configFile: 'src-renderer/svelte.config.js' })],

@@ -1,5 +1,5 @@
 /** `npm run check`: runs all static checks, prints one line for each, then the output of those that failed. */
-import { availableParallelism } from 'node:os';
+import { availableParallelism, constants, setPriority } from 'node:os';
 import { runNodeTool, type ToolResult } from '../tools/run-tool.ts';
 
 /** Only ends a check that hangs. */
@@ -64,6 +64,9 @@ const steps: readonly Step[] = [
   },
   { name: 'unused code', run: tool('knip', ['--no-progress', '--no-config-hints']) },
 ];
+
+// CI runs the checks beside the tests, whose timeouts must not be used up waiting for a processor. The tools inherit the priority.
+if (process.argv.includes('--low-priority')) setPriority(constants.priority.PRIORITY_LOW);
 
 /** At most two steps run at once. More compilers than cores would only compete for memory. */
 const lanes = Math.min(2, availableParallelism());

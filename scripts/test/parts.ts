@@ -7,6 +7,8 @@ import { browserEnvironment, projects, runScript, runVitest, suiteMsMax } from '
 export interface Part {
   /** The vitest projects that it runs. `test-parts.test.ts` requires every test file to be in one part. */
   readonly projects?: readonly string[];
+  /** The next parts start without waiting for it. It must have no timeouts of its own, and leave them the processors. */
+  readonly inBackground?: boolean;
   readonly run: () => Promise<TestCounts>;
 }
 

@@ -10,20 +10,35 @@ import { minuteMs } from './test-suites.ts';
 export async function runParts(parts: readonly (readonly [string, Part])[]): Promise<void> {
   // `npm run test:tools` downloads micromamba into this folder if the machine has none.
   process.env['PATH'] += delimiter + join(import.meta.dirname, '../../.cache/micromamba');
-  const results: TestCounts[] = [];
-  const rows: string[] = [];
+  const runs: Promise<PartResult>[] = [];
   for (const [name, part] of parts) {
-    process.stdout.write(`\n=== ${name}\n`);
-    const startedAt = performance.now();
-    const counts = await part.run().catch((error: unknown) => failed(`${name}: ${String(error)}`));
-    const isEmpty = counts.passed + counts.failed + counts.skipped === 0;
-    results.push(isEmpty ? failed(`${name}: no test ran`) : counts);
-    rows.push(`${minutesSince(startedAt)}  ${name}: ${formatTestCounts(counts)}`);
+    const run = runPart(name, part);
+    runs.push(run);
+    if (part.inBackground !== true) await run;
   }
-  const total = sumTestCounts(results);
+  const results = await Promise.all(runs);
+  const total = sumTestCounts(results.map(({ counts }) => counts));
   reportSlowest(total);
-  process.stdout.write(`\n${rows.join('\n')}\n${minutesSince(0)}  in all\n`);
+  process.stdout.write(`\n${results.map(({ row }) => row).join('\n')}\n${minutesSince(0)}  in all\n`);
   reportTestRun(total);
+}
+
+interface PartResult {
+  readonly counts: TestCounts;
+  /** Its line in the summary. */
+  readonly row: string;
+}
+
+async function runPart(name: string, part: Part): Promise<PartResult> {
+  process.stdout.write(`\n=== ${name}\n`);
+  const startedAt = performance.now();
+  const counts = await part.run().catch((error: unknown) => failed(`${name}: ${String(error)}`));
+  const isEmpty = counts.passed + counts.failed + counts.skipped === 0;
+  const title = part.inBackground === true ? `${name}, in the background` : name;
+  return {
+    counts: isEmpty ? failed(`${name}: no test ran`) : counts,
+    row: `${minutesSince(startedAt)}  ${title}: ${formatTestCounts(counts)}`,
+  };
 }
 
 const failed = (why: string): TestCounts => ({ passed: 0, failed: 1, skipped: 0, failures: [why] });

@@ -5,7 +5,7 @@ import { ciFilter, ciProjects } from './test-suites.ts';
 
 await runParts([
   ['npm run test:tools', tools],
-  ['npm run check', parts.check],
+  ['npm run check', { ...scriptPart('scripts/check/check.ts --low-priority'), inBackground: true }],
   ['npm test', parts.unit],
   ['the desktop journey', scriptPart(`scripts/desktop/test-desktop.ts ${ciFilter}`)],
   ['every feature area', vitestPart(ciProjects, [ciFilter])],

@@ -1,10 +1,10 @@
 /** Generated programs through every form of job. For more than this slice: `SEED=7 RUNS=50 npm test -- any-command`. */
 import { describe, expect, it } from 'vitest';
 import fc from '../../seeded-check.ts';
-import { household } from '../large-work/household.ts';
+import { sharedHousehold } from '../large-work/household.ts';
 import { folderPrograms, itemPrograms, startingFiles } from './folder-programs.ts';
 
-const { folder } = household(['ada', 'bob'], { slots: 2 });
+const { folder } = sharedHousehold(['ada', 'bob']);
 const numRuns = Number(process.env['RUNS'] ?? 3);
 const slow = { timeout: 180_000 };
 /** The rows of tasks arrive in any order. */

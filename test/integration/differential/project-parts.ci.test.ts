@@ -1,8 +1,8 @@
 /** The parts of a project that are not plain files of its repository: links, submodules, and what a set-up has made. */
 import { expect, it } from 'vitest';
-import { household } from '../large-work/household.ts';
+import { sharedHousehold } from '../large-work/household.ts';
 
-const { folder } = household(['ada', 'bob']);
+const { folder } = sharedHousehold(['ada', 'bob']);
 
 /** Runs a script twice. In it, `here SCRIPT FLAGS…` runs a command locally the first time, and elsewhere the second. */
 async function expectLocalOutput(script: string, setup = 'true'): Promise<void> {

@@ -1,9 +1,9 @@
 /** What people bring along from a shell, cron and GNU Parallel. */
 import { expect, it, vi } from 'vitest';
-import { household } from '../large-work/household.ts';
+import { sharedHousehold } from '../large-work/household.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
-const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
+const { folder, machine } = sharedHousehold(['ada', 'bob']);
 const allLines = 'grep -r "" . --exclude-dir=.git | sort; find . -name .git -prune -o -type d -print | sort';
 
 /** Runs a script twice: with functions that stand in for Skein, and with the real one. */

@@ -8,7 +8,7 @@ import type { ProgramName } from '../../../scripts/tools/example-tools.ts';
 export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = [
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
   [/^(mkdir notes|for day in )/, 'creates sample files; the fixtures include some'],
-  [/^skein here -t /, 'needs a terminal; here.test.ts has one'],
+  [/^skein here -t /, 'needs a terminal; here.ci.test.ts has one'],
   [/^skein recover new-swarm /, 'asks before it replaces the swarm; start-over.test.ts runs it'],
   [/ --with /, 'downloads from conda-forge; test:programs does that'],
   [/skein (service |uninstall)/, 'changes the services of this machine'],

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
+const { folder, machine } = sharedHousehold(['ada', 'bob']);
 const slow = { timeout: 120_000 };
 
 /** `said` runs a command that may fail, and returns its exit code and standard error. */

@@ -1,22 +1,62 @@
 import { rm } from 'node:fs/promises';
-import { afterAll, afterEach, beforeAll, expect } from 'vitest';
+import { afterAll, afterEach, expect, test } from 'vitest';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { UserShell } from '../docs/user-shell.ts';
 
+type SwarmOptions = Partial<Parameters<typeof LocalSwarm.found>[0]>;
+
+/** The shared swarms of a test process, by their options. The process runs one file at a time. */
+const withSwarms = test.extend('swarms', { scope: 'worker' }, ({}, { onCleanup }) => {
+  const swarms = new Map<string, LocalSwarm>();
+  onCleanup(async () => void (await Promise.all(swarms.values().map((swarm) => swarm.dispose()))));
+  return swarms;
+});
+
 /** Real nodes for the tests of one file, and a user's shell on the first. Stopped machines return after each test. */
-export function household(machines: string[], options: Partial<Parameters<typeof LocalSwarm.found>[0]> = {}) {
+export const household = (machines: string[], options: SwarmOptions = {}) =>
+  householdOf(
+    () => LocalSwarm.found({ name: 'home', machines, ...options }),
+    (swarm) => swarm.dispose(),
+  );
+
+/**
+ * Like `household`, but later files use the same nodes, which then need not start and warm up again. The tests must leave members
+ * and settings as they found them, and cannot count on job numbers. Their jobs and plans are ended for them.
+ */
+export const sharedHousehold = (machines: string[], { slots = 2, keepsSandbox = false } = {}) =>
+  householdOf(async (swarms) => {
+    const options = { name: 'home', machines, slots, keepsSandbox };
+    const key = JSON.stringify(options);
+    const swarm = swarms.get(key) ?? (await LocalSwarm.found(options));
+    swarms.set(key, swarm);
+    return swarm;
+  }, endAllWork);
+
+async function endAllWork(swarm: LocalSwarm): Promise<void> {
+  for (const { api } of swarm.nodes) {
+    for (const { id } of (await api.plans.list()).view.plans) await api.plans.remove({ selector: String(id) });
+    const unfinished = (await api.tasks.list()).view.jobs.filter(({ endedAt }) => endedAt === null);
+    for (const { id } of unfinished) await api.tasks.cancel({ selector: String(id) });
+  }
+}
+
+function householdOf(
+  acquire: (shared: Map<string, LocalSwarm>) => Promise<LocalSwarm>,
+  release: (swarm: LocalSwarm) => Promise<void>,
+) {
   let swarm: LocalSwarm;
   let shell: UserShell;
-  const machine = (name = machines[0]) => swarm.nodes.find((node) => node.name === name) ?? expect.unreachable(name);
+  const machine = (name?: string) =>
+    swarm.nodes.find((node) => name === undefined || node.name === name) ?? expect.unreachable(name);
   const ready = () =>
     until(
       'all machines to take work',
       60_000,
       async () => (await machine().api.peers.list()).view.peers.every(({ available }) => available) || null,
     );
-  beforeAll(async () => {
-    [swarm, shell] = await Promise.all([LocalSwarm.found({ name: 'home', machines, ...options }), UserShell.create()]);
+  withSwarms.beforeAll(async ({ swarms }) => {
+    [swarm, shell] = await Promise.all([acquire(swarms), UserShell.create()]);
     await ready();
   }, 120_000);
   afterEach(async () => {
@@ -25,8 +65,8 @@ export function household(machines: string[], options: Partial<Parameters<typeof
     await ready();
   }, 120_000);
   afterAll(async () => {
-    await swarm.dispose();
-    await rm(shell.home, { recursive: true, force: true });
+    await release(swarm);
+    await rm(shell.home, { recursive: true, force: true, maxRetries: 5 });
   }, 60_000);
   const tasksOf = async (selector: string) => (await machine().api.tasks.show({ selector })).view.tasks;
   return {

@@ -1,8 +1,8 @@
 import { spawn } from 'node-pty';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder } = household(['ada', 'bob']);
+const { folder } = sharedHousehold(['ada', 'bob']);
 const slow = { timeout: 120_000 };
 
 const lab = {

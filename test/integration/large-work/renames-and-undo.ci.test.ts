@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 
-const { folder } = household(['ada', 'bob'], { slots: 2 });
+const { folder } = sharedHousehold(['ada', 'bob']);
 const slow = { timeout: 120_000 };
 
 async function workIn(files: Record<string, string>) {

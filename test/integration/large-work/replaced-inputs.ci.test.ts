@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder } = household(['ada'], { slots: 2 });
+const { folder } = sharedHousehold(['ada', 'bob']);
 
 it.runIf(process.platform === 'linux').each(['echo b >>list', 'sed -i 1ab list'])(
   'an input keeps its extended attributes after %s',

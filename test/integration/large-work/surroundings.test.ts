@@ -1,8 +1,8 @@
 /** A command's variables, time zone and standard input, and lists and loops that scripts rely on. */
 import { describe, expect, it } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder, machine } = household(['ada', 'bob', 'cy'], { slots: 2 });
+const { folder, machine } = sharedHousehold(['ada', 'bob', 'cy']);
 const patience = { timeout: 60_000, interval: 200 };
 
 describe('variables', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder, tasksOf } = household(['ada', 'bob'], { slots: 2 });
+const { folder, tasksOf } = sharedHousehold(['ada', 'bob']);
 const slow = { timeout: 120_000 };
 
 const run = (script: string, flags = '') => `skein run --on bob ${flags} -- bash -c '${script}'`;

@@ -6,9 +6,9 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { unpackedTool } from '../../../scripts/tools/system-tools.ts';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder, machine } = household(['ada', 'bob', 'cy']);
+const { folder, machine } = sharedHousehold(['ada', 'bob', 'cy']);
 
 it('processes 1,000 slowly copied files once each and whole, across a crash', { timeout: 300_000 }, async () => {
   const { sh, cwd } = await folder({ 'inbox/.keep': '', 'done/.keep': '' });

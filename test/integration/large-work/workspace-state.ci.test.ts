@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 
-const { folder, machine } = household(['ada', 'bob', 'cy'], { slots: 2 });
+const { folder, machine } = sharedHousehold(['ada', 'bob', 'cy']);
 const slow = { timeout: 120_000 };
 
 const on = (name: string, command: string, flags = '') => `skein here --on ${name} ${flags} -- sh -c '${command}'`;

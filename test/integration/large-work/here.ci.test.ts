@@ -1,11 +1,11 @@
 import { spawn } from 'node-pty';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
-import { household } from './household.ts';
+import { sharedHousehold } from './household.ts';
 import { freePorts } from '../../../scripts/bench/rivals/server-process.ts';
 import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 
-const { folder, machine, workerOf } = household(['ada', 'bob', 'cy']);
+const { folder, machine, workerOf } = sharedHousehold(['ada', 'bob', 'cy']);
 
 describe('skein here', () => {
   it.skipIf(!isUsable('cc'))('builds a C project incrementally, with errors that point to my copy', async () => {

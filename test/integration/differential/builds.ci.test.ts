@@ -1,9 +1,9 @@
 /** A build that moves between this machine and workers stays right, and does no work twice. */
 import { expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
-import { household } from '../large-work/household.ts';
+import { sharedHousehold } from '../large-work/household.ts';
 
-const { folder } = household(['ada', 'bob', 'cy']);
+const { folder } = sharedHousehold(['ada', 'bob', 'cy']);
 const hasCMake = isUsable('cmake');
 const makefile = 'out: in\n\t@cp in out\n';
 

@@ -1,5 +1,5 @@
 /**
- * The only code that deletes recursively or moves a folder; the linter sees to that. It acts on what `own-layout.ts`
+ * The only code that descends to delete a tree, or moves a folder; the linter sees to that. It acts on what `own-layout.ts`
  * recognises and leaves everything else in place. It follows no link and enters no mount point.
  */
 import { randomBytes } from 'node:crypto';

@@ -5,7 +5,6 @@
  *
  * A task controls everything below the top level of both folders, so only their own entries are moved, and no link is followed.
  */
-import { randomUUID } from 'node:crypto';
 import { chmodSync, constants, lstatSync, mkdirSync, readdirSync, readlinkSync, type Dirent } from 'node:fs';
 import { chmod, copyFile, mkdir, symlink } from 'node:fs/promises';
 import { join, resolve, win32 } from 'node:path';
@@ -13,6 +12,7 @@ import { changeTimeOf } from '../../../../../../shared/domain/file-stamp.ts';
 import { nameFromBytes } from '../../../../../../shared/domain/file-name-encoding.ts';
 import { toFsPath } from '../../../../../os/fs-path.ts';
 import { moveTree, removeTree } from '../../../../../os/own-folders.ts';
+import { removeSharedTree } from '../../../../../os/remove-shared-tree.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import { isToolFolder } from '../../../../common/tool-folders.ts';
 import type { Variables } from '../../attempt/attempt-context.ts';
@@ -46,7 +46,7 @@ export function homeVariables(home: string, platform: NodeJS.Platform): Variable
 /** The folders that all homes of one submitter share. */
 export interface SharedFolders {
   readonly caches: string;
-  /** Deleted caches wait here until no process is left that could put a link into them while they are being removed. */
+  /** Deleted caches are removed here, where no task can replace them by links. */
   readonly trash: string;
 }
 
@@ -135,9 +135,8 @@ export class HomeFolder {
     this.#copied.set(name, versionOf(copy));
   }
 
-  async #discard(name: string): Promise<void> {
-    mkdirSync(this.#trash, { recursive: true, mode: 0o700 });
-    await moveTree(join(this.#caches, name), join(this.#trash, randomUUID()));
+  #discard(name: string): Promise<void> {
+    return removeSharedTree(join(this.#caches, name), this.#trash);
   }
 
   #link(name: string): Promise<boolean> {

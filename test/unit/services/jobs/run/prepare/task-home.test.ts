@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { findSystemTool } from '../../../../../../scripts/tools/system-tools.ts';
@@ -106,6 +106,23 @@ it('lets a task delete or replace a cache', async () => {
     expect([existsSync(join(path, '.deleted')), await readdir(join(path, '.replaced'))]).toEqual([false, ['new']]);
     await end();
   }
+});
+
+it('frees the disk of a deleted cache while another task runs, and follows no link in it', async () => {
+  await put(ownersHome, 'Documents/letter');
+  const long = await start();
+  const first = await start();
+  for (const path of ['.scratch/index', '.scratch/mod/v1/a.go']) await put(first.path, path);
+  await symlink(join(ownersHome, 'Documents'), join(first.path, '.scratch/mod/link'), 'junction');
+  for (const path of ['.scratch/mod/v1', '.scratch/mod']) await chmod(join(first.path, path), 0o555);
+  await first.end();
+  const second = await start();
+  await rm(join(second.path, '.scratch'));
+  await second.end();
+  expect(await readdir(join(dirname(long.path), 'trash'))).toEqual([]);
+  expect(existsSync(join(dirname(long.path), 'caches/.scratch'))).toBe(false);
+  expect(await readdir(join(ownersHome, 'Documents'))).toEqual(['letter']);
+  await long.end();
 });
 
 it('follows none of the links that a task has left', async () => {

@@ -174,6 +174,8 @@ export interface StagedFile {
   readonly modifiedMs: number | null;
   /** Equal for as long as the submitter's file is unchanged, even if its blob is not. Only in a job with a workspace. */
   readonly version?: string | undefined;
+  /** Equal for the files of a job that are hard links to each other on the submitter. Only in a job with a workspace. */
+  readonly linkGroup?: string | undefined;
   /** For a result that an earlier command left in the workspace: what this one did to it. */
   readonly leftover?: 'untouched' | 'extended' | undefined;
   /** Only in the stored results of release 0.8: the command has written this ignored file without having its earlier version. */

@@ -21,7 +21,7 @@ const pathCharsMax = 4_096;
 export function serializeEntries(entries: readonly ResultEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;
-    const { path, hash, at, bytes, mode, modifiedMs, version, leftover, lackedEarlier, isWhole } = entry;
+    const { path, hash, at, bytes, mode, modifiedMs, version, linkGroup, leftover, lackedEarlier, isWhole } = entry;
     // Give all objects the same fields, which makes `JSON.stringify` faster.
     return {
       path,
@@ -30,6 +30,7 @@ export function serializeEntries(entries: readonly ResultEntry[]): readonly obje
       mode,
       modifiedMs,
       version,
+      linkGroup,
       leftover,
       lackedEarlier,
       isWhole,
@@ -140,6 +141,7 @@ function parseFile(
     mode,
     executable,
     version,
+    linkGroup,
     leftover,
     lackedEarlier,
     isWhole,
@@ -157,6 +159,7 @@ function parseFile(
     mode: typeof mode === 'number' ? mode : executable === true ? executableMode : plainMode,
     modifiedMs,
     ...(typeof version === 'string' && { version }),
+    ...(typeof linkGroup === 'string' && { linkGroup }),
     ...((leftover === 'untouched' || leftover === 'extended') && { leftover }),
     ...(lackedEarlier === true && { lackedEarlier }),
     ...(isWhole === true && { isWhole }),

@@ -15,6 +15,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import { machineFileKindOf } from '../inputs/machine-files.ts';
 import { filesOf, isSameEntry } from '../../../formats/staged-entries.ts';
 import { timeFor, type TimeOptions } from './file-times.ts';
+import { findWrongLinks, linkGroupOf, restoreLinks } from './hard-links.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { settleOldFolders } from './old-folders.ts';
 import { isInGitFolder, parentsOf } from '../paths/relative-paths.ts';
@@ -112,6 +113,8 @@ export async function revertMirror(
   if (shared !== last.shared || last.touched.some(affectsIgnoreRules)) return null;
   const sharedEntries = sharedWithParents.get(shared) ?? withParents(shared);
   sharedWithParents.set(shared, sharedEntries);
+  // Linked files are only restored together.
+  if (last.touched.some((path) => linkGroupOf(sharedEntries.get(path)) !== undefined)) return null;
   const taskEntries = withParents(own);
   const lastTaskEntries = withParents(last.own);
   if ([...taskEntries.keys()].some((path) => last.ignored.has(path))) return null;
@@ -146,8 +149,9 @@ async function reconcile(
   const mirrored = new Map<string, MirroredEntry>();
   const keptFolders: { readonly entry: StagedFolder; readonly stamp: FileStat }[] = [];
   const surplus: [string, FileStat][] = [];
+  const wrongLinks = await findWrongLinks(root, found, wanted, store);
   for (const [path, stamp] of found) {
-    const entry = wanted.get(path);
+    const entry = wrongLinks.has(path) ? undefined : wanted.get(path);
     const previous = before.get(path);
     if (entry?.type === 'folder' && stamp.type === 'folder') {
       const folder = {
@@ -163,7 +167,12 @@ async function reconcile(
     } else surplus.push([path, stamp]);
   }
 
-  const returned = await keepReturnedResults(root, surplus, wanted, options);
+  const returned = await keepReturnedResults(
+    root,
+    surplus.filter(([path]) => !wrongLinks.has(path)),
+    wanted,
+    options,
+  );
   const removed = surplus.filter(([path]) => !returned.has(path));
   // In reverse order, a folder comes after its contents.
   for (const [path, { type }] of removed.reverse()) {
@@ -199,13 +208,13 @@ async function reconcile(
   if (written.length > 0) unwrapResult(await store.unpack(written, root));
   await relocation?.relocateInputs(filesOf(arriving));
   for (const [path, entry] of await stampEntries(root, arriving, store)) mirrored.set(path, entry);
+  await restoreLinks(root, mirrored, store);
   return mirrored;
 }
 
 /**
  * Finds the files that an earlier command has written here, and that the submitter now sends back unchanged. They are left in place:
- * Ninja compares times to the nanosecond, and Cargo relies on hard links, neither of which a copy keeps. One that was delivered
- * with an earlier time gets that time.
+ * Ninja compares times to the nanosecond, which a copy does not keep. One that was delivered with an earlier time gets that time.
  */
 async function keepReturnedResults(
   root: string,
@@ -224,6 +233,11 @@ async function keepReturnedResults(
   }
   const kept = new Set<string>();
   if (candidates.size === 0) return kept;
+
+  // A command may have linked the file to one that no scan sees, such as an ignored one.
+  const paths = [...candidates.keys()];
+  const inspected = await options.store.userFiles.inspect(paths.map((path) => join(root, path)));
+  for (const [index, path] of paths.entries()) if (inspected[index]?.hardLinks !== 1) candidates.delete(path);
 
   for (const entry of await fetch([...candidates.values()].map((candidate) => candidate.entry))) {
     const stamp = candidates.get(entry.path)?.stamp;

@@ -37,6 +37,7 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { filesOfItem, type SharedInput, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
+import { withLinkGroups } from './link-groups.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
 import { composed } from '../../../../os/composed-names.ts';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
@@ -144,7 +145,10 @@ export async function storePlan(
     ...surroundings,
     ...(plan.workspace === undefined
       ? { shared }
-      : { shared: withVersions(shared, plan.shared, clock.wall()), workspace: plan.workspace.details }),
+      : {
+          shared: await withLinkGroups(withVersions(shared, plan.shared, clock.wall()), plan.shared, store.userFiles),
+          workspace: plan.workspace.details,
+        }),
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
     isFollowed: submission.isFollowed === true,
     ...(rules.apply && { returnsEdits: true }),

@@ -251,6 +251,7 @@ const subfolderOrders = {
     'plan',
     'reuse',
     'check',
+    'mistakes',
     'stages',
     'store',
     'steps',

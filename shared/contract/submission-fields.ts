@@ -40,7 +40,7 @@ export const eachSchema = z.discriminatedUnion('type', [
   }),
   /**
    * One task per row of a table: CSV as spreadsheets save it, JSON Lines or a JSON array of objects. `{column}` stands for
-   * a cell. With `header: false` the first row is data too.
+   * a cell. With `header: false` the first row is data too, and `true` confirms that it is not.
    */
   z.object({
     type: z.literal('rows'),

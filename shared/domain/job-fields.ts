@@ -170,7 +170,7 @@ export const jobFields = {
   },
   repeatable: {
     flag: '--repeatable',
-    help: 'start the task again if its machine is lost; the default for jobs over files, lines or numbers, or with --output or --retries',
+    help: 'start the task again if its machine is lost; the default for jobs over files or numbers, or with --output or --retries',
     kind: { type: 'switch' },
     copied: 'submission',
   },
@@ -307,6 +307,12 @@ export const jobFields = {
     flag: '--each <name=values>',
     help: 'one task per value, such as lr=0.1,0.01 or seed=1-5, used as {lr}; repeat it for every combination, also with files, lines or rows',
     kind: { type: 'texts' },
+    copied: 'submission',
+  },
+  asWritten: {
+    flag: '--as-written',
+    help: 'run the job even if it looks like a mistake, such as an unknown placeholder, an unused list or a row of totals',
+    kind: { type: 'switch' },
     copied: 'submission',
   },
   listSkipped: {

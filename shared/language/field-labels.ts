@@ -6,6 +6,7 @@ const labels: Readonly<Record<string, MessageId>> = {
   '--after': 'newJob.beginAfterJob',
   '--allow-damaged': 'newJob.allowDamaged',
   '--array': 'newJob.numbers',
+  '--as-written': 'newJob.asWritten',
   '--at-once': 'newJob.tasksAtOnce',
   '--batch': 'newJob.batch',
   '--each': 'newJob.matrix',

@@ -104,8 +104,9 @@ export function wrappingShell(argv: readonly string[]): Shell {
   return shell === undefined || /^\s|\s$|^$/.test(argv.at(-1) ?? '') ? 'none' : shell;
 }
 
-/** In a terminal, braces belong to the command, as in `jq '{name}'`. Only `{machine}` stays a placeholder. */
+/**
+ * In a terminal, braces belong to the command, as in `jq '{name}'`. On all machines they would be placeholders, so all but `{machine}`
+ * are escaped.
+ */
 export const withLiteralBraces = (word: string, isOnAllMachines: boolean): string =>
-  word.replace(/(?<!\$)\{(file|name|stem|ext|index|line|)\}/g, (whole, name: string) =>
-    name !== '' || isOnAllMachines ? `{${whole}}` : whole,
-  );
+  isOnAllMachines ? word.replace(/(?<!\$)\{(?:file|name|stem|ext|index|line|)\}/g, '{$&}') : word;

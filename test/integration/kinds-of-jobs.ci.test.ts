@@ -63,6 +63,7 @@ it('a task that the owner of its machine stops goes on elsewhere', async () => {
     argv: ['sleep', '6{}'],
     cwd: swarm.folder,
     each: { type: 'lines', lines: ['0'] },
+    repeatable: true,
     prefer: ['ben'],
   });
   const selector = String(job);

@@ -148,8 +148,10 @@ export const newJob = {
   'newJob.realHome': 'Use the machine’s real home folder',
   'newJob.realHomeHint': 'For homes on a shared drive. Its owner must have given you full rights.',
   'newJob.race': 'Repeat slow tasks on idle machines, and take the first result',
+  'newJob.asWritten': 'Run as written, even if it looks like a mistake',
   'newJob.repeatable': 'May run again',
-  'newJob.repeatableHint': 'If its machine is lost, it starts again elsewhere. Jobs over files or lists do so anyway',
+  'newJob.repeatableHint':
+    'If its machine is lost, it starts again elsewhere. Jobs over files or numbers, or with named results, do so anyway',
   'newJob.atMostOnce': 'Never run a task twice',
   'newJob.atMostOnceHint': 'If its machine is lost, it fails instead of running again elsewhere',
   'newJob.envPlaceholder': 'NAME=value, one per line',

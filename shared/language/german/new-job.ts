@@ -154,9 +154,10 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.realHome': 'Den echten Benutzerordner des Rechners verwenden',
   'newJob.realHomeHint': 'Für Benutzerordner auf einem gemeinsamen Laufwerk. Du brauchst dort volle Rechte.',
   'newJob.race': 'Langsame Aufgaben auf freien Rechnern wiederholen, das erste Ergebnis zählt',
+  'newJob.asWritten': 'Unverändert ausführen, auch wenn es nach einem Fehler aussieht',
   'newJob.repeatable': 'Darf noch einmal laufen',
   'newJob.repeatableHint':
-    'Geht ihr Rechner verloren, startet sie woanders neu. Aufträge über Dateien oder Listen tun das ohnehin',
+    'Geht ihr Rechner verloren, startet sie woanders neu. Aufträge über Dateien oder Zahlen oder mit benannten Ergebnissen tun das ohnehin',
   'newJob.atMostOnce': 'Eine Aufgabe nie zweimal ausführen',
   'newJob.atMostOnceHint': 'Geht ihr Rechner verloren, scheitert sie, statt woanders noch einmal zu laufen',
   'newJob.envPlaceholder': 'NAME=Wert, je Zeile eins',

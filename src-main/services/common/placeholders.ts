@@ -40,6 +40,10 @@ export const expandPlaceholders = (
 export const paddedIndex = (index: number, digits = 0): Pick<TaskItem, 'named'> =>
   String(index).length < digits ? { named: { index: String(index).padStart(digits, '0') } } : {};
 
+/** Escapes each `{name}` with one of these names, so that replacing the placeholders gives `text` again. */
+export const escapeBraces = (text: string, names: readonly string[]): string =>
+  text.replace(/(?<!\$)\{([^{}]*)\}/g, (whole, name: string) => (names.includes(name) ? `{${whole}}` : whole));
+
 /** Turns `{{name}}` into `{name}` for these names, and leaves `{name}` alone. */
 export const unescapeBraces = (template: string, names: readonly string[]): string =>
   replaceBraces(template, (name) => (names.includes(name) ? `{${name}}` : undefined));

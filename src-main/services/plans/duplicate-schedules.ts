@@ -27,8 +27,16 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     when.type === 'at'
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
-  const compared = ({ answers: _answers, ...submission }: CheckedSubmission): CheckedSubmission =>
-    known.submission.unasked === undefined ? submission : withoutFileRules(submission);
+  // A list that an earlier release has stored has `asWritten` and `repeatable`, although its command had neither.
+  const isAsWritten = (known.workflow?.steps ?? [known]).some(({ submission }) => submission.asWritten === true);
+  const compared = ({
+    answers: _answers,
+    asWritten: _asWritten,
+    ...submission
+  }: CheckedSubmission): CheckedSubmission => ({
+    ...(known.submission.unasked === undefined ? submission : withoutFileRules(submission)),
+    ...(isAsWritten && { repeatable: undefined }),
+  });
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
     missed,
     overlap,

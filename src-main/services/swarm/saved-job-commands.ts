@@ -9,6 +9,7 @@ import { parseTemplateFields, fillTemplateFields } from '../job-files/template-f
 import { parseJobFileEntries, lineLocatorFor, type JobFileEntry } from '../job-files/yaml-entries.ts';
 import { entryAsArgv } from '../job-files/entry-values.ts';
 import { buildCommandTemplate } from '../jobs/submit/parse/command-template.ts';
+import { literalTemplate } from '../jobs/submit/parse/literal-template.ts';
 
 /** The `each` mode for every job file key that affects the command. `each-row` is absent because its columns are named. */
 const eachByKey: Readonly<Record<string, CheckedSubmission['each']>> = {
@@ -105,9 +106,9 @@ function checkedArgv(name: string, step: readonly JobFileEntry[]): readonly stri
       msg('swarm.passAsArguments', { example: `sh -c 'cat "$@" > all.txt' sh {results}` }),
     );
   if (results.length > 1) refuse(name, msg('swarm.resultsUsedTwice'), msg('swarm.useResultsOnce'));
-  const argv = isTable
-    ? commandArgs
-    : buildCommandTemplate({ argv: commandArgs, outputs: [], env: {}, each }, null).argv;
+  const input = { argv: commandArgs, outputs: [], env: {}, each };
+  const hasList = each.type !== 'once' || step.some(({ key }) => key === 'each' || key === 'replicas');
+  const { argv } = isTable ? input : hasList ? buildCommandTemplate(input, null) : literalTemplate(input);
   const [program] = argv;
   if (program === undefined) throw usageError(msg('swarm.savedJobHasNoCommand', { name }), msg('swarm.showSavedJob'));
   if (!parseLocalExecutable(program).ok)

@@ -150,6 +150,7 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
         option('matrix', t('newJob.matrix'), copiedTexts('matrix', '\n'), { placeholder: 'lr=0.1,0.01\nseed=1-5' }),
         option('split', t('newJob.splitBy'), copiedText('split'), { placeholder: '30s, 20pages, 100M' }),
         option('batch', t('newJob.batch'), copiedCount('batch')),
+        option('asWritten', t('newJob.asWritten'), copiedSwitch('asWritten')),
         option('newOnly', t('newJob.onlyNew'), toggle(field('newOnly')), {
           applies: () => hasManyTasks() && draft.each !== 'messages',
         }),

@@ -73,7 +73,7 @@ it('starts no later step after lines that could not be added', async () => {
 });
 
 it.each([
-  ['ignored', 'echo {index} >> ignored', 'sort -o ignored ignored', '0\nold'],
+  ['ignored', 'echo 0 >> ignored', 'sort -o ignored ignored', '0\nold'],
   ['table', 'echo head > table', 'echo row >> table', 'head\nrow'],
 ])('gives a later step the whole file: %s', async (file, first, second, expected) => {
   const { sh } = await folder({ [file]: 'old\n', '.gitignore': 'ignored\n' });
@@ -158,7 +158,8 @@ it('names the failed items by cause', async () => {
 });
 
 it.each([
-  ['skein submit --dry-run --array 1-2 -- echo {#} ::: a', /write \{index\}[^]*--each x=/],
+  ['skein submit --dry-run --array 1-2 -- echo {#}', /write \{index\}/],
+  ['skein submit --dry-run -- echo ::: a', /--each x=/],
   [`echo 'command: date > x' | skein submit --dry-run -f -`, /line 1.*sh -c 'date > x'/],
   [`mkdir 'P [24]'; skein submit --watch 'P [24]/*.txt' -- true`, /Write: P \[\[\]24\]\/\*\.txt/],
   ["printf '```yaml\\ncommand: date\\n```\\n' | skein submit -f -", /Markdown/],

@@ -118,6 +118,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'schedule.showPlan': 'See plan {id} on the Tasks page.',
   'schedule.startsAfterRetry': 'It starts when a retry of job {job} succeeds.',
   'schedule.retryFailedFiles': 'You can retry failed files on the Tasks page.',
+  'split.sayNoHeader': 'If it is data, write no-header after the size of the pieces.',
   'split.headerRepeated': 'The first row of {name} is taken as a header, and repeated in every piece.',
   'split.useSplitCommand': 'Choose files, and name their results.',
   'verify.mayAllow': '<t>{reason}</t>; --allow-damaged under “More settings” converts it anyway',
@@ -202,8 +203,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.planRunMayExist': 'A job of plan {name} may exist and keep running. Check the plan before you try again.',
   'status.onEndFailed': 'The command at the end of job {job} failed: <t>{reason}</t>',
   'stored.listJobs': 'It may have been deleted to free space. The Tasks page shows all jobs.',
-  'submit.firstRowIsHeader':
-    'The first row ({row}) was taken as the header and has no task. If it is data, turn off “The first row names the columns”.',
+  'submit.noHeaderOrNames':
+    'If it is data, turn off “The first row names the columns”. If it is the header, refer to a column by its name.',
   'submit.addRowOrNoHeader': 'Give at least one row, or turn off “The first row names the columns”.',
   'submit.useWaitAndLogs': 'The job’s page shows the output of each machine.',
   'submit.listFilesInShell': 'Have a shell list the files, such as: sh -c "cat *.txt"',

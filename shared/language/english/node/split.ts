@@ -13,6 +13,9 @@ export const split = {
   'split.notText': '{name} is a binary file or UTF-16 text, and cannot be cut at line ends.',
   'split.joinFailed': 'The results for {name} could not be joined: {reason}',
   'split.cannotJoin': 'The results of the pieces are binary files of a kind that cannot be joined.',
+  'split.firstRowIsData':
+    'The first row of {name} ({row}) looks like data, but is repeated in every piece as the header.',
+  'split.sayNoHeader': 'If it is data, use skein split --no-header, or write no-header after the size of the pieces.',
   'split.headerRepeated':
     'The first row of {name} is repeated in every piece. If it is data, use skein split --no-header.',
   'split.headerKeptOnce': 'Every piece’s result started with this line, so it was kept once as the header: {line}',

@@ -16,6 +16,9 @@ export const split: Record<keyof typeof english, string> = {
   'split.notText': '{name} ist binär oder UTF-16-Text und lässt sich nicht an Zeilenenden zerlegen.',
   'split.joinFailed': 'Die Ergebnisse für {name} ließen sich nicht zusammenfügen: <t>{reason}</t>',
   'split.cannotJoin': 'Die Ergebnisse der Stücke sind Binärdateien einer Art, die sich nicht zusammenfügen lässt.',
+  'split.firstRowIsData':
+    'Die erste Zeile von {name} ({row}) sieht aus wie Daten, wird aber in jedem Stück als Kopfzeile wiederholt.',
+  'split.sayNoHeader': 'Wenn sie Daten enthält, schreib no-header hinter die Größe der Stücke.',
   'split.headerRepeated': 'Die erste Zeile von {name} gilt als Kopfzeile und wird in jedem Stück wiederholt.',
   'split.headerKeptOnce': 'Jedes Teilergebnis begann mit dieser Zeile, daher steht sie einmal als Kopfzeile da: {line}',
   'split.noCutPoint':

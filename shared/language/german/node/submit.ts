@@ -12,11 +12,11 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.messagesRequeued': 'Nachrichten von „{queue}“ gingen zurück, bevor der Auftrag fertig war.',
   'submit.submitAgain': 'Schick ihn noch einmal ab.',
   'submit.elementUnused': 'Das Skript nutzt weder {element} noch "$1", also führt jede Aufgabe denselben Befehl aus.',
-  'submit.columnList': 'Spalten sind: {columns}<t>{more}</t>.',
+  'submit.columnList': 'Spalten sind: {names}<t>{more}</t>.',
   'submit.andMore': 'und weitere',
   'submit.noColumnUsed': 'Der Befehl benutzt keine Spalte der Tabelle.',
   'submit.firstRowIsHeader':
-    'Die erste Zeile ({row}) gilt als Kopfzeile und bekommt keine Aufgabe. Wenn sie Daten enthält, schalte „Die erste Zeile nennt die Spalten“ aus.',
+    'Die erste Zeile ({row}) gilt als Kopfzeile und bekommt keine Aufgabe, enthält aber vielleicht Daten.',
   'submit.outputConflict': '--output und --no-output gehen nicht zusammen.',
   'submit.omitOne': 'Lass eins davon weg.',
   'submit.onlyEarlierResults': 'Es passen nur Ergebnisse früherer Läufe: {names}.',
@@ -182,7 +182,21 @@ export const submit: Record<keyof typeof english, string> = {
     'Die Liste hat sich seit Auftrag {id} geändert, sodass seine fehlgeschlagenen Aufgaben andere Nummern oder Gruppen bekämen.',
   'submit.oneSkipped': 'Eine Aufgabe ist schon gelungen und wird ausgelassen.',
   'submit.severalSkipped': '{count} Aufgaben sind schon gelungen und werden ausgelassen.',
-  'submit.notAColumn': '{placeholder} ist keine Spalte und bleibt unverändert. <t>{columns}</t>',
+  'submit.noHeaderOrNames':
+    'Wenn sie Daten enthält, schalte „Die erste Zeile nennt die Spalten“ aus. Ist sie die Kopfzeile, nenne eine Spalte bei ihrem Namen.',
+  'submit.useList': 'Für eine Aufgabe je Wert gib eine Liste wie x=a,b,c an und schreibe {placeholder}.',
+  'submit.useListOrArray': 'Schreib {placeholder} in den Befehl. Um einen Befehl mehrmals auszuführen, nimm --array.',
+  'submit.unknownPlaceholder':
+    '{placeholder} ist kein Platzhalter dieses Auftrags, also bekommt jede Aufgabe den Text unverändert.',
+  'submit.meantPlaceholder': 'Meintest du {placeholder}?',
+  'submit.placeholderList': 'Die Platzhalter sind: {names}<t>{more}</t>.',
+  'submit.useIndex': 'Für die Nummer der Aufgabe, ab 0 gezählt, schreibe {placeholder}.',
+  'submit.lacksUsedCell': 'In Zeile {line} fehlt eine Zelle, die der Befehl benutzt.',
+  'submit.completeRow': 'Ergänze oder entferne diese Zeile.',
+  'submit.isUnitsRow': 'In Zeile {line} steht nur Text, wo alle anderen Zeilen Zahlen haben.',
+  'submit.isTotalRow': 'Zeile {line} ist die Summe der anderen Zeilen.',
+  'submit.removeRow': 'Entferne diese Zeile, damit sie keine Aufgabe bekommt.',
+  'submit.runAsWritten': 'Um den Auftrag so auszuführen, wie er ist, nimm --as-written.',
   'submit.jobHasNoLines': '{placeholder} hat hier keinen Wert: Der Auftrag hat keine Zeilen.',
   'submit.jobHasNoFiles': '{placeholder} hat hier keinen Wert: Der Auftrag hat keine Dateien.',
   'submit.useOptionOrEscape': 'Nimm <t>{option}</t>, oder schreib {escaped}, wenn der Text selbst gemeint ist.',
@@ -227,10 +241,8 @@ export const submit: Record<keyof typeof english, string> = {
     'Nicht gesendet, weil es groß ist oder git es ignoriert: {names}. Die neuen Zeilen landen daneben. Damit sie angehängt werden, gib es als Eingabe an.',
   'submit.appendsOutside':
     'Außerhalb dieses Ordners: {names}. Was der Befehl dort anhängt, bleibt auf dem Rechner, der ihn ausführt.',
-  'submit.noSuchCounter':
-    '{typed} geht unverändert an den Befehl. Für die Nummer der Aufgabe, ab 0 gezählt, schreibe {placeholder}.',
   'submit.noArgumentLists':
-    '{separator} und alles danach geht unverändert an den Befehl. Für eine Aufgabe je Wert gib eine Liste wie x=a,b,c an und schreibe {placeholder}.',
+    '{separator} ist die Schreibweise von GNU Parallel. Skein gibt es mit allem danach an einen einzigen Befehl weiter.',
   'submit.appendsUnreturned':
     'Was der Befehl an {names} anhängt, kommt nicht zurück, weil es nicht als Ergebnis genannt ist.',
   'submit.upstreamScattered':

@@ -18,7 +18,8 @@ const commandGroups: HelpGroups = {
 
 const jobFlagGroups: HelpGroups = {
   'Pieces:': '--by --to --pipe --header',
-  'General:': '--name --tty --shards --fresh --wait --dry-run --env --cwd --stdin --no-stdin --private --public',
+  'General:':
+    '--name --tty --shards --fresh --wait --dry-run --as-written --env --cwd --stdin --no-stdin --private --public',
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
   'Input files:': '--project --only-named --input --exclude --gitignore --list-skipped --skip-results --no-copy',

@@ -30,6 +30,7 @@ export const flagSummaries: readonly FlagSummaries[] = [
       '--each-file': 'one task per matching file; {} is its path',
       '--each-line': 'one task per line of a file; {} is the line',
       '--array': 'one task per number, such as 1-100; {} is the number',
+      '--as-written': 'run it even if it looks like a mistake',
       '--shards': 'run n copies; {index} counts from 1 to {count}',
       '--by': 'size of a piece: 30s, 20pages, 10000lines or 100M',
       '--to': 'file for the joined result',

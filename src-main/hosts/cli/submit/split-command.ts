@@ -37,7 +37,10 @@ export function addSplitCommand(program: Command, run: ActionFactory): void {
     )
     .option('--to <file>', 'file for the joined result; an existing file is replaced only with --overwrite')
     .option('--pipe', 'read lines from standard input and write the results to standard output, in order')
-    .option('--header', 'with --pipe: the input is CSV, and every piece gets its first row')
+    .option(
+      '--header',
+      'the first row is a header, which every piece gets; the default for CSV and TSV files, but not with --pipe',
+    )
     .option('--no-header', 'the CSV file has no header row');
   addTaskFlags(command, [
     'split',
@@ -91,7 +94,7 @@ async function split(
     ...(await resultFields(context, submission, source, target)),
     each: { type: 'files', globs: [source] },
     mayReadInPlace: true,
-    split: header === false ? `${by} no-header` : by,
+    split: header === undefined ? by : `${by} ${header ? 'header' : 'no-header'}`,
   };
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission: job, after: [] }]);
   const submitted = await submitWithProgress(context, await offerDownload(context, job));

@@ -20,7 +20,7 @@ import { checkPieceCount, uncut, type FileFormat } from './file-format.ts';
 const highWaterMark = 1_024 * 1_024;
 const quotedHeaderCharsMax = 100;
 const newline = 0x0a;
-const isTable = (path: string): boolean => /\.(csv|tsv)$/i.test(path);
+export const isTable = (path: string): boolean => /\.(csv|tsv)$/i.test(path);
 /** Formats that are valid when written one after the other, although they are not text. */
 const concatenable = /\.(gz|bz2|xz|zst|lz4|bin|raw|dat)$/i;
 

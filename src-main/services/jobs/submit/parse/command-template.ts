@@ -17,7 +17,6 @@ import {
 } from '../../../common/placeholders.ts';
 import { isPosixShell, shellScriptsIn } from '../../../common/shell-scripts.ts';
 import { findColumn, type ParsedTable } from './table-parser.ts';
-import { parseDimensions } from './combinations.ts';
 
 /**
  * A submission's command and outputs, normalised to the placeholders that every worker knows, plus the values of named
@@ -26,15 +25,17 @@ import { parseDimensions } from './combinations.ts';
 export interface CommandTemplate {
   readonly argv: readonly string[];
   readonly outputs: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
   /** The values of one task's named placeholders; undefined if there are none. */
   named(element: {
     readonly file?: string;
     readonly row?: readonly string[];
   }): Readonly<Record<string, string>> | undefined;
-  readonly remarks: readonly Text[];
+  /** The placeholder that was appended to a shell script which does not read it. */
+  readonly unusedElement?: string;
 }
 
-type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'isFollowed' | 'split' | 'matrix'>;
+export type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'split'>;
 
 /** The placeholder that is the whole element, as `{}` is in GNU Parallel. */
 const wholeElement = {
@@ -45,15 +46,13 @@ const wholeElement = {
   range: '{index}',
   numbers: '{index}',
 } as const;
-const columnsShown = 12;
+const placeholdersShown = 12;
 
-/** Resolves the placeholders of a submission. Throws `bad-input` for one that has no meaning. */
+/** Resolves the placeholders of a job that has a list. Throws `bad-input` for one that has no meaning. */
 export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | null): CommandTemplate {
   const { each } = input;
-  // `skein run` has no elements, so braces belong to the command itself.
-  if (table === null && input.isFollowed !== true) checkPlaceholdersHaveValues(input);
+  if (table === null) checkPlaceholdersHaveValues(input);
   const template = templateFor(input, table);
-  if (input.isFollowed === true) return template;
   // A worker unescapes only the names that its task has a value for.
   const valueless = missingPlaceholders(
     placeholderNames.map((name) => `{${name}}`),
@@ -64,9 +63,9 @@ export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | 
 }
 
 function templateFor(input: TemplateInput, table: ParsedTable | null): CommandTemplate {
-  const { each, argv, outputs } = input;
+  const { each, argv, outputs, env } = input;
   if (table !== null) return templateForRows(input, table);
-  if (each.type === 'once' || each.type === 'rows') return { argv, outputs, named: () => undefined, remarks: [] };
+  if (each.type === 'once' || each.type === 'rows') return { argv, outputs, env, named: () => undefined };
   return templateForElements(input, wholeElement[each.type], each.type);
 }
 
@@ -94,34 +93,27 @@ function templateForElements(
   // A command that does not name its piece of a split file reads it from standard input.
   const appendsElement = !getsElement && split === 'auto' && (type === 'files' || type === 'lines');
   return {
-    ...(appendsElement ? withLastArgument(command, elementPlaceholder) : { argv: command, remarks: [] }),
+    ...(appendsElement ? withLastArgument(command, elementPlaceholder) : { argv: command }),
     outputs: results,
+    env,
     named: ({ file }) =>
       file === undefined || pathParts.length === 0 ? undefined : pick(pathPlaceholders(file), pathParts),
   };
 }
 
 /** The first argument after the script of `sh -c` is `$0`, so a script that reads `$1` needs a name before the element. */
-function withLastArgument(argv: readonly string[], element: string): Pick<CommandTemplate, 'argv' | 'remarks'> {
+function withLastArgument(argv: readonly string[], element: string): Pick<CommandTemplate, 'argv' | 'unusedElement'> {
   const script = shellScriptsIn(argv).at(-1);
-  const appended = { argv: [...argv, element], remarks: [] };
+  const appended = { argv: [...argv, element] };
   if (script?.language !== 'posix' || script.to < argv.length || !argv.some(isPosixShell)) return appended;
   // In `awk '{print $0}'` the variable is not the shell's.
   const text = argv.at(-1)?.replace(/("(?:\\.|[^"\\])*")|\\.|'[^']*'/gs, '$1') ?? '';
   if (/\$\{?0/.test(text)) return appended;
-  if (/\$\{?[1@*]/.test(text)) return { argv: [...argv, 'sh', element], remarks: [] };
-  return {
-    ...appended,
-    remarks: [msg('submit.elementUnused', { element })],
-  };
+  if (/\$\{?[1@*]/.test(text)) return { argv: [...argv, 'sh', element] };
+  return { ...appended, unusedElement: element };
 }
 
-function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: ParsedTable): CommandTemplate {
-  const columnPlaceholders = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
-  const columns = msg('submit.columnList', {
-    columns: columnPlaceholders.slice(0, columnsShown).join(', '),
-    more: columnPlaceholders.length > columnsShown ? phrase` ${msg('submit.andMore')}` : '',
-  });
+function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTable): CommandTemplate {
   const columnIndicesOf = (texts: readonly string[]): ReadonlyMap<string, number> =>
     new Map(
       namesInBraces(texts).flatMap((word) => {
@@ -130,34 +122,28 @@ function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: P
       }),
     );
   const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => findColumn(table, word) !== null);
-  if (used.length === 0) throw usageError(msg('submit.noColumnUsed'), columns);
+  if (used.length === 0)
+    throw usageError(msg('submit.noColumnUsed'), msg('submit.columnList', formatPlaceholders(table.columns)));
   const all = [...argv, ...outputs, ...Object.values(env)];
   const columnIndices = columnIndicesOf(all);
-  const unknown = [...new Set(placeholdersIn(all))].filter(
-    (word) => /^[\p{L}_][\p{L}\p{N}_ -]*$/u.test(word) && !columnIndices.has(word),
-  );
   return {
     argv,
     outputs,
+    env,
     named: ({ row }) =>
       row === undefined
         ? undefined
         : Object.fromEntries([...columnIndices].map(([word, columnIndex]) => [word, row[columnIndex] ?? ''])),
-    remarks: [
-      ...headerRemarks(table, used),
-      ...table.remarks,
-      ...unknown
-        .filter((word) => word !== 'index' && !parseDimensions(matrix).some(({ name }) => name === word))
-        .map((word) => msg('submit.notAColumn', { placeholder: `{${word}}`, columns })),
-    ],
   };
 }
 
-/** Warns if the command uses columns only by number, since nothing then suggests that the first row is a header. */
-function headerRemarks({ columns, hasHeader }: ParsedTable, used: readonly string[]): readonly Text[] {
-  if (!hasHeader || !used.every((word) => /^\d+$/.test(word) && Number(word) <= columns.length)) return [];
-  const row = columns.join(', ').slice(0, 100);
-  return [msg('submit.firstRowIsHeader', { row })];
+/** The values of a message that lists placeholders. */
+export function formatPlaceholders(names: readonly string[]): { readonly names: string; readonly more: Text } {
+  const placeholders = names.filter((name) => name !== '').map((name) => `{${name}}`);
+  return {
+    names: placeholders.slice(0, placeholdersShown).join(', '),
+    more: placeholders.length > placeholdersShown ? phrase` ${msg('submit.andMore')}` : '',
+  };
 }
 
 const elementsOf = ({ type }: TemplateInput['each']): { readonly file: boolean; readonly line: boolean } => ({

@@ -7,19 +7,22 @@ import { argvLengthMax } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { cmdCommandIndex } from '../../../../windows/cmd-quoting.ts';
 import { fillCommand } from '../../../common/fill-command.ts';
-import { placeholderNames, replaceBraces } from '../../../common/placeholders.ts';
+import { escapeBraces, placeholderNames, replaceBraces } from '../../../common/placeholders.ts';
 import { shellScriptsIn } from '../../../common/shell-scripts.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { hasList } from './literal-template.ts';
 
 /**
  * Replaces `{results}` in a command with the names of the results: as separate arguments, or quoted inside a shell
  * script.
  */
 export function expandResultsPlaceholder(
-  { argv }: Pick<CheckedSubmission, 'argv'>,
+  submission: Parameters<typeof hasList>[0] & Pick<CheckedSubmission, 'argv'>,
   results: readonly SelectedEntry[],
 ): string[] {
-  const names = results.map(({ path }) => withLiteralBraces(path));
+  const { argv } = submission;
+  // A list's placeholders are replaced later, and none must be found in a name such as `page{index}.txt`.
+  const names = results.map(({ path }) => (hasList(submission) ? escapeBraces(path, placeholderNames) : path));
   const scripts = shellScriptsIn(argv);
   const isScript = (index: number): boolean =>
     cmdCommandIndex(argv) >= 0 || scripts.some(({ from, to }) => from <= index && index < to);
@@ -50,7 +53,3 @@ const quotedResults = /(?<=\s)(["'])\{results\}\1(?![^\s;|&)<>])/g;
 
 const replacePlaceholder = (word: string, list: () => string): string =>
   replaceBraces(word, (name) => (`{${name}}` === resultsPlaceholder ? '' : undefined), list);
-
-/** The worker replaces placeholders later, and must not find one in a name such as `page{index}.txt`. */
-const withLiteralBraces = (name: string): string =>
-  name.replace(new RegExp(`(?<!\\$)\\{(?:${placeholderNames.join('|')})\\}`, 'g'), '{$&}');

@@ -1,4 +1,4 @@
-/** Looks for rows of an `--each-row` table that are probably not data, such as units, totals and notes. */
+/** Looks for rows of an `--each-row` table that may not be data, such as units, totals and notes. */
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 
@@ -8,39 +8,65 @@ export interface TableFileRow {
   readonly cells: readonly string[];
 }
 
+export interface RowFindings {
+  /** Warnings about lines that were skipped, or that may or may not be data. */
+  readonly remarks: readonly Text[];
+  /** Why rows are clearly no data. */
+  readonly notData: readonly Text[];
+  /** The rows that have fewer cells than the table has columns. */
+  readonly shortRows: readonly TableFileRow[];
+}
+
 const sumWord = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|insgesamt):?$/i;
 const number = /^[-+]?\d[\d.,]*$/;
 
-/**
- * Warns of rows that may not be meant as data. Only the user can know, so each still becomes a task. `width` is the
- * number of header columns.
- */
-export function rowWarnings(rows: readonly TableFileRow[], width: number): readonly Text[] {
+/** `width` is the number of header columns. */
+export function inspectRows(rows: readonly TableFileRow[], width: number): RowFindings {
   const first = rows[0];
   const last = rows.at(-1);
-  // A short row may be a note below the table.
-  const shortRow = rows.find(({ cells }) => cells.length < width);
-  const paddedRow = rows.find(({ cells }) => cells.some(hasSpacesAround));
   const remarks: Text[] = [];
-  if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
-    remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
-  if (shortRow !== undefined) remarks.push(msg('submit.tooFewCells', { line: shortRow.line }));
-  if (last !== undefined && last !== first && isSum(last))
-    remarks.push(msg('submit.looksLikeTotal', { line: last.line }));
+  const notData: Text[] = [];
+
+  const units = first === undefined ? [] : textAmongNumbers(first, rows.slice(1));
+  if (first !== undefined && units.length > 0) {
+    // A word such as `none` or `auto` may be one of the values of a single column, or stand beside other data.
+    const isUnitsRow = width > 1 && units.length === first.cells.filter(isFilled).length;
+    if (isUnitsRow) notData.push(msg('submit.isUnitsRow', { line: first.line }));
+    else remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
+  }
+  // A short row may be a note below the table.
+  const shortRows = rows.filter(({ cells }) => cells.length < width);
+  if (shortRows[0] !== undefined) remarks.push(msg('submit.tooFewCells', { line: shortRows[0].line }));
+  if (last !== undefined && last !== first && isCalledSum(last)) {
+    if (addsUp(last, rows.slice(0, -1))) notData.push(msg('submit.isTotalRow', { line: last.line }));
+    else remarks.push(msg('submit.looksLikeTotal', { line: last.line }));
+  }
+  const paddedRow = rows.find(({ cells }) => cells.some(hasSpacesAround));
   if (paddedRow !== undefined) remarks.push(spacesRemark(paddedRow.line));
-  return remarks;
+  return { remarks, notData, shortRows };
 }
 
-export const hasSpacesAround = (text: string): boolean => text !== text.trim() && text.trim() !== '';
+const isFilled = (cell: string): boolean => cell.trim() !== '';
+
+export const hasSpacesAround = (text: string): boolean => text !== text.trim() && isFilled(text);
 
 export const spacesRemark = (line: number): Text => msg('submit.paddedCell', { line });
 
-const isSum = ({ cells }: TableFileRow): boolean =>
-  sumWord.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');
+const isCalledSum = ({ cells }: TableFileRow): boolean => sumWord.test(cells.find(isFilled)?.trim() ?? '');
 
-const looksLikeUnitsRow = ({ cells }: TableFileRow, others: readonly TableFileRow[]): boolean =>
-  others.length > 1 &&
-  cells.some(
+/** Whether one of the row's cells is the sum of its column, with either decimal separator. */
+const addsUp = ({ cells }: TableFileRow, others: readonly TableFileRow[]): boolean =>
+  [/[^\d.-]/g, /[^\d,-]/g].some((decoration) => {
+    const valueOf = (cell = ''): number => Number(cell.replace(decoration, '').replace(',', '.'));
+    const sumOf = (column: number): number => others.reduce((sum, row) => sum + valueOf(row.cells[column]), 0);
+    return cells.some((cell, column) => /[1-9]/.test(cell) && Math.abs(valueOf(cell) - sumOf(column)) < 0.005);
+  });
+
+const textAmongNumbers = ({ cells }: TableFileRow, others: readonly TableFileRow[]): readonly string[] =>
+  cells.filter(
     (cell, column) =>
-      cell.trim() !== '' && !/\d/.test(cell) && others.every((row) => number.test(row.cells[column]?.trim() ?? '')),
+      others.length > 1 &&
+      isFilled(cell) &&
+      !/\d/.test(cell) &&
+      others.every((row) => number.test(row.cells[column]?.trim() ?? '')),
   );

@@ -5,16 +5,14 @@ import { isObject } from '../../../../../shared/domain/json.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
-import { rowWarnings, type TableFileRow } from './row-warnings.ts';
+import { inspectRows, type RowFindings, type TableFileRow } from './row-warnings.ts';
 
 /** A parsed table: the column names and the text of each cell. */
-export interface ParsedTable {
+export interface ParsedTable extends RowFindings {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
   /** Whether the first row was used as the column names. */
   readonly hasHeader: boolean;
-  /** Warnings about lines that were skipped or may not be data. */
-  readonly remarks: readonly Text[];
 }
 
 /** Separators that spreadsheets and databases write. */
@@ -96,12 +94,13 @@ function csvTable(text: string, hasHeader: boolean): ParsedTable {
   const titles = rows.slice(0, headerIndex).map(({ cells }) => `“${cells[0] ?? ''}”`);
   const remarks: Text[] = [];
   if (titles.length > 0) remarks.push(msg('submit.titleSkipped', { title: titles.slice(0, 3).join(', ') }));
-  remarks.push(...rowWarnings(dataRows, filledWidth(columns)));
+  const findings = inspectRows(dataRows, filledWidth(columns));
   return {
     columns,
     rows: dataRows.map(({ cells }) => columns.map((_, index) => cells[index] ?? '')),
     hasHeader,
-    remarks,
+    ...findings,
+    remarks: [...remarks, ...findings.remarks],
   };
 }
 
@@ -110,7 +109,7 @@ function numberedTable(rows: readonly TableFileRow[]): ParsedTable {
   const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
   const columns = Array.from({ length: width }, (_, index) => String(index + 1));
   const cells = rows.map((row) => columns.map((_, index) => row.cells[index] ?? ''));
-  return { columns, rows: cells, hasHeader: false, remarks: rowWarnings(rows, width) };
+  return { columns, rows: cells, hasHeader: false, ...inspectRows(rows, width) };
 }
 
 /** The number of cells up to the last non-empty one. */
@@ -197,7 +196,7 @@ function jsonTable(text: string): ParsedTable {
   const objects = text.trimStart().startsWith('[') ? jsonArray(text) : jsonLines(text);
   const columns = [...new Set(objects.flatMap((row) => Object.keys(row)))];
   const rows = objects.map((row) => columns.map((column) => (Object.hasOwn(row, column) ? cellText(row[column]) : '')));
-  return { columns, rows, hasHeader: false, remarks: [] };
+  return { columns, rows, hasHeader: false, remarks: [], notData: [], shortRows: [] };
 }
 
 function jsonLines(text: string): readonly Readonly<Record<string, unknown>>[] {

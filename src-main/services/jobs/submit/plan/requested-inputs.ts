@@ -113,7 +113,7 @@ async function readCommandOf(
   const written = await findWrittenFiles(
     {
       ...command,
-      env: submission.env,
+      env: template.env,
       workdir: folder.workdir,
       sendsFolders: rules.namedFiles || mode.sendsFolder,
       taskCount: sendsAppendedFiles ? taskCountOf(elements) : 0,

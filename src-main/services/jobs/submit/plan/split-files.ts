@@ -38,7 +38,18 @@ const earlyStartBytesMin = 8 * 1_024 ** 2;
  * in for duration, because files that stay whole are not probed.
  */
 const noticeBytesMin = 32 * 1_024 ** 2;
-const noHeaderSuffix = /[ ,]*no-header$/;
+
+/** Parses a value of `--split` other than `auto`: a size, which `header` or `no-header` may follow. Throws `bad-input`. */
+export function parseSplit(split: string): {
+  readonly size: ReturnType<typeof parsePieceSize>;
+  readonly hasHeader: boolean | undefined;
+} {
+  const [suffix = '', word] = /[ ,]*((?:no-)?header)$/.exec(split) ?? [];
+  return {
+    size: parsePieceSize(split.slice(0, split.length - suffix.length)),
+    hasHeader: word === undefined ? undefined : word === 'header',
+  };
+}
 
 /** Throws `bad-input` if a submission cannot be split as it asks. */
 export function checkSplit({
@@ -55,7 +66,7 @@ export function checkSplit({
   const needsWhole = isPiece === true ? whyNeedsWholeInput(argv) : null;
   if (needsWhole !== null) throw usageError(needsWhole, msg('split.runInOnePiece'));
   if (split === undefined || split === 'auto') return;
-  parsePieceSize(split.replace(noHeaderSuffix, ''));
+  parseSplit(split);
   if (each.type !== 'files' || outputs.length === 0)
     throw usageError(msg('split.needsFiles'), msg('split.useSplitCommand'));
   refuseTogether('--split', {
@@ -144,9 +155,10 @@ export async function withPieces(
           amount: (piecesPerSlot * slots) / plan.taskCount,
           shares: mayPlanPlacement && item === plan.items.at(-1) ? shares : undefined,
         }
-      : parsePieceSize(split.replace(noHeaderSuffix, ''));
+      : parseSplit(split).size;
     const startsEarly = mayStartEarly && !isInPlace && file.bytes >= earlyStartBytesMin;
-    const request = { size, slots, isInPlace, hasHeader: !noHeaderSuffix.test(split), ...commandFor(plan, item) };
+    const hasHeader = isAuto || parseSplit(split).hasHeader !== false;
+    const request = { size, slots, isInPlace, hasHeader, ...commandFor(plan, item) };
     const cut = new FileCut(file, request, {
       pieces,
       store,

@@ -17,7 +17,7 @@ import { checkActivatedEnvironment } from '../../variables/activated-environment
 /** Throws a FailureError that names what is wrong. */
 export function specOf(
   submission: CheckedSubmission,
-  { argv, outputs }: CommandTemplate,
+  { argv, outputs, env }: CommandTemplate,
   resolveMember: (text: string) => Result<NodeId>,
   messages: JobMessages | null,
 ): JobSpec {
@@ -28,7 +28,7 @@ export function specOf(
   const spec: JobSpec = {
     name: submission.name ?? defaultJobName(submission.argv),
     argv,
-    env: { ...submission.surroundings?.env, ...submission.env },
+    env: { ...submission.surroundings?.env, ...env },
     outputs,
     lock: submission.lock === undefined ? null : parseLockName(submission.lock),
     retries: submission.retries ?? jobFields.retries.kind.usual,

@@ -9,7 +9,9 @@ export function mayHaveEffects(submission: ResolvedSubmission, spec: JobSpec, is
   if (!mayRepeat) return false;
 
   const { each, matrix, outputs, inheritsOutputs, stdoutTo, split, isPiece, isHarmless, repeatable } = submission;
-  const hasElements = (each.type !== 'once' && each.type !== 'machines') || matrix !== undefined;
+  // Rows and lines are as often customers or hosts as they are inputs, so they say nothing about the command.
+  const isRecords = each.type === 'rows' || each.type === 'lines';
+  const hasElements = !isRecords && ((each.type !== 'once' && each.type !== 'machines') || matrix !== undefined);
   // Any command may print something, so the file of `--stdout` says nothing about it.
   const namesOutputs = inheritsOutputs !== true && outputs.some((output) => output !== stdoutTo);
   const isSplit = split !== undefined || isPiece === true;

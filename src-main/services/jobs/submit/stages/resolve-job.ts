@@ -13,6 +13,7 @@ import { downloadsFolder } from '../../../files/paths/downloads-folder.ts';
 import { listShippedRecipes } from '../../../job-files/saved-jobs.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { buildCommandTemplate } from '../parse/command-template.ts';
+import { hasList, literalTemplate } from '../parse/literal-template.ts';
 import { expandResultsPlaceholder } from '../parse/results-placeholder.ts';
 import { readTable } from '../parse/table-parser.ts';
 import { expandOnAll, type EachMachineDependencies } from '../plan/each-machine.ts';
@@ -53,7 +54,7 @@ export async function resolveJob(
 
   const { each, matrix, split, noCopy, exclude } = submission;
   const table = each.type === 'rows' ? readTable(each.text, each.header) : null;
-  const template = buildCommandTemplate(submission, table);
+  const template = hasList(implied) ? buildCommandTemplate(submission, table) : literalTemplate(submission);
   const packages = await planPackages(peer.store.statReader, submission, folder);
   const setup = setupWith(packages, submission.setup);
   const workspace = workspaceOf(submission, setup);

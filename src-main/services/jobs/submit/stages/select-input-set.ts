@@ -1,9 +1,11 @@
 /** The second stage of planning: lists the job's elements, and selects the files that travel. */
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
-import { commandWarnings } from '../check/command-warnings.ts';
 import { refuseHomePaths } from '../check/home-paths.ts';
 import { refusePathsAbove } from '../check/paths-above.ts';
+import { commandMistakes } from '../mistakes/command-mistakes.ts';
+import { refuseMistakes } from '../mistakes/mistake.ts';
+import { rowMistakes, splitMistakes } from '../mistakes/table-mistakes.ts';
 import { selectCurrentVersions } from '../reuse/current-inputs.ts';
 import { leaveOutOwnResults } from '../reuse/exclude-earlier-results.ts';
 import { limitSharedFiles } from '../reuse/project-list.ts';
@@ -35,8 +37,14 @@ export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJo
 
 /** The files as they lie in the folder, whichever job has made them. */
 async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
-  const { submission, selecting, template, packages } = job;
+  const { submission, selecting, table, packages } = job;
+  // These come first, because a schedule is checked when its files may not exist yet.
+  const tolerated = refuseMistakes(submission, [
+    ...commandMistakes(job, peer.programs.placeholders),
+    ...rowMistakes(job),
+  ]);
   const elements = await listElements(peer, job);
+  const toleratedInFiles = refuseMistakes(submission, await splitMistakes(job, elements.items));
   const folderPaths = await refuseHomePaths(job, elements.items, peer.self);
   const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
   const named = await selectRequestedInputs(job, patterns, elements);
@@ -71,7 +79,9 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
     remarks: [
       ...(packages?.remarks ?? []),
       ...(selecting.gitignore?.warnings ?? []),
-      ...commandWarnings(submission, template),
+      ...tolerated,
+      ...toleratedInFiles,
+      ...(table?.remarks ?? []),
       ...requested.remarks,
       ...elements.remarks,
       ...(kept?.remarks ?? []),

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../shared/contract/submission.ts';
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
-import { english } from '../../../../../shared/language/message.ts';
 import { manifestSchema } from '../../../../../src-main/formats/manifest.ts';
 import { taskItemAt } from '../../../../../src-main/services/files/manifests/long-list.ts';
 import { parseJobFile } from '../../../../../src-main/services/job-files/read-job.ts';
@@ -57,28 +56,26 @@ describe('leading zeros', () => {
 it('treats double braces as literal braces in every kind of job, except in a single command', async () => {
   const argv = ['jq', '{{name}}', '{{line}}', '{{}}'];
   expect(await commands({ argv, each: lines('a') })).toEqual(['{name}|{line}|{}|a']);
-  expect(await commands({ argv: ['x', '{{file}}', '{{index}}'] })).toEqual(['{file}|{index}']);
-  expect(await commands({ argv, isFollowed: true })).toEqual(['{{name}}|{{line}}|{{}}']);
+  expect(await commands({ argv: ['x', '{{file}}', '{{index}}'] })).toEqual(['{{file}}|{{index}}']);
+  expect(await commands({ argv })).toEqual(['{{name}}|{{line}}|{{}}']);
   const each = { type: 'rows', text: 'name,b\n1,2' } as const;
   expect(await commands({ argv: ['x', '{b}', '{{name}}', 'a{{2}}'], each })).toEqual(['2|{name}|a{2}']);
 });
 
-it('passes the element as "$1" to a script without a placeholder, or warns that it is unused', async () => {
+it('passes the element as "$1" to a script without a placeholder, or refuses a script that ignores it', async () => {
   const withScript = (script: string): Job => ({ argv: ['sh', '-c', script], each: lines('a b') });
   expect(await commands(withScript('wc "$1"'))).toEqual(['-c|wc "$1"|sh|a b']);
   expect(await commands(withScript(`awk '{print $0}' "$@"`))).toEqual([`-c|awk '{print $0}' "$@"|sh|a b`]);
   expect(await commands(withScript('wc "$0"'))).toEqual(['-c|wc "$0"|a b']);
   expect(await commands({ argv: ['sh', '-c'], each: lines('a | b') })).toEqual(['-c|a | b']);
-  expect(english((await plan(withScript('wc'))).remarks)).toEqual([expect.stringContaining('neither {line} nor "$1"')]);
+  await expect(plan(withScript('wc'))).rejects.toThrow('neither {line} nor "$1"');
 });
 
 describe('a table without a header', () => {
   const each = { type: 'rows', text: 'lake.png,640\nhill.png,800\n' } as const;
 
-  it('is warned of when no column is used by its name', async () => {
-    expect(english((await plan({ argv: ['x', '{1}'], each })).remarks)).toEqual([
-      expect.stringMatching(/lake.png.*--no-header/),
-    ]);
+  it('is refused when no column is used by its name', async () => {
+    await expect(plan({ argv: ['x', '{1}'], each })).rejects.toThrow('lake.png');
     expect((await plan({ argv: ['x', '{1}', '{640}'], each })).remarks).toEqual([]);
     expect((await plan({ argv: ['x', '{1}'], each: { type: 'rows', text: '{"a":1}' } })).remarks).toEqual([]);
   });

@@ -22,6 +22,10 @@ it.each<Partial<Submission>>([
   { inputs: ['a.txt'] },
   { lock: 'printer' },
   { stdoutTo: 'out' },
+  { each: { type: 'lines', lines: ['one'] } },
+  { each: { type: 'lines', lines: ['one'] }, stdoutTo: '{line}.log' },
+  { each: { type: 'rows', text: 'name\nAnna\n' }, argv: ['send', '{name}'] },
+  { each: { type: 'rows', text: 'name\nAnna\n' }, argv: ['send', '{name}', '{n}'], matrix: ['n=1,2'] },
   { recipe: { name: 'my-invoices', title: 'A saved job', values: {} } },
 ])('a command may have side effects with %j', async (options) => {
   expect((await specOf(options)).mayHaveEffects).toBe(true);
@@ -29,7 +33,8 @@ it.each<Partial<Submission>>([
 
 it.each<Partial<Submission>>([
   { each: { type: 'files', globs: ['*.txt'] } },
-  { each: { type: 'lines', lines: ['one'] } },
+  { each: { type: 'lines', lines: ['one'] }, outputs: ['{line}.pdf'] },
+  { each: { type: 'rows', text: 'name\nAnna\n' }, argv: ['send', '{name}'], repeatable: true },
   { each: { type: 'range', from: 1, to: 1 } },
   { outputs: ['out'] },
   { outputs: ['out'], stdoutTo: 'log' },

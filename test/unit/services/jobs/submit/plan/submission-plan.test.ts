@@ -120,8 +120,8 @@ describe('a submission', () => {
 
   it('expands path placeholders, but not shell variables', async () => {
     expect(
-      await commands({ argv: ['x', '{.}', '{noext}.js', '{dir}/{stem}', '${dir} ${file}', '{other}'], each: files }),
-    ).toEqual(['x a a.js ./a ${dir} ${file} {other}', 'x lib/one lib/one.js lib/one ${dir} ${file} {other}']);
+      await commands({ argv: ['x', '{.}', '{noext}.js', '{dir}/{stem}', '${dir} ${file}', 'x{other}'], each: files }),
+    ).toEqual(['x a a.js ./a ${dir} ${file} x{other}', 'x lib/one lib/one.js lib/one ${dir} ${file} x{other}']);
   });
 
   it('gives a command without placeholders its file or line as the last argument', async () => {
@@ -135,15 +135,15 @@ describe('a submission', () => {
     const text = 'Title\n\nname;full city\nAnna;$(rm) {name}\n;\nBob;"a;b"\n';
     const each = { type: 'rows', text } as const;
     const argv = ['echo', '{name}', '{full city}', '{2}', '${name}', '{nmae}'];
-    const planned = await plan({ argv, each });
+    const planned = await plan({ argv, each, asWritten: true });
     expect(planned.items.map(({ named }) => named)).toEqual([
       { name: 'Anna', 'full city': '$(rm) {name}', 2: '$(rm) {name}' },
       { name: 'Bob', 'full city': 'a;b', 2: 'a;b' },
     ]);
-    expect((await commands({ argv, each }))[0]).toBe('echo Anna $(rm) {name} $(rm) {name} ${name} {nmae}');
-    expect(english(planned.remarks).join()).toContain(
-      '{nmae} is not a column and is left unchanged. Columns are: {name}, {full city}.',
+    expect((await commands({ argv, each, asWritten: true }))[0]).toBe(
+      'echo Anna $(rm) {name} $(rm) {name} ${name} {nmae}',
     );
+    expect(english(planned.remarks).join()).toContain('{nmae} is not a placeholder of this job');
     expect(await refusal({ argv: ['echo'], each })).toContain('bad-input: The command uses no column');
   });
 
@@ -190,7 +190,9 @@ describe('a submission', () => {
         each: { type: 'files', globs: ['../lib/a.txt'] },
       }),
     ).toMatch(/^bad-input: .* would have the same path a.txt in the task folder/);
-    expect(await refusal({ argv: ['{line}'] })).toContain('bad-input: {line} has no value here');
+    expect(await refusal({ argv: ['{line}'], each: { type: 'range', from: 1, to: 2, step: 1 } })).toContain(
+      'bad-input: {line} has no value here',
+    );
     expect(await refusal({ outputs: ['../x'] })).toContain('bad-input: The output ../x');
     expect(await refusal({ outputs: ['/etc/passwd'] })).toContain('bad-input: The output /etc/passwd');
     expect(await refusal({ cwd: 'relative' })).toContain('bad-input: The folder relative');

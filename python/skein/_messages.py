@@ -51,7 +51,7 @@ class Missed:
 
 
 class Receipt(NamedTuple):
-    """Unless the message has arrived, it waits on this machine for up to a week, and `reason` says why."""
+    """Unless the message has arrived, it waits on this machine until it is delivered or withdrawn, and `reason` says why."""
 
     id: int
     arrived: bool

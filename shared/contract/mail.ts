@@ -25,7 +25,7 @@ export const outgoingMessageSchema = z.object({
   box: z.string(),
   bytes: z.number(),
   at: wallTimeSchema,
-  /** The message was not accepted in time and will not be sent again. */
+  /** No delivery is attempted, usually because the recipient is not in the swarm. It resumes if the recipient joins again. */
   isGivenUp: z.boolean(),
   /** Why the message is still undelivered; empty while it is in transit. */
   reason: textSchema,
@@ -87,7 +87,7 @@ export const mail = {
       }),
     )
     .output(z.object({ id: z.number(), arrived: z.boolean(), reason: textSchema })),
-  /** Withdraws a message that is still in the outbox. */
+  /** Withdraws a message from the outbox, where it otherwise stays until it is delivered. */
   withdraw: procedure.input(z.object({ id })).output(z.object({})),
   /** Lists messages without removing them: either the next to be read, or the newest. */
   show: procedure.input(showSchema).output(messagesSchema),

@@ -126,6 +126,7 @@ async function assemble(machine: MachineContext, membership: MembershipParts, re
       blobQuota.stop();
       await nearby.stop();
       await lifecycle.stop();
+      await machine.mailStore.close();
       await policy.close();
       await machine.load.save();
       await machine.inventory.stop();
@@ -174,6 +175,7 @@ async function openServices(
     sandboxPolicy,
     changesWithoutSwarm: new ChangesWithoutSwarm(machine.undo, machine.store),
     kept: blobQuota,
+    mailStore: machine.mailStore,
     guard: machine.runner.guard,
     deliveries,
     sockets: localSockets,

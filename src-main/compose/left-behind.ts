@@ -23,7 +23,6 @@ export function describeLeftBehind(peer: RunningPeer): NonNullable<Unrendered<Pa
     ['left.locks', state.locks.list().filter(({ holders }) => holders.length > 0).length],
     ['left.queues', state.queues.list().length],
     ['left.topics', peer.topics.histories.size],
-    ['left.mail', peer.mail.store.state.letters.size],
     ['left.records', peer.dhtRecords.list.size],
     ['left.transfers', peer.sending.transfers.list().filter(({ forgotten }) => !forgotten).length],
     ['left.services', listServiceInstances(state).length],

@@ -19,6 +19,7 @@ import { ChangeNotifier } from '../services/common/live-view.ts';
 import { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import { LoadHistory } from '../services/load/load-history.ts';
 import { StayAwake } from '../services/load/stay-awake.ts';
+import type { MailStore } from '../services/mail/mail-store.ts';
 import type { PeerLifecycle } from '../services/peer-lifecycle.ts';
 import type { ProgramInventory } from '../services/programs/program-inventory.ts';
 import type { ProgramRegistry } from '../services/programs/program-registry.ts';
@@ -27,6 +28,7 @@ import { createHost, type HostOptions } from '../services/swarm/host-service.ts'
 import { ManagedMachine } from '../services/swarm/managed-machine.ts';
 import { PolicyFile } from '../services/swarm/owner-policy.ts';
 import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
+import { openMailStore } from './mail-store.ts';
 import { createProgramInventory, createProgramRegistry } from './programs.ts';
 import { openStorage, type Storage } from './storage.ts';
 
@@ -82,6 +84,7 @@ export interface MachineContext extends Storage {
   readonly runner: ChildProcessRunner;
   readonly sandboxPolicy: SandboxPolicy;
   readonly load: LoadHistory;
+  readonly mailStore: MailStore;
   readonly stayAwake: StayAwake;
   readonly cable: SimulatedCable;
   readonly home: SwarmHome;
@@ -156,6 +159,7 @@ export async function openMachine(
     sharing,
     changes,
     load,
+    mailStore: await openMailStore({ home, disk: storage.disk, changes, logger }),
     managed,
     programs,
     name: (options.name ?? (hostname().split('.')[0] || 'machine')).slice(0, nameCharsMax),

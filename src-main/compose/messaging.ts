@@ -1,8 +1,8 @@
-import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { lineLogs } from '../formats/records.ts';
-import { whyGone } from '../services/common/name-resolution.ts';
+import { knownName, whyGone } from '../services/common/name-resolution.ts';
+import { succeeds } from '../services/common/succeeds.ts';
 import { OwnServiceInstances } from '../services/calls/own-service-instances.ts';
 import { ServiceConnector } from '../services/calls/service-connector.ts';
 import { ServiceDirectory } from '../services/calls/service-directory.ts';
@@ -11,7 +11,6 @@ import { ServiceRouter } from '../services/calls/service-router.ts';
 import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { RecordHandover } from '../services/dht/record-handover.ts';
 import { IncomingMail } from '../services/mail/incoming-mail.ts';
-import { MailStore } from '../services/mail/mail-store.ts';
 import type { Mail } from '../services/mail/mail.ts';
 import { OutgoingMail } from '../services/mail/outgoing-mail.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
@@ -61,16 +60,9 @@ export async function openMessagingParts(
 
 /** Builds the mailboxes: messages addressed to the clients of one machine. */
 async function createMailParts(
-  { changes, disk, logger }: MachineContext,
-  { self, network, rpc, home, membership, roleOf, nameOf }: StackWithJobs,
+  { changes, disk, logger, mailStore: store }: MachineContext,
+  { self, network, rpc, membership, roleOf, nameOf }: StackWithJobs,
 ): Promise<Mail> {
-  const store = new MailStore({
-    open: () => openJournal(home.mail, { freeSpace: () => disk.freeSpace() }),
-    clock: systemClock,
-    logger,
-    changed: () => changes.changed(),
-    diskRefusal: () => disk.refusal(),
-  });
   // The node works without its mail store; mail clients get the error when they ask.
   await store.ready().catch(() => undefined);
   const common = {
@@ -87,11 +79,15 @@ async function createMailParts(
     ...common,
     incoming,
     nameOf,
+    onMembersChanged: (listener) => membership.onChange(listener),
     whyGone: (id) => whyGone(membership, id),
     isConnected: (id) => network.transport.connected().includes(id),
     changed: () => changes.changed(),
   });
-  return { store, incoming, outgoing };
+  const saveNames = async (): Promise<void> => {
+    await succeeds(store.saveNames((node) => knownName(membership, node)));
+  };
+  return { incoming, outgoing, saveNames };
 }
 
 /** Builds publish/subscribe topics. */

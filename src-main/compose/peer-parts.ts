@@ -68,7 +68,6 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.sending.outbox,
     parts.sending.inbox,
     parts.mail.outgoing,
-    parts.mail.incoming,
     parts.resultQueuePublisher,
     parts.dhtRecords,
     parts.recordHandover,
@@ -92,6 +91,6 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
   await parts.recorder.stop();
   await parts.recovery.stop();
   await parts.jobs.logs.stop();
-  await parts.mail.store.close();
+  await parts.mail.saveNames();
   await stack.stop();
 }

@@ -483,6 +483,7 @@ export const machineEntries: readonly HomeEntry[] = [
     about:
       'results, output, checkpoints and queue messages that only this machine had when it learned of its removal, for you to pass on and delete',
   },
+  { file: 'mail/', about: 'mailbox messages, until they are read, delivered or withdrawn' },
   { file: 'left/', about: 'this machine’s own swarm files of the last three memberships' },
 ];
 
@@ -504,12 +505,11 @@ export const swarmEntries: readonly HomeEntry[] = [
   { file: 'book.damaged/', about: 'that log, if it could not be read' },
   { file: 'pieces/', about: 'temporary files while a file is split or joined' },
   { file: 'sending/', about: 'uploads from the browser; those for jobs stay when the machine leaves' },
-  { file: 'mail/', about: 'mailbox messages, until they are read or delivered' },
 ];
 
 const topLevelName = ({ file }: Pick<HomeEntry, 'file'>): string => file.replace(/\/.*/, '');
 
-/** The swarm's files and folders that have no job data of other members. Mail and transfers are addressed to this machine. */
+/** The swarm's files and folders that have no job data of other members. Transfers are addressed to this machine. */
 const ownNames = [
   records.membership,
   records.node,
@@ -519,7 +519,6 @@ const ownNames = [
   records.tail,
   lineLogs.submission,
   lineLogs.ownPosts,
-  { file: 'mail/' },
 ].map(topLevelName);
 
 /** These are deleted when the machine leaves a swarm that has had other members. */

@@ -10,6 +10,8 @@ import { createQueuesService } from './queues/queues-service.ts';
 import { createJobFilesService } from './job-files/job-files-service.ts';
 import { createPlansService } from './plans/plans-service.ts';
 import { createMailService } from './mail/mail-service.ts';
+import { remainingMailNotice } from './mail/mail-notice.ts';
+import type { MailStore } from './mail/mail-store.ts';
 import { createServicesService } from './calls/services-service.ts';
 import { createSendingService } from './sending/sending-service.ts';
 import { createKvService } from './kv/kv-service.ts';
@@ -73,6 +75,7 @@ export interface ServicesOptions {
   readonly recentFolders: RecentFolders;
   readonly changesWithoutSwarm: ChangesWithoutSwarm;
   readonly kept: BlobQuota;
+  readonly mailStore: MailStore;
   readonly sandboxPolicy: SandboxPolicy;
   readonly facts: () => LocalNodeInfo;
   readonly guard: ProcessGuard;
@@ -102,7 +105,10 @@ export function createServices(options: ServicesOptions): SkeinServices {
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {
-    swarm: { ...createSwarmService(options), startOver: createStartOver(options, { kv, plans, jobFiles }) },
+    swarm: {
+      ...createSwarmService({ ...options, mailNotice: () => remainingMailNotice(options.mailStore.state) }),
+      startOver: createStartOver(options, { kv, plans, jobFiles }),
+    },
     management: createManagementService(options),
     peers: createPeersService(holder, changes),
     outages: createDrillsService(holder, changes),
@@ -125,7 +131,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
       const peer = holder.current;
       return peer === null ? 'unreachable' : machineState(peer, node, swarmFacts(peer)).presence;
     }),
-    mail: createMailService(holder, changes),
+    mail: createMailService(holder, changes, options.mailStore),
     sending: createSendingService(holder, changes),
   };
   const watch = createSummaryWatch({

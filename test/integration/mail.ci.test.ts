@@ -1,10 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readdir, rename } from 'node:fs/promises';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
+import { joinSwarm } from '../../shared/contract/client.ts';
 import { connect } from '../../src-main/hosts/client/main.ts';
 
 const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
@@ -68,4 +71,27 @@ it('a client resumes reading after its node restarts, and never receives a confi
   };
   await expect(forgetful()).rejects.toMatchObject({ code: 'precondition-failed' });
   await Promise.all([sender.close(), reader.close()]);
+}, 90_000);
+
+it('mail stays on a machine that leaves, also where an earlier release archived it, and is sent when it joins again', async () => {
+  await ada.stop();
+  const send = (body: string) => ben.api.mail.send({ to: 'ada', box: 'replies', body });
+  await send('a slip');
+  await send('thanks');
+  const { notice } = await ben.api.swarm.leave({ force: true });
+  expect(notice).toMatch(/keep 2 unread messages\. The outbox keeps 2 undelivered messages/);
+
+  await ben.stop();
+  const [archive = ''] = await readdir(join(ben.home, 'left'));
+  await rename(join(ben.home, 'mail'), join(ben.home, 'left', archive, 'mail'));
+  await Promise.all([ada.start(), ben.start()]);
+  expect(await mail(ben, 'read', 'letters')).toEqual([0, 'ada\tfour\nada\tfive\n', '']);
+  const { outbox } = (await ben.api.mail.list()).view;
+  expect(outbox[0]).toMatchObject({ to: { name: 'ada' }, reason: 'ada is not in a swarm with this machine.' });
+  await ben.api.mail.withdraw({ id: outbox[0]?.id ?? 0 });
+
+  await ada.api.swarm.revoke({ member: 'ben', force: true });
+  await joinSwarm(ben.api, (await ada.api.swarm.invite({ autoApprove: true })).link);
+  await expect.poll(async () => (await ben.api.mail.list()).view.outbox, { timeout: 30_000 }).toEqual([]);
+  expect((await ada.api.mail.show({ box: 'replies' })).messages).toMatchObject([{ body: 'thanks' }]);
 }, 90_000);

@@ -146,8 +146,8 @@ export interface SendOptions extends Cancellable {
 export interface MailReceipt {
   readonly id: number;
   /**
-   * True if the message is on the recipient's disk. Otherwise it is queued on this machine for up to a week and
-   * delivered automatically.
+   * True if the message is on the recipient's disk. Otherwise it is queued on this machine until it is
+   * delivered, or withdrawn with `api.mail.withdraw`.
    */
   readonly arrived: boolean;
   /** Why the message has not arrived yet. */

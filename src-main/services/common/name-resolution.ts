@@ -23,8 +23,15 @@ export interface NodeRef {
 
 /** A machine's id and display name: the name in its grant, or the end of its id. */
 export function nodeRef(membership: MembershipSet, node: NodeId): NodeRef {
-  return { id: node, name: (membership.member(node) ?? membership.formerMember(node))?.name ?? `…${node.slice(-6)}` };
+  return { id: node, name: knownName(membership, node) ?? unnamed(node) };
 }
+
+/** The name of a current or former member. */
+export const knownName = (membership: MembershipSet, node: NodeId): string | undefined =>
+  (membership.member(node) ?? membership.formerMember(node))?.name;
+
+/** Stands in for the name of an unknown machine. */
+export const unnamed = (node: NodeId): string => `…${node.slice(-6)}`;
 
 /** The failure for work that was given up because a machine ceased to be a member. It may have joined again since. */
 export function whyGone(membership: MembershipSet, node: NodeId): Failure {

@@ -1,37 +1,54 @@
 import { randomUUID } from 'node:crypto';
 import type { Mailbox, MailMessage, MailView, OutgoingMessage } from '../../../shared/contract/mail.ts';
 import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
-import type { Unrendered } from '../../../shared/language/message.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { listAndWatch, watchIfChanged, type ChangeNotifier } from '../common/live-view.ts';
-import { resolveMember, nodeRef } from '../common/name-resolution.ts';
+import { knownName, resolveMember, unnamed, whyGone } from '../common/name-resolution.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { localProvenance } from '../common/provenance.ts';
-import type { InboxMessage } from './mail-state.ts';
+import type { InboxMessage, OutboxMessage } from './mail-state.ts';
+import type { MailStore } from './mail-store.ts';
 import type { Mail } from './mail.ts';
+import { Mailboxes } from './mailboxes.ts';
 
 export interface MailDependencies {
   readonly membership: MembershipSet;
   readonly mail: Mail;
 }
 
-/** The `mail` API: mailboxes for client programs and users. */
+/** This machine's mail, and its peer if it is in a swarm. */
+interface MailContext {
+  readonly store: MailStore;
+  readonly peer: MailDependencies | null;
+}
+
+/** The `mail` API: mailboxes for client programs and users. Only sending needs a swarm. */
 export function createMailService(
   holder: PeerHolder<MailDependencies>,
   changes: ChangeNotifier,
+  store: MailStore,
 ): SkeinServices['mail'] {
-  const view = async () => {
-    const peer = holder.current;
-    await peer?.mail.store.ready();
-    return changes.frame(localProvenance, peer === null ? emptyView : viewOf(peer));
+  const mailboxes = new Mailboxes(store);
+  const ready = async (): Promise<MailContext> => {
+    await store.ready();
+    return { store, peer: holder.current };
   };
-  const readyPeer = async (): Promise<MailDependencies> => {
-    const peer = requirePeer(holder);
-    await peer.mail.store.ready();
-    return peer;
-  };
+  const view = async () => changes.frame(localProvenance, viewOf(await ready(), mailboxes));
+
+  async function* read(box: string, signal: AbortSignal) {
+    for await (const next of mailboxes.read(box, signal)) {
+      yield typeof next === 'string'
+        ? { type: next }
+        : { type: 'message' as const, ...messageOf({ store, peer: holder.current }, next) };
+      // Without a swarm, no further message can arrive.
+      if (next === 'empty' && !signal.aborted && holder.current === null) return;
+    }
+  }
+
   return {
     ...listAndWatch(holder, changes, view),
     send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
@@ -40,69 +57,79 @@ export function createMailService(
       return mail.outgoing.send(machine, { key, box, body }, { waitsIndefinitely: wait, signal });
     },
     withdraw: async ({ id }) => {
-      const { mail } = await readyPeer();
-      if (await mail.outgoing.withdraw(id)) return {};
-      const hint = msg('messaging.mayHaveArrived');
-      throw failureError('not-found', msg('messaging.noPendingMessage', { id }), hint);
+      const { peer } = await ready();
+      if (!store.state.outgoing.has(id))
+        throw failureError('not-found', msg('messaging.noPendingMessage', { id }), msg('messaging.mayHaveArrived'));
+      await (peer === null ? store.commit({ type: 'sent', id }) : peer.mail.outgoing.withdraw(id));
+      return {};
     },
-    show: async (input) => messagesOf(await readyPeer(), input),
-    watchOne: (input, { signal }) => {
-      const build = async () => {
-        const peer = await readyPeer();
-        return changes.frame(localProvenance, messagesOf(peer, input));
-      };
-      return watchIfChanged(changes, build, signal);
+    show: async (input) => messagesOf(await ready(), input),
+    watchOne: (input, { signal }) =>
+      watchIfChanged(changes, async () => changes.frame(localProvenance, messagesOf(await ready(), input)), signal),
+    read: async function* ({ box }, { signal }) {
+      if (holder.current === null) yield* read(box, signal);
+      if (!signal.aborted) yield* fromEachPeer(holder, signal, (_peer, until) => read(box, until));
     },
-    read: ({ box }, { signal }) =>
-      fromEachPeer(holder, signal, async function* ({ membership, mail }, until) {
-        for await (const next of mail.incoming.read(box, until))
-          yield typeof next === 'string' ? { type: next } : { type: 'message', ...messageOf(membership, next) };
-      }),
     confirm: async ({ id }) => {
-      const { store, incoming } = (await readyPeer()).mail;
+      await store.ready();
       const letter = store.state.letters.get(id);
-      await incoming.remove(letter === undefined ? [] : [letter]);
+      await mailboxes.remove(letter === undefined ? [] : [letter]);
       return {};
     },
     clear: async ({ box, id }) => {
-      const { store, incoming } = (await readyPeer()).mail;
+      await store.ready();
       const letters = [...(store.state.boxes.get(box)?.letters.values() ?? [])];
-      return { count: await incoming.remove(letters.filter((letter) => id === undefined || letter.id === id)) };
+      return { count: await mailboxes.remove(letters.filter((letter) => id === undefined || letter.id === id)) };
     },
   };
 }
 
-const emptyView: Unrendered<MailView> = { boxes: [], outbox: [] };
-
-function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDependencies): Unrendered<MailView> {
-  const boxes = [...store.state.boxes].map(([name, { messages, bytes, letters, from }]): Mailbox => {
+function viewOf(context: MailContext, mailboxes: Mailboxes): Unrendered<MailView> {
+  const { state } = context.store;
+  const boxes = [...state.boxes].map(([name, { messages, bytes, letters, from }]): Mailbox => {
     const [oldest] = letters.values();
     const senders = Array.from(from, ([node, amount]) => ({
-      machine: nodeRef(membership, node),
+      machine: machineOf(context, node),
       messages: amount.messages,
     }));
-    return { name, messages, bytes, oldestAt: oldest?.at ?? 0, from: senders, isRead: incoming.hasReader(name) };
+    return { name, messages, bytes, oldestAt: oldest?.at ?? 0, from: senders, isRead: mailboxes.hasReader(name) };
   });
-  const outbox = Array.from(store.state.outgoing.values(), (letter): Unrendered<OutgoingMessage> => {
-    const { id, to, box, body, at, isGivenUp } = letter;
+  const outbox = Array.from(state.outgoing.values(), (letter): Unrendered<OutgoingMessage> => {
+    const { id, to, box, body, at } = letter;
+    const obstacle = whyUndeliverable(context, letter);
+    const reason = obstacle ?? context.peer?.mail.outgoing.reasonFor(letter) ?? '';
     const bytes = Buffer.byteLength(body);
-    return { id, to: nodeRef(membership, to), box, bytes, at, isGivenUp, reason: outgoing.reasonFor(letter) };
+    return { id, to: machineOf(context, to), box, bytes, at, isGivenUp: obstacle !== null, reason };
   });
   return { boxes: boxes.toSorted((left, right) => (left.name < right.name ? -1 : 1)), outbox };
 }
 
-function messagesOf(
-  { membership, mail }: MailDependencies,
-  { box, limit, newestFirst }: Parameters<SkeinServices['mail']['show']>[0],
-): { messages: MailMessage[] } {
-  const letters = [...(mail.store.state.boxes.get(box)?.letters.values() ?? [])];
-  const ordered = newestFirst ? letters.toReversed() : letters;
-  return { messages: ordered.slice(0, limit).map((letter) => messageOf(membership, letter)) };
+/** Why no delivery is attempted; null if it is. */
+function whyUndeliverable(context: MailContext, { to, isGivenUp }: OutboxMessage): Text | null {
+  if (isGivenUp) return msg('messaging.givenUpEarlier');
+  const membership = context.peer?.membership;
+  if (membership?.isMember(to) === true) return null;
+  if (membership?.formerMember(to) !== undefined) return whyGone(membership, to).message;
+  return msg('messaging.notInSameSwarm', { machine: machineOf(context, to).name });
 }
 
-const messageOf = (membership: MembershipSet, { id, from, at, body }: InboxMessage): MailMessage => ({
+function messagesOf(
+  context: MailContext,
+  { box, limit, newestFirst }: Parameters<SkeinServices['mail']['show']>[0],
+): { messages: MailMessage[] } {
+  const letters = [...(context.store.state.boxes.get(box)?.letters.values() ?? [])];
+  const ordered = newestFirst ? letters.toReversed() : letters;
+  return { messages: ordered.slice(0, limit).map((letter) => messageOf(context, letter)) };
+}
+
+const messageOf = (context: MailContext, { id, from, at, body }: InboxMessage): MailMessage => ({
   id,
   at,
   body,
-  from: nodeRef(membership, from),
+  from: machineOf(context, from),
 });
+
+function machineOf({ store, peer }: MailContext, id: NodeId): MailMessage['from'] {
+  const current = peer === null ? undefined : knownName(peer.membership, id);
+  return { id, name: current ?? store.state.names.get(id) ?? unnamed(id) };
+}

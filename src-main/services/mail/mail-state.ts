@@ -18,6 +18,7 @@ export interface InboxMessage {
 /** A message that its recipient has not acknowledged yet. */
 export interface OutboxMessage extends Omit<InboxMessage, 'from'> {
   readonly to: NodeId;
+  /** Releases up to 0.9 gave up on messages and deleted their bodies. Such an entry is listed, but never sent. */
   readonly isGivenUp: boolean;
 }
 
@@ -28,6 +29,7 @@ export type MailRecord =
   /** A later record with the same id replaces the earlier one. */
   | ({ readonly type: 'sending' } & OutboxMessage)
   | { readonly type: 'sent'; readonly id: number }
+  | { readonly type: 'named'; readonly node: NodeId; readonly name: string }
   /** Written by compaction: the state that cannot be derived from the remaining messages. */
   | {
       readonly type: 'known';
@@ -69,6 +71,7 @@ export class MailState {
   readonly #letters = new Map<number, InboxMessage>();
   readonly #outgoing = new Map<number, OutboxMessage>();
   readonly #seen = new Map<NodeId, Set<string>>();
+  readonly #names = new Map<NodeId, string>();
   readonly #senders = new Map<NodeId, Amount>();
   readonly #inboxTotal: Amount = { messages: 0, bytes: 0 };
   readonly #outboxTotal: Amount = { messages: 0, bytes: 0 };
@@ -91,6 +94,16 @@ export class MailState {
   /** The outbox, oldest first. */
   get outgoing(): ReadonlyMap<number, OutboxMessage> {
     return this.#outgoing;
+  }
+
+  /** The senders and recipients of the stored messages. */
+  get machines(): ReadonlySet<NodeId> {
+    return new Set([...this.#senders.keys(), ...this.#outgoing.values().map(({ to }) => to)]);
+  }
+
+  /** The last stored name of each machine. */
+  get names(): ReadonlyMap<NodeId, string> {
+    return this.#names;
   }
 
   hasSeen(from: NodeId, key: string): boolean {
@@ -147,6 +160,9 @@ export class MailState {
         this.#outgoing.delete(record.id);
         return add(this.#outboxTotal, known, -1);
       }
+      case 'named':
+        this.#names.set(record.node, record.name);
+        return;
       case 'known':
         this.#nextId = record.nextId;
         for (const [from, keys] of record.seen) this.#seen.set(from, new Set(keys));
@@ -159,6 +175,7 @@ export class MailState {
     return [
       ...[...this.#letters.values()].map((letter) => ({ type: 'came' as const, ...letter })),
       ...[...this.#outgoing.values()].map((outgoing) => ({ type: 'sending' as const, ...outgoing })),
+      ...[...this.#names].map(([node, name]) => ({ type: 'named' as const, node, name })),
       { type: 'known', nextId: this.#nextId, seen },
     ];
   }

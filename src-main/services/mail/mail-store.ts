@@ -1,4 +1,5 @@
 import { FailureError, unwrapResult, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
@@ -15,8 +16,6 @@ export interface MailStoreOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly changed: () => void;
-  /** Why this machine's disk accepts no new data; null if it does. */
-  readonly diskRefusal: () => Failure | null;
 }
 
 /** `isReloaded` means that the whole state was read from disk again, after a disk failure. */
@@ -58,10 +57,7 @@ export class MailStore {
   /** Resolves when messages can be read and stored; otherwise throws the reason. */
   async ready(): Promise<void> {
     if (this.#journal !== null) return;
-    if (this.#failure !== null && this.#options.clock.now() < this.#reopenAt)
-      // An engine halted by a disk problem has closed this store but still shows its last state, so report the disk
-      // problem.
-      throw new FailureError((this.#failure === closed ? this.#options.diskRefusal() : null) ?? this.#failure);
+    if (this.#failure !== null && this.#options.clock.now() < this.#reopenAt) throw new FailureError(this.#failure);
     await (this.#opening ??= this.#open().finally(() => (this.#opening = null)));
   }
 
@@ -84,6 +80,15 @@ export class MailStore {
     this.#compactIfNeeded(journal);
     if (records.length > 0) this.#notify();
     return written;
+  }
+
+  /** Stores the names that `nameOf` knows of the messages' senders and recipients. */
+  async saveNames(nameOf: (node: NodeId) => string | undefined): Promise<void> {
+    const records = [...this.#state.machines].flatMap((node): MailRecord[] => {
+      const name = nameOf(node);
+      return name === undefined || name === this.#state.names.get(node) ? [] : [{ type: 'named', node, name }];
+    });
+    if (records.length > 0) await this.commit(...records);
   }
 
   async close(): Promise<void> {

@@ -1,10 +1,10 @@
 import type { IncomingMail } from './incoming-mail.ts';
-import type { MailStore } from './mail-store.ts';
 import type { OutgoingMail } from './outgoing-mail.ts';
 
-/** The parts of the mail subsystem, through which clients on the swarm's machines send each other messages. */
+/** The parts that exchange mail with the swarm. The `MailStore` belongs to the machine, and outlives a membership. */
 export interface Mail {
-  readonly store: MailStore;
   readonly incoming: IncomingMail;
   readonly outgoing: OutgoingMail;
+  /** Stores the names of senders and recipients, which are unknown once the membership has ended. Never rejects. */
+  readonly saveNames: () => Promise<void>;
 }

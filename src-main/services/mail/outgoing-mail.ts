@@ -7,13 +7,6 @@ import { requests } from '../../formats/requests.ts';
 import { MailRoute, type MailRouteContext } from './mail-route.ts';
 import type { OutboxMessage, MailPayload } from './mail-state.ts';
 import type { MailStore } from './mail-store.ts';
-import { OverdueMessages } from './overdue-messages.ts';
-
-const dayMs = 24 * 3_600_000;
-/** Delivery is given up if the recipient stays offline for longer than this. */
-const deliveryMsMax = 7 * dayMs;
-/** How long a given-up message stays visible in the outbox. */
-const givenUpMsMax = 30 * dayMs;
 
 export interface OutboxReceipt {
   readonly id: number;
@@ -33,13 +26,15 @@ interface Caller {
 export interface OutgoingMailOptions extends MailRouteContext {
   readonly store: MailStore;
   readonly roleOf: (node: NodeId) => Role | null;
+  /** Returns the function that removes the listener. */
+  readonly onMembersChanged: (listener: () => void) => () => void;
   readonly whyGone: (node: NodeId) => Failure;
   /** Why this machine's disk accepts no new data; null if it does. */
   readonly diskRefusal: () => Failure | null;
   readonly changed: () => void;
 }
 
-/** The outbox: stores messages for other machines until they are delivered, and reports the outcome to their senders. */
+/** The outbox: stores messages for other machines until they are delivered or withdrawn, and reports the outcome. */
 export class OutgoingMail {
   readonly #options: OutgoingMailOptions;
   readonly #routes = new Map<NodeId, MailRoute>();
@@ -47,40 +42,34 @@ export class OutgoingMail {
   /** Why each message is still undelivered, by id. */
   readonly #reasons = new Map<number, Text>();
   readonly #stopping = new AbortController();
-  readonly #overdue: OverdueMessages;
+  readonly #subscriptions: (() => void)[] = [];
 
   constructor(options: OutgoingMailOptions) {
     this.#options = options;
-    this.#overdue = new OverdueMessages(options.clock, deliveryMsMax);
   }
 
   /** Resumes the deliveries that were pending when the node stopped. */
   start(): void {
-    const { store } = this.#options;
+    const { store, onMembersChanged } = this.#options;
     const resumeRoutes = (): void => {
-      for (const { to } of store.state.outgoing.values()) this.#startRoute(to);
+      for (const to of new Set(store.state.outgoing.values().map((letter) => letter.to))) this.#startRoute(to);
     };
     resumeRoutes();
-    store.onChange((isReloaded) => (isReloaded ? resumeRoutes() : undefined));
+    this.#subscriptions.push(
+      store.onChange((isReloaded) => (isReloaded ? resumeRoutes() : undefined)),
+      onMembersChanged(resumeRoutes),
+    );
   }
 
   stop(): void {
     this.#stopping.abort();
+    for (const unsubscribe of this.#subscriptions.splice(0)) unsubscribe();
     for (const { answer } of [...this.#callers]) answer(stopped);
   }
 
   /** Returns why a message is still undelivered; empty while it is being sent. */
-  reasonFor(outgoing: OutboxMessage): Text {
-    return outgoing.isGivenUp ? this.#whyGivenUp(outgoing).message : (this.#reasons.get(outgoing.id) ?? '');
-  }
-
-  /**
-   * Infers why a message was dropped, since the reason is not stored. Only the recipient's removal drops a message
-   * before it expires, even if the recipient has since rejoined.
-   */
-  #whyGivenUp({ to, at }: OutboxMessage): Failure {
-    const { clock, roleOf, whyGone } = this.#options;
-    return roleOf(to) === null || clock.wall() - at < deliveryMsMax ? whyGone(to) : expired;
+  reasonFor({ id }: OutboxMessage): Text {
+    return this.#reasons.get(id) ?? '';
   }
 
   /**
@@ -99,6 +88,8 @@ export class OutgoingMail {
     const id = known?.id ?? nextId;
     const refusal = known === undefined ? this.#refusal(letter.body) : null;
     if (refusal !== null) throw new FailureError(refusal);
+    // A peer that a disk problem has halted still gets requests.
+    if (this.#stopping.signal.aborted) throw new FailureError(this.#options.diskRefusal() ?? notRunning);
     const answer = this.#waitForOutcome(id, waitsIndefinitely, signal);
     const written =
       known === undefined
@@ -110,11 +101,10 @@ export class OutgoingMail {
     return receipt;
   }
 
-  /** Withdraws a message that has not arrived yet. Returns whether it was still in the outbox. */
-  async withdraw(id: number): Promise<boolean> {
+  /** Withdraws a message that has not arrived yet. */
+  async withdraw(id: number): Promise<void> {
     const outgoing = this.#options.store.state.outgoing.get(id);
     if (outgoing !== undefined) await this.#finish([outgoing], withdrawn);
-    return outgoing !== undefined;
   }
 
   #refusal(body: string): Failure | null {
@@ -158,26 +148,15 @@ export class OutgoingMail {
     });
   }
 
-  /**
-   * Returns the messages pending for `to`, in order. Messages that are overdue or for a removed member are given up,
-   * and deleted after a while.
-   */
+  /** Returns the messages pending for `to`, in order. */
   #pendingFor(to: NodeId): readonly OutboxMessage[] {
-    const { store, clock, logger, roleOf } = this.#options;
-    const all = [...store.state.outgoing.values()];
-    const waiting = all.filter(({ isGivenUp }) => !isGivenUp);
-    const late = roleOf(to) === null ? waiting.filter((outgoing) => outgoing.to === to) : this.#overdue.find(waiting);
-    const oldest = clock.wall() - givenUpMsMax;
-    const forgotten = all.filter(({ isGivenUp, at }) => isGivenUp && at < oldest);
-    if (late.length + forgotten.length > 0)
-      store
-        .commit(
-          ...late.map((outgoing) => ({ ...outgoing, type: 'sending' as const, body: '', isGivenUp: true })),
-          ...forgotten.map(({ id }) => ({ type: 'sent' as const, id })),
-        )
-        .catch((error: unknown) => logger.warn('could not delete old mailbox messages', { reason: String(error) }));
-    for (const outgoing of late) this.#notifyCallers(outgoing.id, this.#whyGivenUp(outgoing));
-    return all.filter((outgoing) => outgoing.to === to && !outgoing.isGivenUp && !late.includes(outgoing));
+    const { store, roleOf, whyGone } = this.#options;
+    const pending = [...store.state.outgoing.values()].filter((letter) => letter.to === to && !letter.isGivenUp);
+    if (roleOf(to) !== null) return pending;
+    // The messages stay for a machine that joins again, but nobody should wait for that.
+    const failure = { ...whyGone(to), hint: msg('messaging.staysInOutbox') };
+    for (const { id } of pending) this.#notifyCallers(id, failure);
+    return [];
   }
 
   /** Removes messages from the outbox and notifies their callers. A null `failure` means that they have arrived. */
@@ -225,5 +204,5 @@ function notStored(error: unknown): never {
 
 const withdrawn = makeFailure('cancelled', msg('messaging.messageCancelled'));
 const callerLeft = makeFailure('cancelled', msg('messaging.stoppedWaiting'));
-const expired = makeFailure('timed-out', msg('messaging.undeliverable'), msg('messaging.sendAgain'));
+const notRunning = makeFailure('not-running', msg('status.leavingOrStopping'));
 const stopped = makeFailure('unknown-outcome', msg('messaging.deliveryResumes'));

@@ -10,7 +10,7 @@ import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
 import { runsTasks } from '../../../shared/domain/member.ts';
-import { joined, type Text, type Unrendered } from '../../../shared/language/message.ts';
+import { joined, sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -106,12 +106,15 @@ export interface SwarmServiceOptions {
   readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn'>;
   readonly clock: Clock;
   readonly facts: () => LocalNodeInfo;
+  /** Describes the mail that stays on this machine when it leaves. */
+  readonly mailNotice: () => Text;
   /** Stops this node and restarts it from its home. */
   readonly startAgain: () => void;
 }
 
 /** The `swarm` API: founding, inviting, joining, leaving, and the overview. */
 export function createSwarmService({
+  mailNotice,
   holder,
   membershipControl,
   invitations,
@@ -191,7 +194,7 @@ export function createSwarmService({
       refuseIfLastAdmin(peer);
       if (input?.force !== true) refuseIfUndelivered(peer);
       if (peer.membership.members().length > 1) await prepareToLeave(peer, signal, input?.force === true);
-      const notice = await membershipControl.leave();
+      const notice = sentences(await membershipControl.leave(), mailNotice());
       return notice === '' ? { left: true } : { left: true, notice };
     },
     renew: async () => {

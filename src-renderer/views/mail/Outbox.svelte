@@ -37,10 +37,10 @@
               <button
                 type="button"
                 class="button button-quiet button-small"
-                aria-label={isGivenUp ? t('mail.forgetMessage', { id }) : t('mail.withdrawMessage', { id })}
+                aria-label={t('mail.withdrawMessage', { id })}
                 onclick={() => void takeBack(id)}
               >
-                {isGivenUp ? t('mail.forget') : t('common.takeBack')}
+                {t('common.takeBack')}
               </button>
             </td>
           </tr>

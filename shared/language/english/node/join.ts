@@ -92,7 +92,6 @@ export const join = {
   'left.locks': 'held locks ({count})',
   'left.queues': 'queues ({count})',
   'left.topics': 'topics ({count})',
-  'left.mail': 'messages in mailboxes ({count})',
   'left.records': 'records in the hash table ({count})',
   'left.transfers': 'the list of sent and received files and texts ({count})',
   'left.services': 'services ({count})',

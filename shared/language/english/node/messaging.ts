@@ -50,8 +50,14 @@ export const messaging = {
   'messaging.storeFailed': 'Messages cannot be read or stored here: {message}',
   'messaging.messageCancelled': 'The message was cancelled.',
   'messaging.stoppedWaiting': 'Stopped waiting for the answer. The message will still be delivered.',
-  'messaging.undeliverable': 'It could not be delivered within a week.',
-  'messaging.sendAgain': 'Send it again.',
+  'messaging.givenUpEarlier': 'An earlier version of Skein gave up on it and deleted its text. Send it again.',
+  'messaging.notInSameSwarm': '{machine} is not in a swarm with this machine.',
+  'messaging.staysInOutbox':
+    'Unless you withdraw the message, it stays in the outbox and is delivered if that machine joins again.',
+  'messaging.unreadMailStays':
+    'The mailboxes of this machine keep {count, plural, one {# unread message} other {# unread messages}}.',
+  'messaging.undeliveredMailStays':
+    'The outbox keeps {count, plural, one {# undelivered message} other {# undelivered messages}}. Mail is sent once this machine and its recipient are in the same swarm again.',
   'messaging.checkArrivalFirst': 'The message may have arrived all the same. Check that before you send it again.',
   'messaging.deliveryResumes': 'This machine is shutting down. Delivery resumes when it is started again.',
   'messaging.tooFewReplicas':

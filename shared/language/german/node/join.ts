@@ -96,7 +96,6 @@ export const join: Record<keyof typeof english, string> = {
   'left.locks': 'gehaltene Sperren ({count})',
   'left.queues': 'Warteschlangen ({count})',
   'left.topics': 'Themen ({count})',
-  'left.mail': 'Nachrichten in Postfächern ({count})',
   'left.records': 'Einträge in der Hashtabelle ({count})',
   'left.transfers': 'die Liste gesendeter und empfangener Dateien und Texte ({count})',
   'left.services': 'Dienste ({count})',

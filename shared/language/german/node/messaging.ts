@@ -54,8 +54,15 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.storeFailed': 'Nachrichten lassen sich hier weder lesen noch speichern: <t>{message}</t>',
   'messaging.messageCancelled': 'Die Nachricht wurde zurückgenommen.',
   'messaging.stoppedWaiting': 'Niemand wartet mehr auf die Antwort. Die Nachricht geht ihren Weg.',
-  'messaging.undeliverable': 'Sie konnte eine Woche lang nicht zugestellt werden.',
-  'messaging.sendAgain': 'Schick sie noch einmal.',
+  'messaging.givenUpEarlier':
+    'Eine frühere Version von Skein hat sie aufgegeben und ihren Text gelöscht. Schick sie noch einmal.',
+  'messaging.notInSameSwarm': '{machine} ist nicht mit diesem Rechner in einem Schwarm.',
+  'messaging.staysInOutbox':
+    'Wenn du die Nachricht nicht zurücknimmst, wartet sie hier und wird zugestellt, falls der Rechner wieder beitritt.',
+  'messaging.unreadMailStays':
+    'In den Postfächern dieses Rechners {count, plural, one {bleibt # ungelesene Nachricht} other {bleiben # ungelesene Nachrichten}}.',
+  'messaging.undeliveredMailStays':
+    'Hier {count, plural, one {wartet # Nachricht} other {warten # Nachrichten}} auf die Zustellung, bis dieser Rechner wieder mit dem Empfänger in einem Schwarm ist.',
   'messaging.checkArrivalFirst': 'Die Nachricht kann trotzdem angekommen sein. Sieh nach, bevor du sie erneut sendest.',
   'messaging.deliveryResumes':
     'Skein wird auf diesem Rechner beendet. Die Nachricht geht weiter, wenn es wieder läuft.',

@@ -186,7 +186,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'mail peek': ['skein mail peek orders'],
   'mail clear': ['skein mail clear orders'],
   'mail outbox': ['skein mail outbox'],
-  'mail withdraw': ['skein mail withdraw 3'],
+  'mail withdraw': ['skein mail withdraw 3', 'skein mail withdraw --to laptop'],
   dht: ['skein dht put room kitchen', 'skein dht get room'],
   'dht put': ['skein dht put room kitchen'],
   'dht get': ['skein dht get room --of laptop'],

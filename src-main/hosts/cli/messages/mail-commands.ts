@@ -6,7 +6,8 @@ import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
 import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
-import type { CliContext } from '../cli-context.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
+import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../terminal/confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -26,8 +27,8 @@ const handlerRetry = { firstMs: 1_000, longestMs: 60_000 };
 
 const sendHelp = `
 Exit code 0 means that the message is stored on the other machine. Exit code 8
-means that it cannot be delivered yet: it stays in the outbox for up to a week
-and is sent automatically.
+means that it cannot be delivered yet: it stays in the outbox and is sent
+automatically, unless you withdraw it.
 `;
 
 const readHelp = `
@@ -72,8 +73,9 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
   mail.command('outbox').description('list messages that have not been delivered yet').action(run(outbox));
   mail
     .command('withdraw')
-    .argument('<number>', 'message number, from skein mail outbox')
-    .description('delete an undelivered message from the outbox')
+    .argument('[number]', 'message number, from skein mail outbox')
+    .description('delete undelivered messages from the outbox')
+    .option('--to <machine>', 'withdraw all messages for this machine')
     .action(run(withdraw));
 }
 
@@ -92,8 +94,7 @@ async function send(context: CliContext, flags: SendFlags, to: string, box: stri
   await untilInterrupted(context, async (signal) => {
     const { client } = await context.node();
     let receipt = await client.mail.send(message, { signal });
-    if (!receipt.arrived)
-      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
+    if (!receipt.arrived) context.note(`${receipt.reason} The message stays in the outbox and is sent automatically.`);
     if (!receipt.arrived && wait === true) {
       context.note('Ctrl+C stops waiting; the message will still be sent.');
       receipt = await reconnectorOf(context).retry(signal, (node) =>
@@ -123,7 +124,7 @@ async function sendEachLine(
     const message = { ...address, body: line.text, key };
     const receipt = await mail.send(message);
     if (!receipt.arrived && !isDelayed)
-      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
+      context.note(`${receipt.reason} The message stays in the outbox and is sent automatically.`);
     isDelayed = !receipt.arrived;
     return !receipt.arrived && wait ? mail.send({ ...message, wait }) : receipt;
   };
@@ -271,10 +272,29 @@ async function clear(context: CliContext, _flags: object, box: string): Promise<
   return exitCodes.done;
 }
 
-async function withdraw(context: CliContext, _flags: object, input: string): Promise<number> {
+async function withdraw(context: CliContext, { to }: { readonly to?: string }, input?: string): Promise<number> {
+  if ((to === undefined) === (input === undefined))
+    throw usage('give either a message number or --to MACHINE', 'List the messages: skein mail outbox');
+  if (to !== undefined) return withdrawAll(context, to);
   const id = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
   const { client } = await context.node();
   await client.mail.withdraw({ id });
   if (!context.outJson('MailWithdraw', { id })) context.note('Message withdrawn.');
+  return exitCodes.done;
+}
+
+/** Matches the names in the outbox, because the machine may no longer be a member. */
+async function withdrawAll(context: CliContext, machine: string): Promise<number> {
+  const { client } = await context.node();
+  const messages = (await client.mail.list()).view.outbox.filter(
+    ({ to }) => to.id === machine || to.name.toLowerCase() === machine.toLowerCase(),
+  );
+  if (messages.length === 0)
+    throw failureError('not-found', `the outbox has no messages for “${machine}”`, 'List them: skein mail outbox');
+  for (const { id } of messages) {
+    await client.mail.withdraw({ id });
+    context.outJson('MailWithdraw', { id });
+  }
+  if (context.format !== 'json') context.note(`${formatCountOf(messages.length, 'message')} withdrawn.`);
   return exitCodes.done;
 }

@@ -7,6 +7,7 @@ import type { ByteStream, ByteStreams } from '../../../../src-main/ports/streams
 import { PeerRpc } from '../../../../src-main/services/common/peer-rpc.ts';
 import { IncomingMail } from '../../../../src-main/services/mail/incoming-mail.ts';
 import { MailStore } from '../../../../src-main/services/mail/mail-store.ts';
+import { Mailboxes } from '../../../../src-main/services/mail/mailboxes.ts';
 import { OutgoingMail, type OutboxReceipt } from '../../../../src-main/services/mail/outgoing-mail.ts';
 import { MemoryDisk } from '../../../crash-states/memory-disk.ts';
 import { ManualClock, silentLogger } from '../fakes.ts';
@@ -22,6 +23,7 @@ export class MailMachines {
   readonly clock = new ManualClock();
   readonly network = new StreamSwitch();
   readonly roles = new Map<NodeId, Role | null>();
+  readonly memberListeners = new Set<() => void>();
   /** Drops the request (`question`) or the response (`answer`) of the next exchange. */
   loses: 'question' | 'answer' | null = null;
 
@@ -32,6 +34,10 @@ export class MailMachines {
     isConnected: (node: NodeId): boolean => !this.network.cut.has(node),
     roleOf: (node: NodeId): Role | null => (this.roles.has(node) ? (this.roles.get(node) ?? null) : 'worker'),
     changed: (): void => undefined,
+    onMembersChanged: (listener: () => void) => {
+      this.memberListeners.add(listener);
+      return () => void this.memberListeners.delete(listener);
+    },
   };
 
   async start(self: NodeId): Promise<MailMachine> {
@@ -92,7 +98,7 @@ export class MailMachine {
   runs = 0;
   #end = (): void => undefined;
   store!: MailStore;
-  incoming!: IncomingMail;
+  mailboxes!: Mailboxes;
   outgoing!: OutgoingMail;
   diskRefusal: Failure | null = null;
 
@@ -113,20 +119,18 @@ export class MailMachine {
       store: new MailStore({
         ...world,
         clock,
-        diskRefusal: () => this.diskRefusal,
         open: () => openJournal('mail', { files: disk, lockPath: null }),
       }),
     };
     await common.store.ready().catch(() => undefined);
     const incoming = new IncomingMail(common);
     const outgoing = new OutgoingMail({ ...common, incoming, whyGone });
-    Object.assign(this, { store: common.store, incoming, outgoing });
+    Object.assign(this, { store: common.store, mailboxes: new Mailboxes(common.store), outgoing });
     incoming.start();
     outgoing.start();
     this.#end = () => {
       isAlive = false;
       outgoing.stop();
-      incoming.stop();
     };
   }
 

@@ -55,35 +55,44 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['once']);
   });
 
-  it('is given up after a week and marked as such', async () => {
+  it('waits for a recipient that is away for a year', async () => {
+    machines.network.cut.add(ben);
+    await here.send(ben, 'late');
+    machines.clock.moveWall(365 * dayMs);
+    await machines.clock.advance(20 * 60_000);
+    machines.network.cut.clear();
+    expect(await here.send(ben, 'new')).toEqual(arrived);
+    expect(there.bodies()).toEqual(['late', 'new']);
+  });
+
+  it('stays when its recipient is removed, and is delivered when that joins again', async () => {
     machines.network.cut.add(ben);
     const waiting = failureOf(here.send(ben, 'late', { waitsIndefinitely: true }));
     await machines.until('it to wait', () => here.store.state.outgoing.size === 1);
-    machines.clock.moveWall(8 * dayMs);
-    await machines.clock.advance(10 * 60_000);
-    expect(await waiting).toMatchObject({ code: 'timed-out' });
-    expect([...here.store.state.outgoing.values()]).toMatchObject([{ isGivenUp: true, body: '' }]);
+    machines.roles.set(ben, null);
+    expect(english(await waiting)).toMatchObject({ code: 'not-found', hint: expect.stringContaining('stays') });
+    await here.restart();
     machines.network.cut.clear();
-    expect(await here.send(ben, 'new')).toEqual(arrived);
-    expect(there.bodies()).toEqual(['new']);
+    machines.roles.delete(ben);
+    for (const listener of machines.memberListeners) listener();
+    await machines.until('it to arrive', () => there.bodies().length === 1);
+    expect(there.bodies()).toEqual(['late']);
   });
 
-  it('survives a brief clock jump', async () => {
-    machines.network.cut.add(ben);
-    await here.send(ben, 'hello');
-    machines.clock.moveWall(3_650 * dayMs);
-    await machines.clock.advance(60_000);
-    machines.clock.moveWall(-3_650 * dayMs);
-    machines.network.cut.clear();
-    await machines.until('it to arrive', () => there.bodies().length === 1);
-    expect(there.bodies()).toEqual(['hello']);
+  it('is not sent without its text if an earlier release gave up on it', async () => {
+    const letter = { id: 1, key: randomUUID(), to: ben, box: 'box', body: '', at: wallTime(0), isGivenUp: true };
+    await machines.result(here.store.commit({ type: 'sending', ...letter }));
+    await here.restart();
+    await here.send(ben, 'new');
+    expect(there.bodies()).toEqual(['new']);
+    expect([...here.store.state.outgoing.values()]).toEqual([letter]);
   });
 
   it('can be withdrawn while it is queued', async () => {
     machines.network.cut.add(ben);
     const { id } = await here.send(ben, 'a slip');
-    expect(await here.outgoing.withdraw(id)).toBe(true);
-    expect(await here.outgoing.withdraw(id)).toBe(false);
+    await here.outgoing.withdraw(id);
+    expect(here.store.state.outgoing.size).toBe(0);
     machines.network.cut.clear();
     await here.send(ben, 'the right one');
     expect(there.bodies()).toEqual(['the right one']);
@@ -141,7 +150,7 @@ describe('rejected messages', () => {
   });
 
   it('the error names the disk failure when the node has stopped because of one', async () => {
-    await here.store.close();
+    here.stop();
     expect(await failureOf(here.send(ben, 'hello'))).toMatchObject({ code: 'not-running' });
     here.diskRefusal = { code: 'disk-failed', message: 'The disk failed.' };
     expect(await failureOf(here.send(ben, 'hello'))).toEqual(here.diskRefusal);
@@ -162,7 +171,7 @@ describe('rejected messages', () => {
 describe('reading', () => {
   const reading = (box = 'box') => {
     const leaving = new AbortController();
-    const frames = there.incoming.read(box, leaving.signal);
+    const frames = there.mailboxes.read(box, leaving.signal);
     const next = async () => {
       const frame = await machines.result(frames.next());
       return frame.done === true ? 'over' : typeof frame.value === 'string' ? frame.value : frame.value.body;
@@ -171,7 +180,7 @@ describe('reading', () => {
   };
   const confirm = async (): Promise<void> => {
     const [first] = there.store.state.letters.values();
-    await machines.result(there.incoming.remove(first === undefined ? [] : [first]));
+    await machines.result(there.mailboxes.remove(first === undefined ? [] : [first]));
   };
 
   it('advances when a message is confirmed, and redelivers an unconfirmed one after a restart', async () => {
@@ -212,13 +221,13 @@ describe('reading', () => {
     expect(await next).toBe('one');
   });
 
-  it('drops messages that are unread for a month', async () => {
+  it('keeps messages that are unread for years', async () => {
     await here.send(ben, 'old');
     machines.clock.moveWall(29 * dayMs);
     await here.send(ben, 'new');
-    machines.clock.moveWall(2 * dayMs);
+    machines.clock.moveWall(1_000 * dayMs);
     await machines.clock.advance(2 * 3_600_000);
-    expect(there.bodies()).toEqual(['new']);
+    expect(there.bodies()).toEqual(['old', 'new']);
   });
 });
 
@@ -248,14 +257,14 @@ describe('under random faults', () => {
 
         const read = async (box: string, confirms: number): Promise<void> => {
           const leaving = new AbortController();
-          for await (const letter of there.incoming.read(box, leaving.signal)) {
+          for await (const letter of there.mailboxes.read(box, leaving.signal)) {
             if (typeof letter === 'string') break;
             const number = Number(letter.body);
             expect(confirmed).not.toContain(letter.body);
             expect(number).toBeGreaterThanOrEqual(newest.get(box) ?? 0);
             newest.set(box, number);
             if (confirms-- <= 0) break;
-            await there.incoming.remove([letter]);
+            await there.mailboxes.remove([letter]);
             confirmed.add(letter.body);
           }
         };

@@ -43,11 +43,15 @@ class Post(_PostFields):
 
 @dataclasses.dataclass(frozen=True)
 class Missed:
-    """Posts that are lost for good. `sender` is None if they came from several machines."""
+    """Posts that are lost for good. `sender` is None if they came from several machines.
+
+    With `is_upper_bound`, some of them may be older than the subscriber has asked for.
+    """
 
     sender: str | None
     count: int
     topic: str = dataclasses.field(default="", compare=False)
+    is_upper_bound: bool = dataclasses.field(default=False, compare=False)
 
 
 class Receipt(NamedTuple):
@@ -161,7 +165,7 @@ def _reason_of(error: Exception) -> str:
 def _topic_event(event: Any, topic: str) -> Post | Missed:
     sender = event["sender"] and event["sender"]["name"]
     if event["type"] == "missed":
-        return Missed(sender, event["count"], topic)
+        return Missed(sender, event["count"], topic, event.get("isUpperBound", False))
     post = Post(sender, _time_of(event), event["body"])
     post.topic = topic
     return post

@@ -45,14 +45,16 @@ export const topicEventSchema = z.discriminatedUnion('type', [
     body: z.string(),
   }),
   /**
-   * `count` posts were lost permanently. `sender` is null if they came from several senders and this subscriber was too
-   * slow.
+   * `count` posts were lost permanently, or are too old to be replayed. `sender` is null if they may have come from several
+   * senders.
    */
   z.object({
     type: z.literal('missed'),
     topic: z.optional(z.string()),
     sender: z.nullable(nodeRefSchema),
     count: z.number(),
+    /** Set if some of them may be older than the subscriber has asked for. */
+    isUpperBound: z.optional(z.boolean()),
   }),
 ]);
 export type TopicEvent = z.infer<typeof topicEventSchema>;
@@ -84,7 +86,7 @@ export const topics = {
     .output(z.object({ machines: z.array(z.object({ ...nodeRefSchema.shape, count: z.number() })) })),
   /**
    * Streams new posts, after replaying the retained ones from the last `sinceMs` milliseconds, or from the first post
-   * whose number is at least `from`.
+   * whose number is at least `from`. A `missed` event counts the requested posts that are no longer retained.
    */
   subscribe: procedure
     .input(

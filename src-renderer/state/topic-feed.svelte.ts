@@ -1,7 +1,7 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { waitFor } from './live-view.svelte.ts';
-import { inTimeOrder, type TopicFeedItem } from './topic-posts.ts';
+import { inTimeOrder, keepLatest, noEarlierPosts, type TopicFeedItem } from './topic-posts.ts';
 
 const shownMax = 500;
 /** As many as a node replays, since the latest posts may be the first to arrive. */
@@ -14,9 +14,11 @@ const renderDelayMs = 15;
 /** The messages of one topic, oldest first, while it is being watched. */
 export class TopicFeed {
   items = $state.raw<readonly TopicFeedItem[]>([]);
+  earlier = $state.raw(noEarlierPosts);
   failure = $state.raw<Failure | null>(null);
   #abort: AbortController | null = null;
   #delivered: TopicFeedItem[] = [];
+  #discarded = noEarlierPosts;
   #count = 0;
   #isRenderDue = false;
 
@@ -30,8 +32,10 @@ export class TopicFeed {
         for await (const news of await client.topics.subscribe({ topic, sinceMs: pastMs }, { signal })) {
           this.failure = null;
           // Every subscription replays the history.
-          if (news.type === 'listening') this.#delivered = [];
-          else this.#delivered.push({ id: ++this.#count, news });
+          if (news.type === 'listening') {
+            this.#delivered = [];
+            this.#discarded = noEarlierPosts;
+          } else this.#delivered.push({ id: ++this.#count, news });
           this.#renderSoon();
         }
       } catch (error) {
@@ -51,8 +55,12 @@ export class TopicFeed {
     this.#isRenderDue = true;
     setTimeout(() => {
       this.#isRenderDue = false;
-      this.#delivered = this.#delivered.slice(-keptMax);
-      this.items = inTimeOrder(this.#delivered).slice(-shownMax);
+      const kept = keepLatest(this.#delivered, keptMax, this.#discarded);
+      this.#delivered = [...kept.items];
+      this.#discarded = kept.earlier;
+      const shown = keepLatest(inTimeOrder(kept.items), shownMax, kept.earlier);
+      this.items = shown.items;
+      this.earlier = shown.earlier;
     }, renderDelayMs);
   }
 }

@@ -26,3 +26,28 @@ export function inTimeOrder(delivered: readonly TopicFeedItem[]): readonly Topic
   });
   return timed.sort((one, other) => one.at - other.at).map(({ item }) => item);
 }
+
+/** The posts before those that a feed shows, whether the node no longer has them or the feed has no room. */
+export interface EarlierPosts {
+  readonly count: number;
+  readonly isUpperBound: boolean;
+}
+
+export const noEarlierPosts: EarlierPosts = { count: 0, isUpperBound: false };
+
+/** Keeps the last `max` items. The others, and the gaps that precede the first post, are added to `earlier`. */
+export function keepLatest(
+  items: readonly TopicFeedItem[],
+  max: number,
+  earlier: EarlierPosts,
+): { readonly items: readonly TopicFeedItem[]; readonly earlier: EarlierPosts } {
+  let { count, isUpperBound } = earlier;
+  let start = 0;
+  for (const { news } of items) {
+    if (start >= items.length - max && news.type === 'post') break;
+    count += news.type === 'post' ? 1 : news.count;
+    isUpperBound ||= news.type === 'missed' && news.isUpperBound === true;
+    start += 1;
+  }
+  return { items: items.slice(start), earlier: { count, isUpperBound } };
+}

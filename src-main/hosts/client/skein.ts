@@ -77,7 +77,14 @@ export interface SubscribeOptions extends Cancellable {
 /** A post, or the number of posts that are lost for good. `from` names the machine, unless there were several. */
 export type TopicEvent =
   | { readonly type: 'post'; readonly topic: string; readonly from: string; readonly at: Date; readonly body: string }
-  | { readonly type: 'missed'; readonly topic: string; readonly from: string | null; readonly count: number };
+  | {
+      readonly type: 'missed';
+      readonly topic: string;
+      readonly from: string | null;
+      readonly count: number;
+      /** Set if some of them may be older than `sinceMs`. */
+      readonly isUpperBound?: boolean;
+    };
 
 type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'isOnTerminal' | 'surroundings' | 'ticket'>;
 

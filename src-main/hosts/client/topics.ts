@@ -16,6 +16,9 @@ async function* eventsOf(events: AsyncIterable<NodeEvent>, name: string): AsyncG
     const { topic = name } = event;
     if (event.type === 'post')
       yield { type: 'post', topic, from: event.sender.name, at: new Date(event.at), body: event.body };
-    else yield { type: 'missed', topic, from: event.sender?.name ?? null, count: event.count };
+    else {
+      const { sender, count, isUpperBound } = event;
+      yield { type: 'missed', topic, from: sender?.name ?? null, count, ...(isUpperBound === true && { isUpperBound }) };
+    }
   }
 }

@@ -1,8 +1,9 @@
 import { ownerOf } from '../../../shared/domain/ids.ts';
 import { postsPerMessageMax } from '../../formats/requests.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { ReplayStart } from './dropped-posts.ts';
 import { sequenceSourceOf, TopicCursor, totalCountFields } from './topic-cursor.ts';
-import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
+import type { PostItem, TopicHistory, TopicHistoryItem } from './topic-history.ts';
 
 /** What is buffered for a slow subscriber: a few seconds of a publisher at full speed. Beyond this, it misses the oldest. */
 const unreadMax = 50_000;
@@ -34,7 +35,8 @@ export class Subscription {
   /** Items that have arrived since the subscription began. */
   readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
   #unreadChars = 0;
-  readonly #missedWhileAway: Delivery[] = [];
+  /** Reports of the posts that the replay lacks. */
+  readonly #missedAtStart: Delivery[] = [];
   /** For each topic, how many unread items were dropped and not yet reported. */
   readonly #dropped = new Map<string, number>();
   /** The time of the oldest post that the subscriber has asked for. A node that starts fetches far older ones. */
@@ -77,23 +79,26 @@ export class Subscription {
     return this.request.prefix === true ? topic.startsWith(this.request.topic) : topic === this.request.topic;
   }
 
-  /** Queues the requested part of a topic's history. `marks` and `totalCount` tell how many posts the topic has had. */
-  replay(topic: string, history: TopicHistory, marks: Readonly<Record<string, number>>, totalCount: number): void {
+  /** Queues the requested part of a topic's history. `marks` and `latestTotal` tell how many posts the topic has had. */
+  replay(topic: string, history: TopicHistory, marks: Readonly<Record<string, number>>, latestTotal: PostItem | null): void {
     const sourcesInHistory = new Set(history.items.filter((item) => item.type === 'post').map(sequenceSourceOf));
     const marksOutsideHistory = Object.entries(marks).filter(([source]) => !sourcesInHistory.has(source));
 
-    const { sinceMs, from, cursor: resumed } = this.request;
     const first = history.end - history.items.length;
     let position = first;
-    if (resumed === undefined) {
-      position = Math.min(
-        sinceMs === 0 ? history.end : history.positionAtTime(this.#clock.wall() - sinceMs),
-        from === undefined ? history.end : history.positionOfPost(from),
-      );
+    if (this.request.cursor === undefined) {
+      const start = this.#replayStart();
+      position =
+        start === null ? history.end : Math.min(history.positionAtTime(start.since), history.positionOfPost(start.from));
       const cursor = new TopicCursor(
-        { ...Object.fromEntries(marksOutsideHistory), ...totalCountFields(0, totalCount) },
+        { ...Object.fromEntries(marksOutsideHistory), ...totalCountFields(0, latestTotal?.totalCount ?? 0) },
         this.#clock.wall(),
+        start,
       );
+      if (start !== null) {
+        for (const missed of history.missedSince(start, latestTotal)) this.#missedAtStart.push([topic, missed]);
+        for (const item of history.items) if (item.type === 'post') cursor.startAt(item);
+      }
       for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
       this.#cursors.set(topic, cursor);
     }
@@ -101,7 +106,7 @@ export class Subscription {
     // These sources may never post again, so no gap would show what a resuming subscriber has missed.
     for (const [source, number] of marksOutsideHistory) {
       const count = this.#cursorOf(topic).skipTo(source, number);
-      if (count > 0) this.#missedWhileAway.push([topic, { type: 'missed', sender: ownerOf(source), count }]);
+      if (count > 0) this.#missedAtStart.push([topic, { type: 'missed', sender: ownerOf(source), count }]);
     }
 
     // Topics are merged by time, but each keeps its order even if the clocks of its publishers differ.
@@ -126,7 +131,7 @@ export class Subscription {
     const stop = (): void => this.#wake();
     signal.addEventListener('abort', stop, { once: true });
     try {
-      yield this.#missedWhileAway;
+      yield this.#missedAtStart;
       yield this.#advance(this.#backlog.splice(0).sort((one, other) => one.at - other.at));
       while (!signal.aborted) {
         if (this.#unread.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
@@ -137,6 +142,13 @@ export class Subscription {
     } finally {
       signal.removeEventListener('abort', stop);
     }
+  }
+
+  /** Null if the subscriber wants only new posts. */
+  #replayStart(): ReplayStart | null {
+    const { sinceMs, from = Infinity } = this.request;
+    const since = sinceMs === 0 ? Infinity : this.#clock.wall() - sinceMs;
+    return since === Infinity && from === Infinity ? null : { since, from };
   }
 
   #takeOldest(): readonly { topic: string; item: TopicHistoryItem }[] {

@@ -1,9 +1,5 @@
-import type { TopicHistoryItem } from './topic-history.ts';
-
-type PostItem = Extract<TopicHistoryItem, { type: 'post' }>;
-
-/** Totally ordered posts share one sequence: the revisions of the log. */
-const totalSource = 'total';
+import type { ReplayStart } from './dropped-posts.ts';
+import { totalSource, type PostItem, type TopicHistoryItem } from './topic-history.ts';
 
 /**
  * Revisions are not consecutive, so a cursor also counts the totally ordered posts in order to detect missed ones. A
@@ -25,13 +21,18 @@ export const sequenceSourceOf = ({ order, post }: PostItem): string | undefined 
 export class TopicCursor {
   readonly #read: Map<string, number>;
   readonly #since: number;
-  /** For each source from which nothing has been read yet, the number of the last post that was skipped as too old. */
-  readonly #tooOld = new Map<string, number>();
+  readonly #replay: ReplayStart | null;
+  /** For each source from which nothing has been read yet, the number of the last post that was skipped. */
+  readonly #skipped = new Map<string, number>();
   /** How many posts were reported as dropped. They will also show as gaps, which must not be reported again. */
   #reportedDrops = 0;
 
-  /** If a source's first post was published after `since`, its earlier ones count as missed. */
-  constructor(read: Readonly<Record<string, number>> = {}, since = 0) {
+  /**
+   * If a source's first post was published after `since`, its earlier ones count as missed. Otherwise they do only for a
+   * subscriber that has asked for a `replay`.
+   */
+  constructor(read: Readonly<Record<string, number>> = {}, since = 0, replay: ReplayStart | null = null) {
+    this.#replay = replay;
     this.#read = new Map(Object.entries(read));
     this.#since = since;
   }
@@ -45,6 +46,12 @@ export class TopicCursor {
     const last = this.#read.get(source) ?? 0;
     if (number > last) this.#read.set(source, number);
     return Math.max(0, number - last);
+  }
+
+  /** Records that the posts of a source before its first one in the history need no further report. */
+  startAt(item: PostItem): void {
+    const source = item.post?.source;
+    if (source !== undefined && !this.#skipped.has(source)) this.#skipped.set(source, item.number - 1);
   }
 
   /** Records that the subscriber was told about this many items that its buffer dropped. */
@@ -65,13 +72,12 @@ export class TopicCursor {
     if (item.number <= (last ?? 0)) return [];
     // Clocks differ, so the time decides only until something of the source has been read.
     if (last === undefined && item.isLate === true && item.at < oldest) {
-      this.#tooOld.set(source, item.number);
+      this.#skipped.set(source, item.number);
       return [];
     }
     this.#read.set(source, item.number);
 
-    const numberIfFirst = item.at >= this.#since ? 0 : item.number;
-    const previous = last ?? this.#tooOld.get(source) ?? numberIfFirst;
+    const previous = last ?? this.#skipped.get(source) ?? this.#numberBeforeFirst(item);
     const gap = source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - previous - 1;
     const count = Math.max(0, gap) - this.#reportedDrops;
     this.#reportedDrops = Math.max(0, -count);
@@ -79,7 +85,18 @@ export class TopicCursor {
     // A post that follows newer ones of its publisher would be taken for the latest state, so it is reported as missed.
     if (item.isLate === true && this.#hasReadLaterRun(source))
       return [{ type: 'missed', sender: item.sender, count: Math.max(0, count) + 1 }];
-    return count > 0 ? [{ type: 'missed', sender: item.sender, count }, item] : [item];
+    if (count <= 0) return [item];
+    const missed = { type: 'missed', sender: item.sender, count } as const;
+    // Nothing tells when the posts before the first fetched one were sent.
+    const mayBeOlder = last === undefined && item.at < this.#since && Number.isFinite(this.#replay?.since);
+    return [mayBeOlder ? { ...missed, isUpperBound: true } : missed, item];
+  }
+
+  /** The number of the last post that the subscriber does not want, of a source whose first post has just arrived. */
+  #numberBeforeFirst({ at, number }: PostItem): number {
+    if (at >= this.#since) return 0;
+    if (this.#replay === null) return number;
+    return this.#replay.since === Infinity ? Math.max(0, this.#replay.from - 1) : 0;
   }
 
   /** The sources of one machine differ only in their last component, which counts the starts of its node. */

@@ -15,8 +15,8 @@ export interface Topic {
 export class TopicTable {
   readonly #subscribersOf: (name: string) => readonly Subscription[];
   readonly #retained = new Map<string, Topic>();
-  /** Evicted topics keep their marks, so that their posts are not fetched and delivered again. */
-  readonly #evicted = new Map<string, TopicOrderBuffer>();
+  /** Evicted topics keep their marks, so that their posts are not fetched and delivered again. Their histories are empty. */
+  readonly #evicted = new Map<string, Topic>();
   /** The marks of fetched posts for which there was no room. They are fetched again only once they are wanted. */
   readonly #declined = new Map<string, Record<string, number>>();
 
@@ -43,8 +43,7 @@ export class TopicTable {
     const existing = this.#retained.get(name);
     if (existing !== undefined) return existing;
 
-    const orderBuffer = this.#evicted.get(name) ?? new TopicOrderBuffer();
-    const topic: Topic = { orderBuffer, history: new TopicHistory() };
+    const topic = this.#evicted.get(name) ?? { orderBuffer: new TopicOrderBuffer(), history: new TopicHistory() };
     this.#evicted.delete(name);
     this.#declined.delete(name);
     this.#makeRoom();
@@ -54,7 +53,12 @@ export class TopicTable {
 
   /** The order buffer of a retained or evicted topic. */
   orderBufferOf(name: string): TopicOrderBuffer | undefined {
-    return this.#retained.get(name)?.orderBuffer ?? this.#evicted.get(name);
+    return (this.#retained.get(name) ?? this.#evicted.get(name))?.orderBuffer;
+  }
+
+  /** The history of a retained or evicted topic. */
+  historyOf(name: string): TopicHistory | undefined {
+    return (this.#retained.get(name) ?? this.#evicted.get(name))?.history;
   }
 
   /** Drops the marks of an evicted topic, so that the next catch-up fetches its history again. */
@@ -83,11 +87,12 @@ export class TopicTable {
 
   /** A prefix may match any number of topics, so only a subscription by name protects a topic from eviction. */
   #makeRoom(): void {
-    for (const [name, { orderBuffer }] of this.#retained) {
+    for (const [name, topic] of this.#retained) {
       if (this.#retained.size < topicsMax) break;
-      if (orderBuffer.isWaiting || this.#isSubscribedByName(name)) continue;
+      if (topic.orderBuffer.isWaiting || this.#isSubscribedByName(name)) continue;
       this.#retained.delete(name);
-      this.#evicted.set(name, orderBuffer);
+      topic.history.clear();
+      this.#evicted.set(name, topic);
     }
 
     for (const name of this.#evicted.keys()) {

@@ -70,8 +70,9 @@ function toSubscriberEvent(
   // Only the subscriber of a family of topics needs the name.
   const topicField = subscription.request.prefix === true ? { topic } : {};
   if (typeof item === 'number') return { type: 'missed', ...topicField, sender: null, count: item };
+  if (item.type === 'missed')
+    return { ...item, ...topicField, sender: item.sender === null ? null : nodeRef(membership, item.sender) };
   const sender = nodeRef(membership, item.sender);
-  if (item.type === 'missed') return { type: 'missed', ...topicField, sender, count: item.count };
   const { at, order, number, body, totalCount } = item;
   const source = sequenceSourceOf(item);
   return {

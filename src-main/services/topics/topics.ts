@@ -132,9 +132,9 @@ export class Topics {
     const names = [...table.retained.keys(), ...table.evictedNames, ...this.#totalOrder.topicsStartingWith(topic)];
     for (const name of new Set(names)) {
       if (!subscription.follows(name)) continue;
-      const history = table.retained.get(name)?.history ?? new TopicHistory();
+      const history = table.historyOf(name) ?? new TopicHistory();
       const marks = table.orderBufferOf(name)?.marks ?? {};
-      subscription.replay(name, history, marks, this.#totalOrder.countOf(name));
+      subscription.replay(name, history, marks, this.#totalOrder.latestOf(name));
     }
     this.#subscriptions.add(subscription);
 

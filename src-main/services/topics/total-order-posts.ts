@@ -1,17 +1,17 @@
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { kvKey, slot, type NodeId } from '../../../shared/domain/ids.ts';
-import { revisionOf, type KvChange } from '../../core/kv/records.ts';
+import { revisionOf, type KvChange, type KvEntry } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { TopicHistoryItem } from './topic-history.ts';
+import type { PostItem } from './topic-history.ts';
 
 const keyPrefix = 'skein/topics/';
 
 export interface TotalOrderPostsOptions {
   readonly self: NodeId;
   readonly replica: Replica;
-  readonly onPost: (topic: string, item: TopicHistoryItem) => void;
+  readonly onPost: (topic: string, item: PostItem) => void;
 }
 
 /**
@@ -57,10 +57,10 @@ export class TotalOrderPosts {
     return kv.list(prefixRange(keyPrefix + prefix), kv.size).map(({ key }) => key.slice(keyPrefix.length));
   }
 
-  /** How many such posts a topic has had. */
-  countOf(topic: string): number {
-    const { kv } = this.#options.replica.state();
-    return kv.get(kvKey(keyPrefix + topic))?.version ?? 0;
+  /** A topic's latest such post; null if it has had none. */
+  latestOf(topic: string): PostItem | null {
+    const entry = this.#options.replica.state().kv.get(kvKey(keyPrefix + topic));
+    return entry === null ? null : postOf(entry);
   }
 
   #onEvent(event: NodeEvent): void {
@@ -80,10 +80,11 @@ export class TotalOrderPosts {
     for (const change of changes) {
       this.#lastReadRevision = Math.max(this.#lastReadRevision, revisionOf(change));
       if (change.type !== 'put' || !change.entry.key.startsWith(keyPrefix)) continue;
-
-      const { key, by: sender, at, revision: number, value: body, version: totalCount } = change.entry;
-      const topic = key.slice(keyPrefix.length);
-      this.#options.onPost(topic, { type: 'post', order: 'total', post: null, sender, at, number, body, totalCount });
+      this.#options.onPost(change.entry.key.slice(keyPrefix.length), postOf(change.entry));
     }
   }
+}
+
+function postOf({ by: sender, at, revision: number, value: body, version: totalCount }: KvEntry): PostItem {
+  return { type: 'post', order: 'total', post: null, sender, at, number, body, totalCount };
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
-import { inTimeOrder } from '../../../src-renderer/state/topic-posts.ts';
+import { inTimeOrder, keepLatest, noEarlierPosts } from '../../../src-renderer/state/topic-posts.ts';
 
 type Post = readonly [source: string, order: TopicOrder, at: number];
 
@@ -23,4 +23,17 @@ it('keeps the promised orders when clocks differ', () => {
   expect(shown(['log', 'total', 9], ['log', 'total', 2])).toEqual([9, 2]);
   expect(shown(['anna', 'sender', 9], ['anna', 'sender', 2])).toEqual([9, 2]);
   expect(shown(['anna', 'causal', 9], ['ben', 'causal', 2])).toEqual([9, 2]);
+});
+
+it('counts the posts that the node lacks together with those that do not fit', () => {
+  const sender = { id: 'anna', name: 'anna' };
+  const post = { type: 'post', sender, order: 'sender', at: 0, number: 1, body: '' } as const;
+  const items = [{ type: 'missed', sender, count: 500, isUpperBound: true } as const, post, post, post].map(
+    (news, id) => ({ id, news }),
+  );
+  expect(keepLatest(items, 2, noEarlierPosts)).toEqual({
+    items: items.slice(2),
+    earlier: { count: 501, isUpperBound: true },
+  });
+  expect(keepLatest(items, 9, noEarlierPosts).earlier.count).toBe(500);
 });

@@ -13,7 +13,7 @@ import { sendLines, withEachLineHint } from '../arguments/input-lines.ts';
 import { parseChoice } from '../arguments/option-values.ts';
 import { resumingClient } from '../connection/reconnect.ts';
 import { readStdin } from '../task-streams/standard-input.ts';
-import { formatTimeAgo } from '../terminal/format.ts';
+import { formatCountOf, formatTimeAgo } from '../terminal/format.ts';
 
 const bodyBytesMax = 12_000;
 /**
@@ -120,5 +120,8 @@ async function subscribe(context: CliContext, flags: SubscribeFlags, name: strin
 const formatPost = ({ topic, sender, body }: Extract<TopicEvent, { type: 'post' }>): string =>
   `${topic === undefined ? '' : `${topic}\t`}${sender.name}\t${body.replaceAll('\n', '\\n')}`;
 
-const formatMissed = ({ topic, sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>
-  `${count} ${sender === null ? '' : `from ${sender.name} `}${topic === undefined ? '' : `on “${topic}” `}did not arrive.`;
+function formatMissed({ topic, sender, count, isUpperBound }: Extract<TopicEvent, { type: 'missed' }>): string {
+  const amount = `${isUpperBound === true ? 'up to ' : ''}${formatCountOf(count, 'message')}`;
+  const origin = `${sender === null ? '' : ` from ${sender.name}`}${topic === undefined ? '' : ` on “${topic}”`}`;
+  return `Missed ${amount}${origin}: no longer available.`;
+}

@@ -207,8 +207,8 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
     if procedure == "tasks/watchOne":
         task = re.search(r"\.\d+$", given["selector"])
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
-    if procedure == "services/forward" and "port" in frame:
-        return {"port": frame["port"]}
+    if procedure == "services/forward":
+        return {field: frame[field] for field in ("port", "pin") if field in frame}
     if procedure == "topics/subscribe" and frame["type"] == "listening":
         return {"cursor": frame["cursor"]}
     if procedure == "topics/subscribe" and "source" in frame:

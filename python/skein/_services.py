@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import hashlib
 import http.client
+import json
+import os
 import re
+import sys
 import threading
 import time
 import urllib.parse
@@ -53,13 +57,13 @@ class Offer:
 
 
 class Services(Client):
-    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
+    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None, policy: str | None = None) -> bytes:
         """Calls a service and returns the response body as bytes. An error status or a redirect raises, with a code such as `http-307`."""
-        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
+        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on, policy=policy))
 
-    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
+    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None, policy: str | None = None) -> Iterator[bytes]:
         """Yields a service's response in chunks as they arrive. `request` is bytes, text, or an iterable of either, such as a
-        file. `on` names the one machine to ask.
+        file. `on` names the one machine to ask. A `policy` balances over all instances, even if they are not of one group.
         """
         fields = {name.lower(): value for name, value in (headers or {}).items() if name.lower() not in ("host", "content-length", "transfer-encoding")}
         # The header itself carries Skein's token. The node puts this one in its place.
@@ -71,6 +75,8 @@ class Services(Client):
             fields["skein-timeout-ms"] = str(int(timeout * 1000))
         if on is not None:
             fields["skein-on"] = re.sub("[^ -\xff]+", lambda found: urllib.parse.quote(found[0]), on)
+        if policy is not None:
+            fields["skein-policy"] = policy
         # Existing percent-escapes are preserved.
         target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
         target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
@@ -94,12 +100,22 @@ class Services(Client):
 
     def offer(self, service: str, port: int, *, timeout: float | None = None, **more: Any) -> Offer:
         """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced,
-        which may take up to `timeout` seconds.
+        which may take up to `timeout` seconds. Calls are balanced between programs with the same command line, or the same `group`.
         """
         stop = threading.Event()
         operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
         more.setdefault("isCommand", False)
+        if more.get("speaks") != "tcp":
+            more.setdefault("group", _own_group())
         states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
         operation.timeout = None
         return Offer(service, states, stop)
+
+
+def _own_group() -> str:
+    """A hash of this program's command line, without the script's folder, which differs between machines."""
+    script, *arguments = sys.argv or [""]
+    if script == "-c":
+        arguments = getattr(sys, "orig_argv", sys.argv)[1:]
+    return "command:" + hashlib.sha256(json.dumps([os.path.basename(script), *arguments]).encode()).hexdigest()[:32]

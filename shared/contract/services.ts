@@ -35,7 +35,12 @@ const instanceSchema = z.object({
   restsMs: z.number(),
 });
 
-export const serviceSchema = z.object({ name: z.string(), instances: z.array(instanceSchema) });
+export const serviceSchema = z.object({
+  name: z.string(),
+  /** The instances are not interchangeable, so a call must name a machine or a policy. */
+  needsChoice: z.optional(z.boolean()),
+  instances: z.array(instanceSchema),
+});
 export type Service = z.infer<typeof serviceSchema>;
 
 const servicesViewSchema = z.object({ services: z.array(serviceSchema) });
@@ -44,8 +49,12 @@ const instanceSelection = {
   name: serviceNameSchema,
   /** Name or id of the one machine to use. */
   on: z.optional(machineText),
-  policy: z._default(z.enum(balancePolicies), 'two-random'),
+  /** Balances over all instances, even if they are not of one group. */
+  policy: z.optional(z.enum(balancePolicies)),
 };
+
+/** The instances that a forwarded port stays with. */
+const pinSchema = z.object({ group: z.string().check(z.maxLength(200)), machine: machineText });
 
 /** Services that machines provide to each other. Calls of any size use HTTP: see `docs/services.md`. */
 export const services = {
@@ -81,6 +90,11 @@ export const services = {
         isRepeatable: z._default(z.boolean(), false),
         /** Whether each call runs a command. Only if this is false is a GET retried without `isRepeatable`. */
         isCommand: z.optional(z.boolean()),
+        /**
+         * Calls are balanced only between instances of the same group. A port without one is a group of its own, unless it
+         * is repeatable.
+         */
+        group: z.optional(z.string().check(z.minLength(1), z.maxLength(60))),
         /** Names or ids of the machines that may call; otherwise all but observers. */
         callers: z.optional(z.array(machineText).check(z.minLength(1), z.maxLength(100))),
       }),
@@ -95,6 +109,7 @@ export const services = {
     .input(
       z.object({
         name: serviceNameSchema,
+        on: instanceSelection.on,
         path: z._default(z.string().check(z.maxLength(1_000)), '/'),
         body: z._default(z.string().check(z.maxLength(65_536)), ''),
       }),
@@ -111,15 +126,15 @@ export const services = {
     ),
   /**
    * Listens on a port on 127.0.0.1 and forwards each connection to an instance of the service, until the subscription
-   * ends.
+   * ends. The port stays with one group of instances; to resume, pass the `port` and `pin` of the events.
    */
   forward: procedure
-    .input(z.object({ ...instanceSelection, port: z.optional(portSchema) }))
+    .input(z.object({ ...instanceSelection, port: z.optional(portSchema), pin: z.optional(pinSchema) }))
     .output(
       eventIterator(
         z.discriminatedUnion('type', [
-          z.object({ type: z.literal('listening'), port: z.number() }),
-          z.object({ type: z.literal('connected'), machine: z.string(), reason: textSchema }),
+          z.object({ type: z.literal('listening'), port: z.number(), pin: z.optional(pinSchema) }),
+          z.object({ type: z.literal('connected'), machine: z.string(), reason: textSchema, pin: z.optional(pinSchema) }),
           z.object({ type: z.literal('failed'), failure: failureSchema }),
         ]),
       ),

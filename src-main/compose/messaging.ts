@@ -145,6 +145,8 @@ function createCallParts(
     nameOf,
   });
   const serviceRouter = new ServiceRouter({
+    self,
+    nameOf,
     directory: new ServiceDirectory({ ...common, table: network.dht, peers: () => network.peers(), roleOf }),
     clock: systemClock,
     connector,

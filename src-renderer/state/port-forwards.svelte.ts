@@ -19,13 +19,13 @@ export class WindowPortForwards {
     return this.list.find((one) => one.service === service) ?? null;
   }
 
-  async open(client: SkeinClient, service: string): Promise<void> {
+  async open(client: SkeinClient, service: string, on?: string): Promise<void> {
     this.close(service);
     const abort = new AbortController();
     this.#open.set(service, abort);
     this.#update({ service, port: null, failure: null });
     try {
-      for await (const event of await client.services.forward({ name: service }, { signal: abort.signal })) {
+      for await (const event of await client.services.forward({ name: service, on }, { signal: abort.signal })) {
         const port = this.of(service)?.port ?? null;
         if (event.type === 'listening') this.#update({ service, port: event.port, failure: null });
         else this.#update({ service, port, failure: event.type === 'failed' ? failureIn(event.failure) : null });

@@ -2,7 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 import { connect, createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
@@ -110,8 +110,8 @@ it('a call that nobody waits for any more ends its program', async () => {
 
 it('fails over to the other instance when a server is gone', async () => {
   const gone = createServer((_request, response) => response.end('ben'));
-  await offer(nodeAt(1), 'who', await listening(gone));
-  await offer(nodeAt(2), 'who', await answering('cleo'));
+  await offer(nodeAt(1), 'who', await listening(gone), { group: 'replicas' });
+  await offer(nodeAt(2), 'who', await answering('cleo'), { group: 'replicas' });
   await waitForInstances('who', ['ben', 'cleo']);
   const answers = new Set<string>();
   for (let at = 0; at < 4; at++) answers.add((await call(nodeAt(0), '', 'who', '--policy', 'round-robin'))[1]);
@@ -123,6 +123,32 @@ it('fails over to the other instance when a server is gone', async () => {
     return (await instanceMachines(nodeAt(0), 'who')).join() === 'cleo' ? true : null;
   });
 }, 90_000);
+
+it('never mixes different servers of one name, and a forwarded port stays with its own', async () => {
+  const { services } = nodeAt(0).api;
+  const withdrawBen = await offer(nodeAt(1), 'db', await answering('ben'));
+  await waitForInstances('db', ['ben']);
+  const leaving = new AbortController();
+  ends.push(() => leaving.abort());
+  const { value } = await (await services.forward({ name: 'db' }, { signal: leaving.signal })).next();
+  const address = `http://127.0.0.1:${value?.type === 'listening' ? value.port : 0}/`;
+  const throughPort = async () => text((await once(get(address, { agent: false }), 'response'))[0]);
+
+  await offer(nodeAt(2), 'db', await answering('cleo'));
+  await waitForInstances('db', ['ben', 'cleo']);
+  const refusal = 'Different programs are offered as “db”, on ben, cleo.';
+  await expect(services.forward({ name: 'db' })).rejects.toThrow(refusal);
+  await expect(services.call({ name: 'db' })).rejects.toThrow(refusal);
+  const client = await clientOf(nodeAt(0));
+  await expect(client.call('db')).rejects.toThrow(refusal);
+  expect(await (await client.call('db', { on: 'cleo' })).text()).toBe('cleo');
+  expect((await services.call({ name: 'db', on: 'ben' })).text).toBe('ben');
+  expect(await Promise.all(Array.from({ length: 10 }, throughPort))).toEqual(Array(10).fill('ben'));
+
+  await withdrawBen();
+  await waitForInstances('db', ['cleo']);
+  await expect(throughPort()).rejects.toMatchObject({ code: 'ECONNRESET' });
+}, 60_000);
 
 it('accepts calls only from the callers that the owner listed', async () => {
   await offer(nodeAt(1), 'diary', await answering('dear'), { callers: ['cleo'] });
@@ -289,7 +315,7 @@ it('a command whose call without input is cut off does not run again, and no cli
     process.kill(Number(fs.readFileSync(pidFile)), 'SIGKILL');`;
   for (const node of [nodeAt(1), nodeAt(2)]) {
     const pidFile = join(swarm.folder, `${node.name}.serve`);
-    const { pid } = skein(node, 'serve', 'pay', '--', process.execPath, '-e', script, ledger, pidFile);
+    const { pid } = skein(node, 'serve', 'pay', '--group', 'tills', '--', process.execPath, '-e', script, ledger, pidFile);
     await writeFile(pidFile, String(pid));
   }
   await waitForInstances('pay', ['ben', 'cleo']);
@@ -301,8 +327,8 @@ it('a command whose call without input is cut off does not run again, and no cli
 }, 60_000);
 
 it.each([
-  ['unsaid', {}, 1],
-  ['server', { isCommand: false }, 2],
+  ['unsaid', { group: 'pair' }, 1],
+  ['server', { group: 'pair', isCommand: false }, 2],
 ])(
   'a GET that is cut off is repeated only if the offer says that it is no command: %s',
   async (name, terms, runs) => {

@@ -57,17 +57,19 @@ class JobCursor implements Cursor<{ view: JobDetail }> {
   position = () => ({ selector: this.#selector });
 }
 
-/** Opens the same port again, because clients know it. */
-class PortCursor implements Cursor<{ port?: number }> {
+/** Opens the same port again, because clients know it, and to the same instances. */
+class PortCursor implements Cursor<{ port?: number; pin?: object }> {
   #port: number | undefined;
+  #pin: object | undefined;
 
-  advance({ port }: { port?: number }): boolean {
+  advance({ port, pin }: { port?: number; pin?: object }): boolean {
     const isRepeated = port !== undefined && this.#port !== undefined;
     this.#port ??= port;
+    this.#pin ??= pin;
     return !isRepeated;
   }
 
-  position = () => ({ port: this.#port });
+  position = () => ({ port: this.#port, pin: this.#pin });
 }
 
 /** For a view, whose frames are whole, and for subscriptions whose position the node keeps. */

@@ -18,6 +18,10 @@ export interface ServiceRegistration {
   readonly isRepeatable: boolean;
   /** Whether each call runs a command. Unless this is false, it is assumed to. */
   readonly isCommand?: boolean | undefined;
+  /** Instances of the same group are interchangeable; see `instance-groups.ts`. */
+  readonly group?: string | undefined;
+  /** The machines that may call the service; null for all except observers. */
+  readonly callers?: readonly string[] | null | undefined;
 }
 
 /** One instance of a service: a process on one machine. */
@@ -35,8 +39,10 @@ export const registryPrefix = 'skein/services/';
 export const serviceInstanceKey = (service: string, node: NodeId, number: number): KvKey =>
   kvKey(`${registryPrefix}${service}/${node}/${number}`);
 
-export const encodeRegistration = ({ speaks, version, tags, isRepeatable, isCommand }: ServiceRegistration): string =>
-  JSON.stringify({ v: 1, speaks, version, tags, isRepeatable, isCommand });
+export function encodeRegistration(registration: ServiceRegistration): string {
+  const { speaks, version, tags, isRepeatable, isCommand, group, callers } = registration;
+  return JSON.stringify({ v: 1, speaks, version, tags, isRepeatable, isCommand, group, callers: callers ?? undefined });
+}
 
 /** All instances, or those of one service. Invalid entries under the prefix are skipped. */
 export function listServiceInstances({ kv }: SwarmStateView, service?: string): readonly ServiceInstance[] {
@@ -74,6 +80,8 @@ const registrationSchema = z.object({
   tags: validElements(z.string()),
   isRepeatable: flag,
   isCommand: z.optional(z.boolean()),
+  group: z.optional(z.string()),
+  callers: z.optional(z.array(z.string())),
 });
 
 export const parseRegistration = (text: string): ServiceRegistration | null =>

@@ -6,8 +6,9 @@ import type { ServiceCalls, ServiceEndpoint } from '../../api/service-interfaces
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
+import { pinOf } from './instance-groups.ts';
 import { requireNonObserver } from './require-non-observer.ts';
-import type { ServiceRouter } from './service-router.ts';
+import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 
 export interface ServiceCallsDependencies {
   readonly self: NodeId;
@@ -19,14 +20,14 @@ export interface ServiceCallsDependencies {
 export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>): ServiceCalls {
   return function* ({ name, on, policy: policyName }) {
     const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
-    const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
-    if (policy === undefined)
+    const policy = balancePolicies.find((known) => known === policyName);
+    if (policyName !== undefined && policy === undefined)
       throw usageError(
-        msg('messaging.unknownPolicy', { policyName: policyName ?? '' }),
+        msg('messaging.unknownPolicy', { policyName }),
         msg('messaging.choosePolicy', { choices: balancePolicies.join(', ') }),
       );
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
-    const query = { service: name.toLowerCase(), on: onNode, policy };
+    let query: ServiceQuery = { service: name.toLowerCase(), on: onNode, policy };
     const tried = new Set<string>();
     /** Why the latest instance could not be reached; null if it could. */
     let openFailure: unknown = null;
@@ -37,6 +38,7 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
         if (selection === null) return;
         const { instance, reason, isOnlyOne, end } = selection;
         tried.add(instance.id);
+        query = { pin: pinOf(instance), ...query };
         openFailure = null;
         yield {
           instance: instance.id,

@@ -21,7 +21,6 @@ export interface LocalServiceRegistration extends ServiceRegistration {
   readonly target: LocalTarget;
   /** The HTTP path of the health check; null if accepting connections is enough. */
   readonly checkPath: string | null;
-  /** The machines that may call the service; null for all except observers. */
   readonly callers: readonly NodeId[] | null;
 }
 

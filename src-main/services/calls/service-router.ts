@@ -1,6 +1,7 @@
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 import type { CallOutcome } from '../../../shared/domain/call-outcome.ts';
 import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
+import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -8,12 +9,15 @@ import { Balancer, type BalancerStats } from '../../core/balancer/balancer.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LocalSocket } from '../../ports/local-sockets.ts';
 import type { ServiceConnector } from './service-connector.ts';
+import { areInterchangeable, openTo, pinnedTo, pinOf, type GroupPin } from './instance-groups.ts';
 import type { ServiceDirectory } from './service-directory.ts';
 import type { ServiceInstance } from './registry.ts';
 
 export interface ServiceQuery {
   readonly service: string;
-  readonly policy: BalancePolicy;
+  /** Asks to balance over all instances. Without it, only interchangeable ones are balanced. */
+  readonly policy?: BalancePolicy | undefined;
+  readonly pin?: GroupPin | undefined;
   /** Restricts the choice to this machine; null for any machine. */
   readonly on: NodeId | null;
 }
@@ -28,6 +32,8 @@ export interface SelectedInstance {
 }
 
 export interface ServiceRouterOptions {
+  readonly self: NodeId;
+  readonly nameOf: (node: NodeId) => string;
   readonly directory: ServiceDirectory;
   readonly connector: ServiceConnector;
   readonly clock: Clock;
@@ -61,10 +67,26 @@ export class ServiceRouter {
     return this.#options.directory.refresh(service, on);
   }
 
-  /** Returns null if all known instances have been tried. */
-  choose({ service, policy, on }: ServiceQuery, tried: ReadonlySet<string>): SelectedInstance | null {
-    const { directory, clock, changed } = this.#options;
-    const matching = directory.known(service, on);
+  /** The instances that may take the call. Throws `precondition-failed` if the caller has to say which are meant. */
+  matching({ service, policy, on, pin }: ServiceQuery): ReturnType<ServiceDirectory['known']> {
+    const { self, directory, nameOf } = this.#options;
+    const known = openTo(self, directory.known(service, on));
+    if (policy !== undefined) return known;
+    const instances = pin === undefined ? known : pinnedTo(pin, known);
+    if (areInterchangeable(instances)) return instances;
+    const names = [...new Set(instances.map(({ node }) => nameOf(node)))].sort();
+    throw failureError(
+      'precondition-failed',
+      msg('messaging.differentOffers', { service, machines: formatNameList(names) }),
+      msg(names.length > 1 ? 'messaging.chooseOffer' : 'messaging.renameOffer'),
+    );
+  }
+
+  /** Returns null if all known instances have been tried. Throws like `matching`. */
+  choose(query: ServiceQuery, tried: ReadonlySet<string>): SelectedInstance | null {
+    const { clock, changed } = this.#options;
+    const { policy = 'two-random' } = query;
+    const matching = this.matching(query);
     const candidates = matching
       .filter(({ id }) => !tried.has(id))
       .map(({ id, node, slots }) => ({ id, weight: Math.max(1, slots), distanceMs: this.#options.roundTripMs(node) }));
@@ -91,10 +113,12 @@ export class ServiceRouter {
   }
 
   /** The error for a query that matches no instance even after a lookup. */
-  notOffered({ service, on }: ServiceQuery): FailureError {
+  notOffered({ service, on, pin }: ServiceQuery): FailureError {
     const { directory } = this.#options;
     if (!directory.isComplete(service, on))
       return failureError('peer-unreachable', msg('messaging.notOfferedInReach', { service }));
+    if (pin !== undefined && directory.known(service, on).length > 0)
+      return failureError('not-found', msg('messaging.pinnedOfferGone', { service }), msg('messaging.listProviders'));
     return directory.known(service, null).length > 0 || !directory.isComplete(service, null)
       ? failureError('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders'))
       : failureError('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices'));
@@ -102,8 +126,9 @@ export class ServiceRouter {
 
   /** Connects to the first reachable instance. Throws the error of the last attempt. */
   async connect(
-    query: ServiceQuery,
+    wanted: ServiceQuery,
   ): Promise<{ readonly selection: SelectedInstance; readonly connection: LocalSocket }> {
+    const query = { ...wanted };
     const tried = new Set<string>();
     let failure: unknown = null;
     let hasLookedUp = false;
@@ -117,6 +142,7 @@ export class ServiceRouter {
         continue;
       }
       tried.add(selection.instance.id);
+      query.pin ??= pinOf(selection.instance);
       try {
         return { selection, connection: await this.#options.connector.open(selection.instance, true) };
       } catch (error) {

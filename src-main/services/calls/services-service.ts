@@ -16,6 +16,7 @@ import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { Replica } from '../replica/replica.ts';
+import { areInterchangeable, openTo, pinOf, serverGroup } from './instance-groups.ts';
 import { instanceStatus } from './instance-status.ts';
 import { forwardPort } from './port-forward.ts';
 import { requireNonObserver } from './require-non-observer.ts';
@@ -49,9 +50,11 @@ export function createServicesService(
   return {
     ...listAndWatch(holder, changes, view),
     offer: ({ name, callers, checkPath, target, ...settings }, { signal }) => {
-      const { membership } = requireNonObserver(holder, msg('messaging.offerServices'));
+      const { self, membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
-      const registration = { ...settings, service: name, checkPath: checkPath ?? null, callers: allowed };
+      const isSingleServer = 'port' in target && !settings.isRepeatable;
+      const group = settings.group ?? (isSingleServer ? serverGroup(self, target.port) : undefined);
+      const registration = { ...settings, group, service: name, checkPath: checkPath ?? null, callers: allowed };
       return fromEachPeer(holder, signal, async function* ({ serviceRegistrar }, until) {
         if (!('echo' in target)) return yield* serviceRegistrar.register({ ...registration, target }, until);
         const server = createServer((request, response) =>
@@ -61,7 +64,7 @@ export function createServicesService(
           await once(server.listen(0, '127.0.0.1'), 'listening');
           const { port } = server.address() as AddressInfo;
           yield* serviceRegistrar.register(
-            { ...registration, isCommand: false, target: { port, host: '127.0.0.1' } },
+            { ...registration, group: group ?? 'echo', isCommand: false, target: { port, host: '127.0.0.1' } },
             until,
           );
         } finally {
@@ -71,18 +74,20 @@ export function createServicesService(
     },
     call: async (input, { signal }) => {
       const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
-      const { node, ...answer } = await callWithText(serviceRouter, input, signal);
+      const { node, ...answer } = await callWithText(serviceRouter, { ...input, on: machineOf(membership, input.on) }, signal);
       return { machine: nodeRef(membership, node), ...answer };
     },
-    forward: ({ name, on, policy, port }, { signal }) => {
-      const { membership } = requireNonObserver(holder, msg('messaging.connectToServices'));
-      const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
+    forward: ({ name, on, policy, port, pin }, { signal }) => {
+      const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.connectToServices'));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
       const connect = (wanted: ServiceQuery) => requirePeer(holder).serviceRouter.connect(wanted);
-      const wanted = { service: name, on: onNode, policy, port: port ?? 0 };
+      const wanted = { service: name, on: machineOf(membership, on), policy, port: port ?? 0, pin };
+      const [first] = pin === undefined ? serviceRouter.matching(wanted) : [];
+      if (first !== undefined) wanted.pin = pinOf(first);
       return fromEachPeer(holder, signal, async function* (_peer, until) {
         for await (const event of forwardPort({ sockets, connect, nameOf }, wanted, until)) {
           if (event.type === 'listening') wanted.port = event.port;
+          if (event.type === 'connected') wanted.pin = event.pin;
           yield event;
         }
       });
@@ -90,10 +95,14 @@ export function createServicesService(
   };
 }
 
+const machineOf = (membership: MembershipSet, name: string | undefined): NodeId | null =>
+  name === undefined ? null : unwrapResult(resolveMember(membership, name));
+
 async function servicesOf(peer: ServicesDependencies, presenceOf: PresenceOf): Promise<Unrendered<Service>[]> {
   const byName = Map.groupBy(await peer.serviceRouter.instances(), ({ service }) => service);
   return [...byName].map(([name, instances]) => ({
     name,
+    needsChoice: !areInterchangeable(openTo(peer.self, instances)),
     instances: instances.map((instance) => {
       const { id, node, speaks, version, tags, since } = instance;
       const stats = peer.serviceRouter.callStats(instance);

@@ -10,6 +10,7 @@ import {
   outcomeOfAnswer,
 } from '../../../shared/contract/service-calls.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { ServiceRouter } from './service-router.ts';
 
@@ -26,11 +27,11 @@ class RedirectError extends FailureError {
 /** One call whose request and answer are short texts, for clients that cannot speak HTTP to the node. */
 export async function callWithText(
   router: Pick<ServiceRouter, 'connect'>,
-  { name, path, body }: { name: string; path: string; body: string },
+  { name, path, body, on = null }: { name: string; path: string; body: string; on?: NodeId | null },
   cancelled: AbortSignal,
 ) {
   const { pathname, search } = new URL(`http://localhost/${path.replace(/^\//, '')}`);
-  const { selection, connection } = await router.connect({ service: name, on: null, policy: 'two-random' });
+  const { selection, connection } = await router.connect({ service: name, on });
   const writable = new WritableStream<Buffer>({ write: (bytes) => connection.write(bytes) });
   // The connection reuses the memory of its chunks.
   async function* readable(): AsyncGenerator<Buffer> {

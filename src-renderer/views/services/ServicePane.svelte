@@ -13,16 +13,33 @@
   const { name, service }: { name: string; service: Service | null } = $props();
   const app = useApp();
   const instances = $derived(service?.instances ?? []);
+  const machines = $derived(new Map(instances.map(({ node }) => [node.id, node.name])));
+  const needsChoice = $derived(service?.needsChoice === true);
+  let chosen = $state('');
+  const on = $derived(needsChoice && machines.has(chosen) ? chosen : undefined);
+  const lacksChoice = $derived(needsChoice && on === undefined);
   const tones = { available: 'good', skipped: 'warn', offline: 'bad' } as const;
   let answer = $state.raw<Awaited<ReturnType<SkeinClient['services']['call']>> | null>(null);
 
   async function send(path: string, body: string): Promise<void> {
     answer = null;
-    answer = await app.client.services.call({ name, path, body });
+    answer = await app.client.services.call({ name, path, body, on });
   }
 </script>
 
 <DetailPane title={name} label={t('services.detailsOf', { name })} code onclose={() => app.router.go('services')}>
+  {#if needsChoice}
+    <div class="grid gap-2">
+      <p class="hint">{t('services.differentPrograms')}</p>
+      <label>
+        <span class="label">{t('services.whichMachine')}</span>
+        <select class="field" bind:value={chosen} onchange={() => app.ports.close(name)}>
+          <option value="" disabled>{t('services.chooseMachine')}</option>
+          {#each machines as [id, machine] (id)}<option value={id}>{machine}</option>{/each}
+        </select>
+      </label>
+    </div>
+  {/if}
   <div class="flex flex-wrap items-center gap-2">
     {#if instances.every(({ speaks }) => speaks === 'http')}
       <MessageForm
@@ -30,14 +47,14 @@
         title={t('services.newCall')}
         action={t('services.call')}
         to={{ label: t('services.path'), example: '/', known: [], initial: '/' }}
-        disabled={app.isObserver || service === null}
+        disabled={app.isObserver || service === null || lacksChoice}
         mayBeEmpty
         {send}
       >
         <p class="hint">{t('services.callHint')}</p>
       </MessageForm>
     {/if}
-    <ServicePort {name} isPage={instances.some(({ speaks }) => speaks === 'http')} />
+    <ServicePort {name} {on} disabled={lacksChoice} isPage={instances.some(({ speaks }) => speaks === 'http')} />
   </div>
   {#if answer !== null}<CallAnswer {answer} />{/if}
   {#if service === null}<p class="hint">{t('services.notOffered')}</p>

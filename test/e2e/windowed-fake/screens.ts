@@ -82,6 +82,7 @@ export const screens: readonly Screen[] = [
   { name: 'mail-empty', route: '#/mail', ready: 'Nothing waits here', variant: 'empty' },
   { name: 'hash-table', route: '#/table/menu', ready: 'Where it is stored', pictured: true },
   { name: 'hash-table-content', route: `#/table/${'5d'.repeat(32)}`, ready: 'Who has this content' },
+  { name: 'services-choice', route: '#/services/footage-db', ready: 'Different programs' },
   { name: 'services-empty', route: '#/services', ready: 'No program is offered', variant: 'empty' },
   { name: 'values', route: '#/values/render%2Fquality', ready: 'Stays' },
   { name: 'values-empty', route: '#/values', ready: 'No values yet', variant: 'empty' },

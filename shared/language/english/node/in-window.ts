@@ -74,6 +74,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'log.runOnAdmin': 'Do this on an admin’s machine. The Peers page shows the roles.',
   'messaging.checkOrListServices':
     'Check that it is on and connected, or see on the Services page which other machines offer it.',
+  'messaging.chooseOffer': 'Choose one of the machines.',
+  'messaging.renameOffer': 'Offer them under different names.',
   'messaging.listProviders': 'The Services page shows which machines offer it.',
   'messaging.listServices': 'The Services page shows what is available.',
   'messaging.removeRecord': 'Remove one of them first.',

@@ -13,6 +13,10 @@ export const messaging = {
   'messaging.tooManyServices': 'This machine offers {max} services already.',
   'messaging.registerWithoutSession': 'This machine has no valid session now, so the service cannot be registered.',
   'messaging.notOfferedThere': 'That machine does not offer “{service}”.',
+  'messaging.differentOffers': 'Different programs are offered as “{service}”, on {machines}.',
+  'messaging.chooseOffer': 'Choose one with --on MACHINE (“on” in a program). If they are interchangeable, offer them with the same --group.',
+  'messaging.renameOffer': 'Offer them under different names, or with the same --group if they are interchangeable.',
+  'messaging.pinnedOfferGone': 'The program that this port leads to is not offered now, and another has the name “{service}”.',
   'messaging.listProviders': 'See which machines offer it: skein services',
   'messaging.notOffered': 'No machine offers “{service}” right now.',
   'messaging.notOfferedInReach':

@@ -16,6 +16,10 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.registerWithoutSession':
     'Dieser Rechner hat gerade keine gültige Sitzung: Der Schwarm kann es nicht erfahren.',
   'messaging.notOfferedThere': 'Jener Rechner bietet „{service}“ nicht an.',
+  'messaging.differentOffers': 'Unter „{service}“ werden verschiedene Programme angeboten, auf {machines}.',
+  'messaging.chooseOffer': 'Wähle einen der Rechner.',
+  'messaging.renameOffer': 'Biete sie unter verschiedenen Namen an.',
+  'messaging.pinnedOfferGone': 'Das Programm hinter dieser Adresse wird gerade nicht angeboten, und ein anderes heißt „{service}“.',
   'messaging.listProviders': 'Die Seite „Dienste“ zeigt, welche Rechner ihn anbieten.',
   'messaging.notOffered': 'Niemand bietet gerade „{service}“ an.',
   'messaging.notOfferedInReach':

@@ -4,6 +4,7 @@ import type { Service } from '../../../../shared/contract/services.ts';
 import { serviceCallHeaders } from '../../../../shared/contract/service-calls.ts';
 import { balancePolicies } from '../../../../shared/domain/balance-policies.ts';
 import { encodeMachine, encodeTarget } from '../../call-target.ts';
+import { commandGroup } from '../../command-group.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { serveCommand } from './command-server.ts';
@@ -27,6 +28,7 @@ interface ServeFlags {
   readonly release?: string;
   readonly tag?: readonly string[];
   readonly for?: readonly string[];
+  readonly group?: string;
   readonly repeatable?: boolean;
   readonly slots?: string;
 }
@@ -56,6 +58,7 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
     .option('--tcp <port>', 'share any local TCP server, such as a database or SSH')
     .option('--check <path>', 'health check: take no calls unless a GET of this path returns 2xx or 3xx')
     .option('--for <machine...>', 'allow calls only from these machines; repeatable', collect)
+    .option('--group <name>', 'balance calls with the other instances in this group (default: those with the same command)')
     .option('--repeatable', 'allow an interrupted call to be retried on another instance')
     .option('--slots <n>', 'maximum concurrent runs of the command; further calls wait (default: number of CPUs)')
     .option('--release <text>', 'version to show in the service list')
@@ -84,7 +87,7 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
 const addRoutingFlags = (command: Command): Command =>
   command
     .option('--on <machine>', 'use the instance on this machine')
-    .option('--policy <policy>', `load balancing policy: ${balancePolicies.join(', ')}`);
+    .option('--policy <policy>', `balance over all instances, even different ones: ${balancePolicies.join(', ')}`);
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
@@ -96,6 +99,9 @@ async function list(context: CliContext): Promise<number> {
     names: services.map(({ name }) => name),
     empty: 'No services. Offer one with: skein serve NAME -- COMMAND…',
   });
+  if (context.format === 'table')
+    for (const { name } of services.filter(({ needsChoice }) => needsChoice === true))
+      context.note(`Different programs are offered as “${name}”. Choose one with --on MACHINE when you call or forward it.`);
   return exitCodes.done;
 }
 
@@ -133,6 +139,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
           ...(flags.check === undefined ? {} : { checkPath: encodeTarget(flags.check) }),
           ...(flags.for === undefined ? {} : { callers: [...flags.for] }),
           isRepeatable: flags.repeatable === true,
+          group: flags.group ?? (command === null ? undefined : commandGroup(command)),
           isCommand: server !== null,
           version: flags.release ?? '',
           tags: [...(flags.tag ?? [])],

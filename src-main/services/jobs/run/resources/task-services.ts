@@ -1,9 +1,9 @@
+import { hash } from 'node:crypto';
 import { failureError } from '../../../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { LocalSockets } from '../../../../ports/local-sockets.ts';
 import type { Logger } from '../../../../ports/logger.ts';
-import type { ServiceRegistrar } from '../../../calls/service-registrar.ts';
+import type { LocalServiceRegistration, ServiceRegistrar } from '../../../calls/service-registrar.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 
 const connectMs = 500;
@@ -40,7 +40,9 @@ export class TaskServices {
     this.#reserved.add(port);
     const ended = new AbortController();
     const callers = spec.private === true ? [submitter] : null;
-    if (shouldRegister) void this.#keepRegistered(name.toLowerCase(), port, callers, ended.signal);
+    // Not the job's id, so that a forwarded port follows a job that is submitted again. Only a hash may reach other members.
+    const group = `job:${hash('sha256', JSON.stringify([submitter, spec.argv])).slice(0, 32)}`;
+    if (shouldRegister) void this.#keepRegistered({ service: name.toLowerCase(), target: { port }, callers, group }, ended.signal);
     try {
       return await task();
     } finally {
@@ -50,17 +52,15 @@ export class TaskServices {
   }
 
   async #keepRegistered(
-    service: string,
-    port: number,
-    callers: readonly NodeId[] | null,
+    instance: Pick<LocalServiceRegistration, 'service' | 'target' | 'callers' | 'group'>,
     ended: AbortSignal,
   ): Promise<void> {
-    const defaults = { checkPath: null, callers, version: '', tags: [], isRepeatable: false };
+    const defaults = { checkPath: null, version: '', tags: [], isRepeatable: false };
     try {
-      for await (const state of this.#register({ ...defaults, service, target: { port }, speaks: 'http' }, ended))
+      for await (const state of this.#register({ ...defaults, ...instance, speaks: 'http' }, ended))
         this.#logger.debug('the service of a task changed', { ...state });
     } catch (error) {
-      this.#logger.warn('a task could not be offered as a service', { service, reason: String(error) });
+      this.#logger.warn('a task could not be offered as a service', { service: instance.service, reason: String(error) });
     }
   }
 }

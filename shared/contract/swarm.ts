@@ -93,6 +93,8 @@ export const overviewSchema = z.object({
   message: textSchema,
   /** Set if `message` starts with a problem of this machine rather than of the swarm. */
   localProblem: z.optional(z.enum(['disk', 'fault', 'outdated', 'unplugged'])),
+  /** Set if `message` reports a copy of a member; `this-machine` if this one is, or may be, that copy. */
+  clone: z.optional(z.enum(['this-machine', 'other-machine'])),
   /** Set if `state` and `message` only mean that some machines are away, which does not stop jobs. */
   routine: z.optional(z.boolean()),
   members: z.object({ total: z.number(), reachable: z.number() }),

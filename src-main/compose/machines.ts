@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
 import { gpuNames } from '../adapters/process/gpus.ts';
 import { readMachineMemory } from '../adapters/process/machine-memory.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
@@ -6,6 +8,7 @@ import { createSpeedProbe } from '../adapters/system/speed-probe.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
 import { isOnWifi } from '../adapters/system/wireless.ts';
+import { CloneDetector } from '../services/doctor/clone-detector.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
@@ -13,6 +16,7 @@ import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
 import type { MachineParts, RunningPeer } from '../services/running-peer.ts';
 import { advertisedWakeInfo } from '../services/swarm/advertised-capacity.ts';
 import { AutoWaker } from '../services/swarm/auto-waker.ts';
+import { folderCreatedAt } from '../services/swarm/folder-fingerprint.ts';
 import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { MachineReports } from '../services/swarm/machine-reports.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
@@ -23,12 +27,12 @@ import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { capacityContextOf, type AllSchedulingParts } from './scheduling.ts';
 
-export function createMachineParts(
+export async function createMachineParts(
   machine: MachineContext,
   stack: StackWithJobs,
   { sessionManager, reports, traffic, executor, gpus, graphics }: AllSchedulingParts & AllFileParts & AllExecutionParts,
   peer: () => RunningPeer,
-): MachineParts & { readonly autoWaker: AutoWaker } {
+): Promise<MachineParts & { readonly autoWaker: AutoWaker }> {
   const { options, logger, cable, policy } = machine;
   const { self, home, rpc, network, replica, membership, connected } = stack;
   const common = { self, rpc, connected, clock: systemClock };
@@ -47,6 +51,13 @@ export function createMachineParts(
     hints,
     loadQueries: new LoadQueries({ ...common, history: machine.load }),
     reachabilityProbe: new ReachabilityProbe({ ...common, reaches: (id) => network.isPortReachable(id) }),
+    cloneDetector: new CloneDetector({
+      ...common,
+      process: { run: randomUUID(), host: hostname(), home: home.root, createdAt: await folderCreatedAt(home.journal) },
+      connections: network.connections,
+      nameOf: stack.nameOf,
+      changed: () => machine.changes.changed(),
+    }),
     queryLinks: createLinkQueries({ self, rpc, network, traffic }),
     isOnWifi,
     waker: new Waker({

@@ -39,7 +39,7 @@ export async function openMessagingParts(
   return {
     ...createCallParts(machine, stack, parts.sessionManager, parts.hints),
     sending: await createSendingParts(machine, stack, parts),
-    mail: await createMailParts(machine, stack),
+    mail: await createMailParts(machine, stack, parts),
     ...createMessageParts(machine, stack, parts),
     topics: await createTopics(machine, stack),
     recordHandover: new RecordHandover({
@@ -62,6 +62,7 @@ export async function openMessagingParts(
 async function createMailParts(
   { changes, disk, logger, mailStore: store }: MachineContext,
   { self, network, rpc, membership, roleOf, nameOf }: StackWithJobs,
+  { cloneDetector }: MachineParts,
 ): Promise<Mail> {
   // The node works without its mail store; mail clients get the error when they ask.
   await store.ready().catch(() => undefined);
@@ -79,6 +80,7 @@ async function createMailParts(
     ...common,
     incoming,
     nameOf,
+    whyAmbiguous: (id) => cloneDetector.whyAmbiguous(id),
     onMembersChanged: (listener) => membership.onChange(listener),
     whyGone: (id) => whyGone(membership, id),
     isConnected: (id) => network.transport.connected().includes(id),

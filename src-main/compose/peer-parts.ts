@@ -12,7 +12,7 @@ export type PeerParts = AllSchedulingParts &
   LockParts &
   AllFileParts &
   ExecutionParts &
-  ReturnType<typeof createMachineParts> &
+  Awaited<ReturnType<typeof createMachineParts>> &
   AllMessagingParts &
   AutomationParts &
   Awaited<ReturnType<typeof openResilienceParts>>;
@@ -75,6 +75,7 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.hints,
     parts.reports,
     parts.autoWaker,
+    parts.cloneDetector,
     parts.drills,
     parts.electionReports,
     parts.tailSender,

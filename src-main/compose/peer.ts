@@ -30,7 +30,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const folderCreated = (): void => void recordDestinations(automation.planStore);
   const files = await openFileParts(machine, stack, scheduling.jobs, later, folderCreated);
   const execution = createExecutionParts(machine, stack, { ...scheduling, ...locks, ...files }, later);
-  const machines = createMachineParts(machine, stack, { ...scheduling, ...files, ...execution }, later);
+  const machines = await createMachineParts(machine, stack, { ...scheduling, ...files, ...execution }, later);
   const messaging = await openMessagingParts(machine, stack, { ...scheduling, ...files, ...machines });
   const automation = await openAutomationParts(machine, stack, files, later);
   const resilience = await openResilienceParts(machine, consensus, scheduling.replica);

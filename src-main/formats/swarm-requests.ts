@@ -46,6 +46,11 @@ export const postMarks = z
   .record(text(postSourceCharsMax), count)
   .check(z.refine((marks) => Object.keys(marks).length <= postSourcesMax));
 
+/** A running node. `run` is new at each start; `createdAt` is when its journal's folder was created, if that is known. */
+const nodeProcess = z.object({ run: uuid, host: text(255), home: text(4_096), createdAt: z.nullable(z.number()) });
+/** The most processes of one member that a report names. */
+export const clonesMax = 8;
+
 export const swarmRequests = {
   /** Asks for a new connection to the sender, which cannot see its own firewall. `arrives` is null if it has no address. */
   dialBack: defineRequest({
@@ -55,6 +60,19 @@ export const swarmRequests = {
     response: message(256, z.object({ arrives: z._default(z.nullable(z.boolean()), null), wall: z.number() })),
     // The dial takes up to two seconds.
     timeoutMs: 4_000,
+  }),
+  /** Asks which process is at the other end of a connection. `clones` are those that the sender has found with the receiver's key. */
+  identifyProcess: defineRequest({
+    service: 'process',
+    who: anyMember,
+    request: message(
+      256 * KiB,
+      z.object({
+        clones: z.array(z.extend(nodeProcess, { address: z.nullable(text(100)) })).check(z.maxLength(clonesMax)),
+      }),
+    ),
+    response: message(32 * KiB, nodeProcess),
+    timeoutMs: 3_000,
   }),
   loadHistory: defineRequest({
     service: 'load-history',

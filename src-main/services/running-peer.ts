@@ -17,6 +17,7 @@ import type { CoordinationHistory } from './consensus/coordination-history.ts';
 import type { OwnDhtRecords } from './dht/own-dht-records.ts';
 import type { DiskMonitor } from './disk/disk-monitor.ts';
 import type { DiskTiming } from './disk/sync-latency.ts';
+import type { CloneDetector } from './doctor/clone-detector.ts';
 import type { ReachabilityProbe } from './doctor/reachability-probe.ts';
 import type { Drills } from './drills/drills.ts';
 import type { EnvironmentParts } from './environments/environment-parts.ts';
@@ -177,6 +178,7 @@ export interface MachineParts {
   readonly hints: HintExchange;
   readonly loadQueries: LoadQueries;
   readonly reachabilityProbe: ReachabilityProbe;
+  readonly cloneDetector: CloneDetector;
   readonly queryLinks: () => Promise<MachineLinks[]>;
   readonly isOnWifi: () => boolean;
   readonly waker: Waker;

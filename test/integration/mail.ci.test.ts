@@ -79,7 +79,7 @@ it('mail stays on a machine that leaves, also where an earlier release archived 
   await send('a slip');
   await send('thanks');
   const { notice } = await ben.api.swarm.leave({ force: true });
-  expect(notice).toMatch(/keep 2 unread messages\. The outbox keeps 2 undelivered messages/);
+  expect(notice).toMatch(/^Unread mail stays .* \(2\)\. Undelivered mail stays in the outbox \(2\)/);
 
   await ben.stop();
   const [archive = ''] = await readdir(join(ben.home, 'left'));

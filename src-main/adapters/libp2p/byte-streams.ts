@@ -13,6 +13,7 @@ import type { SkeinNode } from './create-node.ts';
 import { byteStreamsPerPeerMax, headerTimeoutMs, openTimeoutMs, serviceNameBytesMax } from './limits.ts';
 
 export const byteStreamProtocol = '/skein/bytes/1';
+type OpenOptions = NonNullable<Parameters<ByteStreams['open']>[2]>;
 type ServiceHandler = (stream: ByteStream) => Promise<void>;
 
 /** Whether a connection carries byte streams. Streams that are still negotiating their protocol count too. */
@@ -43,17 +44,25 @@ export class Libp2pByteStreams implements ByteStreams {
     return this.#openCounts.has(peer);
   }
 
-  async open(
-    to: NodeId,
-    service: string,
-    options: { signal?: AbortSignal; timeoutMs?: number } = {},
-  ): Promise<ByteStream> {
+  open(to: NodeId, service: string, options: OpenOptions = {}): Promise<ByteStream> {
+    return this.#open(to, service, options);
+  }
+
+  /** Streams that use this connection, even if the peer has a better one. */
+  over(connection: Connection): ByteStreams {
+    return {
+      open: (to, service, options = {}) => this.#open(to, service, options, connection),
+      handle: (service, handler) => this.handle(service, handler),
+    };
+  }
+
+  async #open(to: NodeId, service: string, options: OpenOptions, chosen?: Connection): Promise<ByteStream> {
     assert(isServiceName(service), `a service name has 1 to ${String(serviceNameBytesMax)} plain characters`);
     const timeout = AbortSignal.timeout(options.timeoutMs ?? openTimeoutMs);
     const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
     this.#count(to, 1);
     try {
-      const connection = bestConnection(this.#node?.getConnections(peerIdFromString(to)));
+      const connection = chosen ?? bestConnection(this.#node?.getConnections(peerIdFromString(to)));
       if (connection === undefined) throw new Error('there is no connection');
       const stream = await connection.newStream(byteStreamProtocol, {
         signal,

@@ -5,6 +5,7 @@ import type { BulkConnections } from '../../ports/bulk-connections.ts';
 import type { DhtCopies } from '../../ports/dht-copies.ts';
 import type { DhtProviders } from '../../ports/dht-providers.ts';
 import type { Logger } from '../../ports/logger.ts';
+import type { PeerConnections } from '../../ports/peer-connections.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import type { FrameTransport } from '../../ports/transport.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -100,6 +101,7 @@ export interface NetworkCounters {
 export interface SkeinNetwork {
   readonly transport: FrameTransport & { watchPeers: FrameTransport['onPeer'] };
   readonly streams: ByteStreams;
+  readonly connections: PeerConnections;
   readonly bulk: BulkConnections;
   readonly broadcast: Broadcast;
   /** Unsigned frames to the connected members. A slow member gets only the latest message of each topic. */

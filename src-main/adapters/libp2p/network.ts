@@ -28,6 +28,7 @@ import { Libp2pDht } from './kademlia.ts';
 import { livenessTimeoutMs, pingTimeoutMs, spareSilenceMs } from './limits.ts';
 import { outwardAddresses, startOnFirstFree, withFallback, type ListenAt } from './listening.ts';
 import { connectManually } from './manual-connect.ts';
+import { Libp2pPeerConnections } from './peer-connections.ts';
 import { Libp2pBulkConnections } from './bulk-connections.ts';
 import { abortDeadConnections, ping, type LivenessPolicy } from './liveness.ts';
 import { memberService } from './mdns-services.ts';
@@ -56,6 +57,7 @@ export const createSkeinNetwork = (options: SkeinNetworkOptions): SkeinNetwork =
 class Libp2pNetwork implements SkeinNetwork {
   readonly transport: Libp2pFrames;
   readonly streams: Libp2pByteStreams;
+  readonly connections: Libp2pPeerConnections;
   readonly bulk: Libp2pBulkConnections;
   readonly broadcast: Libp2pGossip;
   readonly reports: ReportFrames;
@@ -80,6 +82,7 @@ class Libp2pNetwork implements SkeinNetwork {
     const isMember = (id: NodeId): boolean => membership.isMember(id);
     this.transport = new Libp2pFrames(identity.id, logger, (peer) => this.streams.isInExchange(peer));
     this.streams = new Libp2pByteStreams(logger);
+    this.connections = new Libp2pPeerConnections(this.streams);
     this.bulk = new Libp2pBulkConnections({
       streams: this.streams,
       logger,
@@ -232,6 +235,7 @@ class Libp2pNetwork implements SkeinNetwork {
     // Handlers come first, so that the earliest connection already finds them.
     await this.transport.attach(node);
     await this.streams.attach(node);
+    this.connections.attach(node);
     abortDeadConnections(node, this.#livenessPolicy(), this.#options.logger);
     return node;
   }

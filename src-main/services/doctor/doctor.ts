@@ -6,6 +6,7 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
+import type { CloneDetector } from './clone-detector.ts';
 import { deriveFindings, type DoctorObservations } from './findings.ts';
 import type { ReachabilityProbe } from './reachability-probe.ts';
 
@@ -13,6 +14,7 @@ export interface DoctorDependencies {
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
   readonly reachabilityProbe: ReachabilityProbe;
+  readonly cloneDetector: Pick<CloneDetector, 'reports'>;
 }
 
 export interface DoctorOptions<Peer> {
@@ -49,6 +51,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
         swarm: peer === null ? null : { ...membersOf(peer), versions: versions(peer) },
         nearby: nearby(),
         removal: holder.removal,
+        clones: peer?.cloneDetector.reports(),
       };
       return { findings: [...deriveFindings(observations), ...(peer === null ? [] : otherFindings(peer))] };
     },

@@ -3,11 +3,13 @@ import type { Failure } from '../../../shared/domain/failure.ts';
 import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MulticastProbeResult, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
+import type { CloneReport } from './clone-detector.ts';
 import { firewallRules, tcpPorts } from './firewall-rules.ts';
 
 /** What the doctor observed about a machine and its network. */
 export interface DoctorObservations {
   readonly removal?: Failure | null | undefined;
+  readonly clones?: readonly CloneReport[] | undefined;
   readonly links: readonly NetworkLink[];
   /** Null if mDNS discovery is turned off. */
   readonly multicast: MulticastProbeResult | null;
@@ -48,6 +50,10 @@ export const deriveFindings = (observations: DoctorObservations): readonly Unren
   runChecks(observations).toSorted((left, right) => urgency[left.state] - urgency[right.state]);
 
 const runChecks = (observations: DoctorObservations): readonly Unrendered<Finding>[] => [
+  // The window offers a new key beside a finding about this machine's identity.
+  ...(observations.clones ?? []).map(({ problem, remedy, mayBeThisMachine }) =>
+    finding(mayBeThisMachine ? 'identity' : 'swarm', 'bad', problem, remedy),
+  ),
   ...checkInterfaces(observations),
   ...(observations.links.length === 0 ? [] : checkMulticast(observations)),
   ...checkRelays(observations),
@@ -81,11 +87,11 @@ function checkInterfaces({ links, port }: DoctorObservations): readonly Unrender
   ];
 }
 
-function checkMulticast({ multicast, system }: DoctorObservations): readonly Unrendered<Finding>[] {
+function checkMulticast({ multicast, system, clones = [] }: DoctorObservations): readonly Unrendered<Finding>[] {
   if (multicast === null)
     return [finding('discovery', 'notice', msg('doctor.discoveryOff'), msg('doctor.enableDiscovery'))];
   const copy =
-    multicast.copyAt === null
+    multicast.copyAt === null || clones.length > 0
       ? []
       : [
           finding(

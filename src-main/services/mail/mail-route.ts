@@ -25,6 +25,8 @@ export interface MailRouteContext {
   readonly logger: Logger;
   readonly nameOf: (node: NodeId) => string;
   readonly isConnected: (node: NodeId) => boolean;
+  /** Why a message might reach a copy of its recipient; null if it would not. */
+  readonly whyAmbiguous: (node: NodeId) => Promise<Text | null>;
 }
 
 /** How a route gets its messages and reports their outcome. */
@@ -62,9 +64,11 @@ export class MailRoute {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#woken = new AbortController();
+      // First, so that a message which is withdrawn during this wait is not sent.
+      const ambiguity = this.#to === this.#context.self ? null : await this.#context.whyAmbiguous(this.#to);
       const pending = this.#callbacks.pending();
-      if (pending.length === 0) return;
-      const delayMs = await this.#deliverOnce(pending, signal).catch((error: unknown) => {
+      if (pending.length === 0 || signal.aborted) return;
+      const delayMs = await this.#deliverOnce(pending, ambiguity, signal).catch((error: unknown) => {
         this.#context.logger.warn('could not deliver mailbox messages', { to: this.#to, reason: String(error) });
         this.#callbacks.postpone(pending, toFailure(error).message);
         return retryMs;
@@ -74,8 +78,12 @@ export class MailRoute {
   }
 
   /** Tries to deliver one batch. Returns how long to wait before the next try. */
-  async #deliverOnce(pending: readonly OutboxMessage[], signal: AbortSignal): Promise<number> {
+  async #deliverOnce(pending: readonly OutboxMessage[], ambiguity: Text | null, signal: AbortSignal): Promise<number> {
     const { self, clock, nameOf, isConnected } = this.#context;
+    if (ambiguity !== null) {
+      this.#callbacks.postpone(pending, ambiguity);
+      return retryMs;
+    }
     if (this.#to !== self && !isConnected(this.#to)) {
       this.#abortedTries = 0;
       this.#callbacks.postpone(pending, msg('messaging.machineAway', { machine: nameOf(this.#to) }));

@@ -36,3 +36,9 @@ export async function folderFingerprint(path: string): Promise<string | null> {
     throw new FailureError(readFailure(path, error), { cause: error });
   }
 }
+
+/** When a folder was created, which most ways of copying do not preserve. Null if that is unknown. */
+export async function folderCreatedAt(path: string): Promise<number | null> {
+  const birthtimeMs = (await stat(path).catch(() => null))?.birthtimeMs ?? 0;
+  return birthtimeMs <= 0 || (await isBirthTimeFaked()) ? null : birthtimeMs;
+}

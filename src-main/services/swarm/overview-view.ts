@@ -3,7 +3,7 @@ import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
-import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
+import { joined, phrase, sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
@@ -12,6 +12,7 @@ import type { MachineReport } from '../../formats/machine-report.ts';
 import { machineStatus } from '../common/machine-status.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CoordinationHistory } from '../consensus/coordination-history.ts';
+import type { CloneDetector, CloneReport } from '../doctor/clone-detector.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LocalFaultBreaker } from '../jobs/run/supervise/fault-breaker.ts';
 import { faultNotice } from '../jobs/views/job-diagnostics.ts';
@@ -67,13 +68,14 @@ export interface LocalNodeInfo {
  */
 type MachineView = Omit<Unrendered<Overview>, 'requests' | 'nearby' | 'questions'>;
 
-type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine'>;
+type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine' | 'clone'>;
 
 export interface OverviewDependencies extends JobListDependencies {
   readonly network: PeerNetwork;
   readonly faultBreaker: LocalFaultBreaker;
   readonly executor: TaskExecutor;
   readonly hints: HintExchange;
+  readonly cloneDetector: Pick<CloneDetector, 'reports'>;
   readonly activity: ActivityFeed;
   readonly sending: Sending;
   readonly packages: Pick<PackageExchange, 'downloads'>;
@@ -135,7 +137,7 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
   const machine = machineFacts(peer, peer.self, swarmFacts(peer));
-  const seen = swarmHealth(peer, quorum, { total: members.length, reachable });
+  const seen = withClones(peer.cloneDetector.reports(), swarmHealth(peer, quorum, { total: members.length, reachable }));
   // During its own drill, this machine knows that nothing is wrong with the others.
   const shown: Health = peer.drills.isUnplugged
     ? { ...seen, message: msg('drill.unpluggedHere'), localProblem: 'unplugged' }
@@ -272,6 +274,18 @@ function swarmHealth(
   if (isShrunk && peer.replica.state().ranks.pinOf(nodeId(only.node.id)) !== 'home-base')
     return { state: 'degraded', routine: true, message: msg('swarm.soleVoter', { name: only.node.name }) };
   return { state: 'healthy', message: '' };
+}
+
+/** A copy comes first, since it disturbs connections and so may be the cause of the rest. */
+function withClones(reports: readonly CloneReport[], health: Health): Health {
+  const [first] = reports;
+  if (first === undefined) return health;
+  const problems = sentences(...reports.map(({ problem }) => problem), msg('doctor.mailWaits'), first.remedy);
+  return {
+    state: health.state === 'healthy' ? 'degraded' : health.state,
+    message: sentences(problems, health.routine === true ? '' : health.message),
+    clone: reports.some(({ mayBeThisMachine }) => mayBeThisMachine) ? 'this-machine' : 'other-machine',
+  };
 }
 
 /** Mentions a pending request to recover without a majority: users should know of it, and any admin can stop it. */

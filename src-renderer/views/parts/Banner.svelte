@@ -7,6 +7,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import ReachMachine from '../peers/ReachMachine.svelte';
   import { formatNameSummary } from '../../format/names.ts';
+  import NewKey from './NewKey.svelte';
   import { swarmConcern } from './swarm-health.ts';
 
   const { overview }: { overview: Overview } = $props();
@@ -43,7 +44,9 @@
   <div class="banner {kind} {tones[kind]}" role="status">
     {#if kind === 'plain'}<Info size={17} />{:else}<TriangleAlert size={17} />{/if}
     <p>{text}</p>
-    {#if concern === 'away'}<button
+    {#if overview.clone !== undefined}
+      {#if overview.clone === 'this-machine'}<NewKey isSmall />{/if}
+    {:else if concern === 'away'}<button
         type="button"
         class="button button-small"
         onclick={() => app.router.go(app.isAdmin ? 'consensus' : 'peers')}

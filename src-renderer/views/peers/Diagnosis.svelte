@@ -5,15 +5,14 @@
   import TriangleAlert from '@lucide/svelte/icons/triangle-exclamation-point';
   import type { Finding } from '../../../shared/contract/diagnosis.ts';
   import CopyButton from '../../components/CopyButton.svelte';
-  import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import NewKey from '../parts/NewKey.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   /** Runs network diagnostics for a user who expects a machine and does not see it. */
   const { startsAtOnce = false }: { startsAtOnce?: boolean } = $props();
   const app = useApp();
   let busy = $state(false);
-  let asking = $state(false);
   let findings = $state.raw<readonly Finding[]>([]);
   const icons = { good: CircleCheck, notice: TriangleAlert, bad: CircleX };
 
@@ -25,13 +24,6 @@
     busy = true;
     findings = (await app.notices.attempt(() => app.client.swarm.diagnose()))?.findings ?? findings;
     busy = false;
-  }
-
-  async function renew(): Promise<void> {
-    if ((await app.notices.attempt(() => app.client.swarm.renew())) === null) return;
-    asking = false;
-    findings = [];
-    app.notices.good(t('machines.newKeyCreated'));
   }
 </script>
 
@@ -66,31 +58,13 @@
                 <CopyButton text={commands.join('\n')} label={t('machines.copyFirewallCommands', { firewall })} />
               </div>
             {/each}
-            {#if about === 'identity'}<button type="button" class="button mt-2" onclick={() => (asking = true)}>
-                {t('machines.cloneAction')}
-              </button>{/if}
+            {#if about === 'identity'}<div class="mt-2"><NewKey onrenewed={() => (findings = [])} /></div>{/if}
           </div>
         </li>
       {/each}
     </ul>
   {/if}
 </div>
-
-{#if asking}
-  <Dialog title={t('machines.cloneTitle')} onclose={() => (asking = false)}>
-    <div class="grid gap-4">
-      <p>
-        {t('machines.cloneHint')}
-      </p>
-      <div class="flex justify-end gap-2">
-        <button type="button" class="button" onclick={() => (asking = false)}>{t('common.cancel')}</button>
-        <button type="button" class="button button-primary" onclick={() => void renew()}>
-          {t('machines.createNewKey')}
-        </button>
-      </div>
-    </div>
-  </Dialog>
-{/if}
 
 <style>
   ul {

@@ -8,6 +8,10 @@ export const doctor = {
     'If a machine is missing, allow the local network in the settings of the VPN, or turn it off for a moment.',
   'doctor.discoveryOff': 'Skein was started with --no-mdns: it does not look for other machines.',
   'doctor.enableDiscovery': 'Start it without that option, or join with a link.',
+  'doctor.isCopy': 'The machine {copy} is a copy of “{name}”, and has the same key as the original, {original}.',
+  'doctor.sameKey': 'Several machines run as “{name}” with the same key: {machines}. One is a copy of the other.',
+  'doctor.mailWaits': 'Mail for that name waits until this is fixed.',
+  'doctor.restartIfOriginalGone': 'If the copy replaces the original for good, restart Skein on the copy instead.',
   'doctor.duplicateKey':
     'Another machine has the same key as this one, at {address}: one is a copy of the other. Only one of them can be in the swarm.',
   'doctor.createNewKey':

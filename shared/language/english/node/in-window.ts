@@ -56,7 +56,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'coordination.listLocks': 'The Locks page shows all of them.',
   'disk.voteLost':
     'This machine takes no part in decisions until the others let it, because {cause} If there is no coordinator, an admin can continue on the Consensus page.',
-  'doctor.createNewKey': 'On the copy, check the network and create a new key. It can then join as a separate machine.',
+  'doctor.createNewKey': 'Open Skein on the copy and create a new key there. It can then join as a separate machine.',
   'doctor.useMainNetwork': 'Use the main network on both machines, or join by address.',
   'doctor.startOtherMachine': 'Start Skein on the other machine. It then appears here.',
   'doctor.joinNearby': 'Choose one of them to join it.',

@@ -58,10 +58,8 @@ export const messaging = {
   'messaging.notInSameSwarm': '{machine} is not in a swarm with this machine.',
   'messaging.staysInOutbox':
     'Unless you withdraw the message, it stays in the outbox and is delivered if that machine joins again.',
-  'messaging.unreadMailStays':
-    'The mailboxes of this machine keep {count, plural, one {# unread message} other {# unread messages}}.',
-  'messaging.undeliveredMailStays':
-    'The outbox keeps {count, plural, one {# undelivered message} other {# undelivered messages}}. Mail is sent once this machine and its recipient are in the same swarm again.',
+  'messaging.unreadMailStays': 'Unread mail stays in the mailboxes of this machine ({count}).',
+  'messaging.undeliveredMailStays': 'Undelivered mail stays in the outbox ({count}), and is sent once this machine and its recipient are in the same swarm again.',
   'messaging.checkArrivalFirst': 'The message may have arrived all the same. Check that before you send it again.',
   'messaging.deliveryResumes': 'This machine is shutting down. Delivery resumes when it is started again.',
   'messaging.tooFewReplicas':

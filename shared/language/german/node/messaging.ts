@@ -63,10 +63,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.notInSameSwarm': '{machine} ist nicht mit diesem Rechner in einem Schwarm.',
   'messaging.staysInOutbox':
     'Wenn du die Nachricht nicht zurücknimmst, wartet sie hier und wird zugestellt, falls der Rechner wieder beitritt.',
-  'messaging.unreadMailStays':
-    'In den Postfächern dieses Rechners {count, plural, one {bleibt # ungelesene Nachricht} other {bleiben # ungelesene Nachrichten}}.',
-  'messaging.undeliveredMailStays':
-    'Hier {count, plural, one {wartet # Nachricht} other {warten # Nachrichten}} auf die Zustellung, bis dieser Rechner wieder mit dem Empfänger in einem Schwarm ist.',
+  'messaging.unreadMailStays': 'Ungelesene Nachrichten bleiben in den Postfächern dieses Rechners ({count}).',
+  'messaging.undeliveredMailStays': 'Nicht zugestellte Nachrichten ({count}) warten hier, bis dieser Rechner wieder mit ihrem Empfänger in einem Schwarm ist.',
   'messaging.checkArrivalFirst': 'Die Nachricht kann trotzdem angekommen sein. Sieh nach, bevor du sie erneut sendest.',
   'messaging.deliveryResumes':
     'Skein wird auf diesem Rechner beendet. Die Nachricht geht weiter, wenn es wieder läuft.',

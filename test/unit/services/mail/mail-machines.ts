@@ -23,6 +23,7 @@ export class MailMachines {
   readonly clock = new ManualClock();
   readonly network = new StreamSwitch();
   readonly roles = new Map<NodeId, Role | null>();
+  readonly cloned = new Set<NodeId>();
   readonly memberListeners = new Set<() => void>();
   /** Drops the request (`question`) or the response (`answer`) of the next exchange. */
   loses: 'question' | 'answer' | null = null;
@@ -34,6 +35,7 @@ export class MailMachines {
     isConnected: (node: NodeId): boolean => !this.network.cut.has(node),
     roleOf: (node: NodeId): Role | null => (this.roles.has(node) ? (this.roles.get(node) ?? null) : 'worker'),
     changed: (): void => undefined,
+    whyAmbiguous: async (node: NodeId): Promise<string | null> => (this.cloned.has(node) ? 'It has a copy.' : null),
     onMembersChanged: (listener: () => void) => {
       this.memberListeners.add(listener);
       return () => void this.memberListeners.delete(listener);

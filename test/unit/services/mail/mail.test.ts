@@ -88,6 +88,14 @@ describe('a message to another machine', () => {
     expect([...here.store.state.outgoing.values()]).toEqual([letter]);
   });
 
+  it('waits while its recipient has a copy, and the sender gets the reason', async () => {
+    machines.cloned.add(ben);
+    expect(await here.send(ben, 'hello')).toMatchObject({ arrived: false, reason: 'It has a copy.' });
+    expect(there.bodies()).toEqual([]);
+    machines.cloned.clear();
+    await machines.until('it to arrive', () => there.bodies().length === 1);
+  });
+
   it('can be withdrawn while it is queued', async () => {
     machines.network.cut.add(ben);
     const { id } = await here.send(ben, 'a slip');

@@ -34,6 +34,7 @@ import collections
 import contextlib
 import dataclasses
 import datetime
+import hashlib
 import http.client
 import inspect
 import itertools
@@ -750,8 +751,8 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
     if procedure == "tasks/watchOne":
         task = re.search(r"\.\d+$", given["selector"])
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
-    if procedure == "services/forward" and "port" in frame:
-        return {"port": frame["port"]}
+    if procedure == "services/forward":
+        return {field: frame[field] for field in ("port", "pin") if field in frame}
     if procedure == "topics/subscribe" and frame["type"] == "listening":
         return {"cursor": frame["cursor"]}
     if procedure == "topics/subscribe" and "source" in frame:
@@ -1139,15 +1140,19 @@ class Post(_PostFields):
 
 @dataclasses.dataclass(frozen=True)
 class Missed:
-    """Posts that are lost for good. `sender` is None if they came from several machines."""
+    """Posts that are lost for good. `sender` is None if they came from several machines.
+
+    With `is_upper_bound`, some of them may be older than the subscriber has asked for.
+    """
 
     sender: str | None
     count: int
     topic: str = dataclasses.field(default="", compare=False)
+    is_upper_bound: bool = dataclasses.field(default=False, compare=False)
 
 
 class Receipt(NamedTuple):
-    """Unless the message has arrived, it waits on this machine for up to a week, and `reason` says why."""
+    """Unless the message has arrived, it waits on this machine until it is delivered or withdrawn, and `reason` says why."""
 
     id: int
     arrived: bool
@@ -1257,7 +1262,7 @@ def _reason_of(error: Exception) -> str:
 def _topic_event(event: Any, topic: str) -> Post | Missed:
     sender = event["sender"] and event["sender"]["name"]
     if event["type"] == "missed":
-        return Missed(sender, event["count"], topic)
+        return Missed(sender, event["count"], topic, event.get("isUpperBound", False))
     post = Post(sender, _time_of(event), event["body"])
     post.topic = topic
     return post
@@ -1308,13 +1313,13 @@ class Offer:
 
 
 class Services(Client):
-    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
+    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None, policy: str | None = None) -> bytes:
         """Calls a service and returns the response body as bytes. An error status or a redirect raises, with a code such as `http-307`."""
-        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
+        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on, policy=policy))
 
-    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
+    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None, policy: str | None = None) -> Iterator[bytes]:
         """Yields a service's response in chunks as they arrive. `request` is bytes, text, or an iterable of either, such as a
-        file. `on` names the one machine to ask.
+        file. `on` names the one machine to ask. A `policy` balances over all instances, even if they are not of one group.
         """
         fields = {name.lower(): value for name, value in (headers or {}).items() if name.lower() not in ("host", "content-length", "transfer-encoding")}
         # The header itself carries Skein's token. The node puts this one in its place.
@@ -1326,6 +1331,8 @@ class Services(Client):
             fields["skein-timeout-ms"] = str(int(timeout * 1000))
         if on is not None:
             fields["skein-on"] = re.sub("[^ -\xff]+", lambda found: urllib.parse.quote(found[0]), on)
+        if policy is not None:
+            fields["skein-policy"] = policy
         # Existing percent-escapes are preserved.
         target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
         target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
@@ -1349,15 +1356,25 @@ class Services(Client):
 
     def offer(self, service: str, port: int, *, timeout: float | None = None, **more: Any) -> Offer:
         """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced,
-        which may take up to `timeout` seconds.
+        which may take up to `timeout` seconds. Calls are balanced between programs with the same command line, or the same `group`.
         """
         stop = threading.Event()
         operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
         more.setdefault("isCommand", False)
+        if more.get("speaks") != "tcp":
+            more.setdefault("group", _own_group())
         states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
         operation.timeout = None
         return Offer(service, states, stop)
+
+
+def _own_group() -> str:
+    """A hash of this program's command line, without the script's folder, which differs between machines."""
+    script, *arguments = sys.argv or [""]
+    if script == "-c" or os.path.basename(script) == "__main__.py":
+        arguments = getattr(sys, "orig_argv", sys.argv)[1:]
+    return "command:" + hashlib.sha256(json.dumps([os.path.basename(script), *arguments]).encode()).hexdigest()[:32]
 
 
 class Change(NamedTuple):

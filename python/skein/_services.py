@@ -116,6 +116,6 @@ class Services(Client):
 def _own_group() -> str:
     """A hash of this program's command line, without the script's folder, which differs between machines."""
     script, *arguments = sys.argv or [""]
-    if script == "-c":
+    if script == "-c" or os.path.basename(script) == "__main__.py":
         arguments = getattr(sys, "orig_argv", sys.argv)[1:]
     return "command:" + hashlib.sha256(json.dumps([os.path.basename(script), *arguments]).encode()).hexdigest()[:32]

@@ -134,7 +134,12 @@ export const services = {
       eventIterator(
         z.discriminatedUnion('type', [
           z.object({ type: z.literal('listening'), port: z.number(), pin: z.optional(pinSchema) }),
-          z.object({ type: z.literal('connected'), machine: z.string(), reason: textSchema, pin: z.optional(pinSchema) }),
+          z.object({
+            type: z.literal('connected'),
+            machine: z.string(),
+            reason: textSchema,
+            pin: z.optional(pinSchema),
+          }),
           z.object({ type: z.literal('failed'), failure: failureSchema }),
         ]),
       ),

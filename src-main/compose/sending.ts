@@ -4,7 +4,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { whyGone } from '../services/common/name-resolution.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
 import { runsWindows } from '../services/files/manifests/windows-modes.ts';
-import type { FileParts } from '../services/running-peer.ts';
+import type { FileParts, MachineParts } from '../services/running-peer.ts';
 import type { Sending } from '../services/sending/sending.ts';
 import { TransferInbox } from '../services/sending/transfer-inbox.ts';
 import { TransferOutbox } from '../services/sending/transfer-outbox.ts';
@@ -15,7 +15,7 @@ import type { MachineContext } from './machine.ts';
 export async function createSendingParts(
   { changes, disk, logger, store }: MachineContext,
   { self, network, rpc, replica, home, membership, roleOf, nameOf }: StackWithJobs,
-  { exchange, submissions }: FileParts,
+  { exchange, submissions, cloneDetector }: FileParts & MachineParts,
 ): Promise<Sending> {
   const transfers = await TransferStore.open({
     home: home.sending,
@@ -40,6 +40,7 @@ export async function createSendingParts(
     transfers,
     outbox: new TransferOutbox({
       ...common,
+      whyAmbiguous: (id) => cloneDetector.whyAmbiguous(id),
       hasSpaceFor: (bytes) => disk.canAccept(bytes),
       isConnected: (id) => network.transport.connected().includes(id),
     }),

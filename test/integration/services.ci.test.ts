@@ -315,7 +315,19 @@ it('a command whose call without input is cut off does not run again, and no cli
     process.kill(Number(fs.readFileSync(pidFile)), 'SIGKILL');`;
   for (const node of [nodeAt(1), nodeAt(2)]) {
     const pidFile = join(swarm.folder, `${node.name}.serve`);
-    const { pid } = skein(node, 'serve', 'pay', '--group', 'tills', '--', process.execPath, '-e', script, ledger, pidFile);
+    const { pid } = skein(
+      node,
+      'serve',
+      'pay',
+      '--group',
+      'tills',
+      '--',
+      process.execPath,
+      '-e',
+      script,
+      ledger,
+      pidFile,
+    );
     await writeFile(pidFile, String(pid));
   }
   await waitForInstances('pay', ['ben', 'cleo']);

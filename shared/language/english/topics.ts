@@ -5,8 +5,10 @@ export const topics = {
   'topics.messagesOf': 'Messages of {name}',
   'topics.missedFrom': '{count} from {name} missed',
   'topics.missed': '{count} missed',
-  'topics.earlier': '{count, plural, one {# earlier message is} other {# earlier messages are}} missing from this list.',
-  'topics.earlierAtMost': 'Up to {count, plural, one {# earlier message is} other {# earlier messages are}} missing from this list.',
+  'topics.earlier':
+    '{count, plural, one {# earlier message is} other {# earlier messages are}} missing from this list.',
+  'topics.earlierAtMost':
+    'Up to {count, plural, one {# earlier message is} other {# earlier messages are}} missing from this list.',
   'topics.noMessages': 'Nothing yet. Messages published from now on appear here.',
   'topics.publishPlaceholder': 'Message for all who listen',
   'topics.publishFailed': 'The message was not published',

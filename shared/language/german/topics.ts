@@ -7,8 +7,10 @@ export const topics: Record<keyof typeof english, string> = {
   'topics.messagesOf': 'Neues zu {name}',
   'topics.missedFrom': '{count} von {name} kamen nicht durch',
   'topics.missed': '{count} kamen nicht durch',
-  'topics.earlier': '{count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
-  'topics.earlierAtMost': 'Bis zu {count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
+  'topics.earlier':
+    '{count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
+  'topics.earlierAtMost':
+    'Bis zu {count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
   'topics.noMessages': 'Noch nichts. Was ab jetzt gesagt wird, erscheint hier.',
   'topics.publishPlaceholder': 'Nachricht an alle, die zuhören',
   'topics.publishFailed': 'Die Nachricht wurde nicht veröffentlicht',

@@ -18,7 +18,13 @@ async function* eventsOf(events: AsyncIterable<NodeEvent>, name: string): AsyncG
       yield { type: 'post', topic, from: event.sender.name, at: new Date(event.at), body: event.body };
     else {
       const { sender, count, isUpperBound } = event;
-      yield { type: 'missed', topic, from: sender?.name ?? null, count, ...(isUpperBound === true && { isUpperBound }) };
+      yield {
+        type: 'missed',
+        topic,
+        from: sender?.name ?? null,
+        count,
+        ...(isUpperBound === true && { isUpperBound }),
+      };
     }
   }
 }

@@ -74,7 +74,11 @@ export function createServicesService(
     },
     call: async (input, { signal }) => {
       const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
-      const { node, ...answer } = await callWithText(serviceRouter, { ...input, on: machineOf(membership, input.on) }, signal);
+      const { node, ...answer } = await callWithText(
+        serviceRouter,
+        { ...input, on: machineOf(membership, input.on) },
+        signal,
+      );
       return { machine: nodeRef(membership, node), ...answer };
     },
     forward: ({ name, on, policy, port, pin }, { signal }) => {

@@ -144,7 +144,8 @@ export class CloneDetector {
     const answers = await Promise.all(connections.of(peer).map(ask));
     const byRun = new Map<string, Clone>();
     for (const answer of answers)
-      if (answer.ok && (byRun.get(answer.value.run)?.address ?? null) === null) byRun.set(answer.value.run, answer.value);
+      if (answer.ok && (byRun.get(answer.value.run)?.address ?? null) === null)
+        byRun.set(answer.value.run, answer.value);
     return {
       processes: [...byRun.values()],
       hasSilent: answers.some((answer) => !answer.ok && answer.failure.code === 'timed-out'),

@@ -23,7 +23,9 @@ export function describeClones(name: string, clones: readonly Clone[]): Text {
   const original = originalOf(clones);
   if (original === null) return msg('doctor.sameKey', { name, machines: joined(clones.map(labelOf), ', ') });
   const copies = clones.filter((clone) => clone !== original);
-  return sentences(...copies.map((copy) => msg('doctor.isCopy', { copy: labelOf(copy), name, original: labelOf(original) })));
+  return sentences(
+    ...copies.map((copy) => msg('doctor.isCopy', { copy: labelOf(copy), name, original: labelOf(original) })),
+  );
 }
 
 export const cloneRemedy = (isOriginalAway: boolean): Text =>

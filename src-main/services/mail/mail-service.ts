@@ -6,7 +6,7 @@ import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { listAndWatch, watchIfChanged, type ChangeNotifier } from '../common/live-view.ts';
+import { watchIfChanged, type ChangeNotifier } from '../common/live-view.ts';
 import { knownName, resolveMember, unnamed, whyGone } from '../common/name-resolution.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { localProvenance } from '../common/provenance.ts';
@@ -50,7 +50,8 @@ export function createMailService(
   }
 
   return {
-    ...listAndWatch(holder, changes, view),
+    list: view,
+    watch: ({ signal }) => changes.watch(view, signal),
     send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
       const machine = unwrapResult(resolveMember(membership, to));

@@ -44,6 +44,8 @@ export interface TransferOutboxOptions {
   readonly whyGone: (node: NodeId) => Failure;
   readonly nameOf: (node: NodeId) => string;
   readonly isConnected: (node: NodeId) => boolean;
+  /** Why a transfer might reach a copy of its recipient; null if it would not. */
+  readonly whyAmbiguous: (node: NodeId) => Promise<Text | null>;
   /** Whether the disk has space for `bytes`. */
   readonly hasSpaceFor: (bytes: number) => Promise<boolean>;
 }
@@ -100,9 +102,11 @@ export class TransferOutbox {
     if (refusal !== null) throw new FailureError(refusal);
   }
 
-  /** Starts a transfer and returns its id. */
+  /** Starts a transfer and returns its id. Throws `precondition-failed` while the recipient has a copy. */
   async send(to: NodeId, payload: TransferPayload): Promise<number> {
-    const { transfers, nameOf, isConnected } = this.#options;
+    const { transfers, nameOf, isConnected, whyAmbiguous } = this.#options;
+    const ambiguity = await whyAmbiguous(to);
+    if (ambiguity !== null) throw new FailureError(makeFailure('precondition-failed', ambiguity));
     const isText = payload.type === 'text';
     const chosen = isText ? [] : payload.selection.entries;
     const files = chosen.filter((entry) => entry.type === 'file');

@@ -137,7 +137,10 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
   const machine = machineFacts(peer, peer.self, swarmFacts(peer));
-  const seen = withClones(peer.cloneDetector.reports(), swarmHealth(peer, quorum, { total: members.length, reachable }));
+  const seen = withClones(
+    peer.cloneDetector.reports(),
+    swarmHealth(peer, quorum, { total: members.length, reachable }),
+  );
   // During its own drill, this machine knows that nothing is wrong with the others.
   const shown: Health = peer.drills.isUnplugged
     ? { ...seen, message: msg('drill.unpluggedHere'), localProblem: 'unplugged' }

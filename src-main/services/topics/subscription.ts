@@ -80,7 +80,12 @@ export class Subscription {
   }
 
   /** Queues the requested part of a topic's history. `marks` and `latestTotal` tell how many posts the topic has had. */
-  replay(topic: string, history: TopicHistory, marks: Readonly<Record<string, number>>, latestTotal: PostItem | null): void {
+  replay(
+    topic: string,
+    history: TopicHistory,
+    marks: Readonly<Record<string, number>>,
+    latestTotal: PostItem | null,
+  ): void {
     const sourcesInHistory = new Set(history.items.filter((item) => item.type === 'post').map(sequenceSourceOf));
     const marksOutsideHistory = Object.entries(marks).filter(([source]) => !sourcesInHistory.has(source));
 
@@ -89,7 +94,9 @@ export class Subscription {
     if (this.request.cursor === undefined) {
       const start = this.#replayStart();
       position =
-        start === null ? history.end : Math.min(history.positionAtTime(start.since), history.positionOfPost(start.from));
+        start === null
+          ? history.end
+          : Math.min(history.positionAtTime(start.since), history.positionOfPost(start.from));
       const cursor = new TopicCursor(
         { ...Object.fromEntries(marksOutsideHistory), ...totalCountFields(0, latestTotal?.totalCount ?? 0) },
         this.#clock.wall(),

@@ -16,7 +16,9 @@
   }
 </script>
 
-<button type="button" class={['button', isSmall && 'button-small']} onclick={() => (asking = true)}>{t('machines.cloneAction')}</button>
+<button type="button" class={['button', isSmall && 'button-small']} onclick={() => (asking = true)}>
+  {t('machines.cloneAction')}
+</button>
 
 {#if asking}
   <Dialog title={t('machines.cloneTitle')} onclose={() => (asking = false)}>
@@ -33,4 +35,3 @@
     </div>
   </Dialog>
 {/if}
-

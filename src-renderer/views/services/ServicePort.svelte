@@ -4,7 +4,8 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Shows the local port forwarded to a service, with buttons to open and close it. A page's address is a link. */
-  const { name, on, isPage, disabled }: { name: string; on: string | undefined; isPage: boolean; disabled: boolean } = $props();
+  const { name, on, isPage, disabled }: { name: string; on: string | undefined; isPage: boolean; disabled: boolean } =
+    $props();
   const app = useApp();
   const port = $derived(app.ports.of(name));
   const address = $derived(port?.port == null ? null : `127.0.0.1:${port.port}`);

@@ -21,6 +21,7 @@ export const screens: readonly Screen[] = [
   { name: 'overview-20', route: '#/overview?as=work', ready: 'lab-17', variant: 'room-20' },
   { name: 'overview-50', route: '#/overview', ready: 'lab-47', variant: 'room-50' },
   { name: 'peers-asleep', route: '#/peers/attic', ready: 'Wake up' },
+  { name: 'cloned', route: '#/mail', ready: 'is a copy of', variant: 'cloned' },
   { name: 'peers-plug-pulled', route: '#/peers/render-box', ready: 'back in', variant: 'unplugged' },
   { name: 'own-plug-pulled', route: '#/peers/ada-desk', ready: 'Plug it in again', variant: 'own-plug' },
   { name: 'peers-plug-back', route: '#/peers/render-box', ready: 'nothing was lost', variant: 'plugged' },

@@ -37,6 +37,7 @@ import {
   type DrillVariant,
   type DemoVariant,
 } from './demo-swarm.ts';
+import { sentences } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 const noChanges = { job: 211, folder: '/home/ada/sweep', files: [], fileCount: 0, left: [], leftCount: 0 };
@@ -52,6 +53,16 @@ const demoVersions = {
   supports: 2,
   waitsFor: ['ben-laptop'],
   words: msg('swarm.upgradeBlocked', { machines: 'ben-laptop' }),
+};
+const cloned = {
+  state: 'degraded',
+  clone: 'this-machine',
+  routine: false,
+  message: sentences(
+    msg('doctor.isCopy', { copy: 'new-pc (192.168.1.31)', name: 'ada-desk', original: 'ada-pc (192.168.1.20)' }),
+    msg('doctor.mailWaits'),
+    msg('doctor.createNewKey'),
+  ),
 };
 const diskFull = {
   state: 'degraded',
@@ -132,6 +143,7 @@ export function demoHandlers(
       latest: demoJobs(variant, now()).slice(0, 5),
       ...(shown === 'joined' ? { self: { ...demoOverview(variant, now()).self, undecided: true } } : {}),
       ...(shown === 'disk-full' ? diskFull : {}),
+      ...(shown === 'cloned' ? cloned : {}),
       requests: shown === 'joining' ? [demoRequest(now())] : [],
       questions: shown === 'lending' ? [demoQuestion(now())] : [],
       nearby: variant === 'founding' ? demoNearby : variant === 'empty' ? demoNearby.slice(0, 1) : [],

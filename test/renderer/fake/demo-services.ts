@@ -35,7 +35,14 @@ export function demoServices(variant: DemoVariant, now: number): { services: Ser
       variant === 'empty'
         ? []
         : [
-            { name: 'footage-db', needsChoice: true, instances: [instance('d1', nodes.desk, { speaks: 'tcp', open: 1, done: 12 }), instance('d2', nodes.studio, { speaks: 'tcp' })] },
+            {
+              name: 'footage-db',
+              needsChoice: true,
+              instances: [
+                instance('d1', nodes.desk, { speaks: 'tcp', open: 1, done: 12 }),
+                instance('d2', nodes.studio, { speaks: 'tcp' }),
+              ],
+            },
             { name: 'subtitles', instances: subtitles },
             {
               name: 'wiki',

@@ -47,6 +47,7 @@ export const activityVariants = [
   'hosting',
   'unreadable-changes',
   'disk-full',
+  'cloned',
   ...drillVariants,
 ] as const;
 

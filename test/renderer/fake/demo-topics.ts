@@ -42,6 +42,7 @@ export function demoTopics(variant: DemoVariant, now: number): { topics: Topic[]
 }
 
 export const demoPosts = (now: number): TopicEvent[] => [
+  { type: 'missed', sender: nodes.render, count: 500 },
   post(nodes.render, now - 14 * minuteMs, 'reel-07: frame 1,200 of 4,800'),
   post(nodes.studio, now - 11 * minuteMs, 'reel-08 is in the queue'),
   { type: 'missed', sender: nodes.attic, count: 2 },

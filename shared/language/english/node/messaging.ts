@@ -14,9 +14,11 @@ export const messaging = {
   'messaging.registerWithoutSession': 'This machine has no valid session now, so the service cannot be registered.',
   'messaging.notOfferedThere': 'That machine does not offer “{service}”.',
   'messaging.differentOffers': 'Different programs are offered as “{service}”, on {machines}.',
-  'messaging.chooseOffer': 'Choose one with --on MACHINE (“on” in a program). If they are interchangeable, offer them with the same --group.',
+  'messaging.chooseOffer':
+    'Choose one with --on MACHINE (“on” in a program). If they are interchangeable, offer them with the same --group.',
   'messaging.renameOffer': 'Offer them under different names, or with the same --group if they are interchangeable.',
-  'messaging.pinnedOfferGone': 'The program that this port leads to is not offered now, and another has the name “{service}”.',
+  'messaging.pinnedOfferGone':
+    'The program that this port leads to is not offered now, and another has the name “{service}”.',
   'messaging.listProviders': 'See which machines offer it: skein services',
   'messaging.notOffered': 'No machine offers “{service}” right now.',
   'messaging.notOfferedInReach':
@@ -59,7 +61,8 @@ export const messaging = {
   'messaging.staysInOutbox':
     'Unless you withdraw the message, it stays in the outbox and is delivered if that machine joins again.',
   'messaging.unreadMailStays': 'Unread mail stays in the mailboxes of this machine ({count}).',
-  'messaging.undeliveredMailStays': 'Undelivered mail stays in the outbox ({count}), and is sent once this machine and its recipient are in the same swarm again.',
+  'messaging.undeliveredMailStays':
+    'Undelivered mail stays in the outbox ({count}), and is sent once this machine and its recipient are in the same swarm again.',
   'messaging.checkArrivalFirst': 'The message may have arrived all the same. Check that before you send it again.',
   'messaging.deliveryResumes': 'This machine is shutting down. Delivery resumes when it is started again.',
   'messaging.tooFewReplicas':

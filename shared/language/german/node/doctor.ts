@@ -10,10 +10,13 @@ export const doctor: Record<keyof typeof english, string> = {
     'Wenn ein Rechner fehlt, erlaube in den Einstellungen des VPN das lokale Netz, oder schalte es kurz aus.',
   'doctor.discoveryOff': 'Skein wurde mit ausgeschalteter Suche gestartet: Es sucht nicht nach anderen Rechnern.',
   'doctor.enableDiscovery': 'Starte es ohne, oder tritt mit einem Link bei.',
-  'doctor.isCopy': 'Der Rechner {copy} ist eine Kopie von „{name}“ und hat denselben Schlüssel wie das Original, {original}.',
-  'doctor.sameKey': 'Mehrere Rechner laufen als „{name}“ mit demselben Schlüssel: {machines}. Einer ist eine Kopie des anderen.',
+  'doctor.isCopy':
+    'Der Rechner {copy} ist eine Kopie von „{name}“ und hat denselben Schlüssel wie das Original, {original}.',
+  'doctor.sameKey':
+    'Mehrere Rechner laufen als „{name}“ mit demselben Schlüssel: {machines}. Einer ist eine Kopie des anderen.',
   'doctor.mailWaits': 'Nachrichten an diesen Namen warten, bis das behoben ist.',
-  'doctor.restartIfOriginalGone': 'Wenn die Kopie das Original für immer ersetzt, starte stattdessen Skein auf der Kopie neu.',
+  'doctor.restartIfOriginalGone':
+    'Wenn die Kopie das Original für immer ersetzt, starte stattdessen Skein auf der Kopie neu.',
   'doctor.duplicateKey':
     'Ein anderer Rechner hat denselben Schlüssel wie dieser, unter {address}: Einer ist eine Kopie des anderen. Nur einer davon kann im Schwarm sein.',
   'doctor.createNewKey':

@@ -19,7 +19,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.differentOffers': 'Unter „{service}“ werden verschiedene Programme angeboten, auf {machines}.',
   'messaging.chooseOffer': 'Wähle einen der Rechner.',
   'messaging.renameOffer': 'Biete sie unter verschiedenen Namen an.',
-  'messaging.pinnedOfferGone': 'Das Programm hinter dieser Adresse wird gerade nicht angeboten, und ein anderes heißt „{service}“.',
+  'messaging.pinnedOfferGone':
+    'Das Programm hinter dieser Adresse wird gerade nicht angeboten, und ein anderes heißt „{service}“.',
   'messaging.listProviders': 'Die Seite „Dienste“ zeigt, welche Rechner ihn anbieten.',
   'messaging.notOffered': 'Niemand bietet gerade „{service}“ an.',
   'messaging.notOfferedInReach':
@@ -64,7 +65,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.staysInOutbox':
     'Wenn du die Nachricht nicht zurücknimmst, wartet sie hier und wird zugestellt, falls der Rechner wieder beitritt.',
   'messaging.unreadMailStays': 'Ungelesene Nachrichten bleiben in den Postfächern dieses Rechners ({count}).',
-  'messaging.undeliveredMailStays': 'Nicht zugestellte Nachrichten ({count}) warten hier, bis dieser Rechner wieder mit ihrem Empfänger in einem Schwarm ist.',
+  'messaging.undeliveredMailStays':
+    'Nicht zugestellte Nachrichten ({count}) warten hier, bis dieser Rechner wieder mit ihrem Empfänger in einem Schwarm ist.',
   'messaging.checkArrivalFirst': 'Die Nachricht kann trotzdem angekommen sein. Sieh nach, bevor du sie erneut sendest.',
   'messaging.deliveryResumes':
     'Skein wird auf diesem Rechner beendet. Die Nachricht geht weiter, wenn es wieder läuft.',

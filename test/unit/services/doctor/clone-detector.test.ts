@@ -39,7 +39,8 @@ function processOfBen(host: string, createdAt: number | null, answers = Infinity
         address,
         streams: {
           ...streams,
-          open: (...args) => (answers-- > 0 ? streams.open(...args) : Promise.reject(failureError('timed-out', 'Silent.'))),
+          open: (...args) =>
+            answers-- > 0 ? streams.open(...args) : Promise.reject(failureError('timed-out', 'Silent.')),
         },
       };
       open.push(connection);

@@ -187,6 +187,7 @@ describe('between two machines', () => {
       ...people,
       self,
       isConnected: (node) => !network.cut.has(node),
+      whyAmbiguous: async () => null,
     });
     ends.push(
       () => inbox.stop(),

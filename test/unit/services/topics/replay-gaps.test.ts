@@ -10,11 +10,18 @@ clock.moveWall(1e12);
 const minuteMs = 60_000;
 const hour = { sinceMs: 60 * minuteMs };
 
-function posts(first: number, last: number, minutesAgo: number, order: TopicOrder = 'sender', name = 'ada'): PostItem[] {
+function posts(
+  first: number,
+  last: number,
+  minutesAgo: number,
+  order: TopicOrder = 'sender',
+  name = 'ada',
+): PostItem[] {
   return Array.from({ length: last - first + 1 }, (_, index) => {
     const number = first + index;
     const fields = { sender: nodeId(name), at: wallTime(clock.wall() - minutesAgo * minuteMs), number, body: '' };
-    if (order === 'total') return { type: 'post', order, post: null, ...fields, number: 3 * number, totalCount: number };
+    if (order === 'total')
+      return { type: 'post', order, post: null, ...fields, number: 3 * number, totalCount: number };
     const post = order === 'none' ? null : { ...fields, source: `${name}#1.1`, after: {}, signature: '' };
     return { type: 'post', order, post, ...fields };
   });
@@ -53,13 +60,16 @@ it.each([
   ['sender', 'ada'],
   ['none', 'ada'],
   ['total', null],
-] as const)('counts the dropped posts of the order %s within the requested time, and no older ones', async (order, from) => {
-  const history = historyOf(posts(1, 700, 90, order), posts(701, 2_200, 30, order), posts(2_201, 2_210, 1, order));
-  expect(await replay(history, hour)).toEqual([1_000, `510 from ${from}`]);
-  expect(await replay(history, { sinceMs: 120 * minuteMs })).toEqual([1_000, `1210 from ${from}`]);
-  expect(await replay(history, { sinceMs: 5 * minuteMs })).toEqual([10]);
-  expect(await replay(history, {})).toEqual([0]);
-});
+] as const)(
+  'counts the dropped posts of the order %s within the requested time, and no older ones',
+  async (order, from) => {
+    const history = historyOf(posts(1, 700, 90, order), posts(701, 2_200, 30, order), posts(2_201, 2_210, 1, order));
+    expect(await replay(history, hour)).toEqual([1_000, `510 from ${from}`]);
+    expect(await replay(history, { sinceMs: 120 * minuteMs })).toEqual([1_000, `1210 from ${from}`]);
+    expect(await replay(history, { sinceMs: 5 * minuteMs })).toEqual([10]);
+    expect(await replay(history, {})).toEqual([0]);
+  },
+);
 
 it('counts from a number', async () => {
   const history = historyOf(posts(1, 1_500, 1));

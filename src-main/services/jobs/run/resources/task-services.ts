@@ -42,7 +42,8 @@ export class TaskServices {
     const callers = spec.private === true ? [submitter] : null;
     // Not the job's id, so that a forwarded port follows a job that is submitted again. Only a hash may reach other members.
     const group = `job:${hash('sha256', JSON.stringify([submitter, spec.argv])).slice(0, 32)}`;
-    if (shouldRegister) void this.#keepRegistered({ service: name.toLowerCase(), target: { port }, callers, group }, ended.signal);
+    if (shouldRegister)
+      void this.#keepRegistered({ service: name.toLowerCase(), target: { port }, callers, group }, ended.signal);
     try {
       return await task();
     } finally {
@@ -60,7 +61,10 @@ export class TaskServices {
       for await (const state of this.#register({ ...defaults, ...instance, speaks: 'http' }, ended))
         this.#logger.debug('the service of a task changed', { ...state });
     } catch (error) {
-      this.#logger.warn('a task could not be offered as a service', { service: instance.service, reason: String(error) });
+      this.#logger.warn('a task could not be offered as a service', {
+        service: instance.service,
+        reason: String(error),
+      });
     }
   }
 }

@@ -84,7 +84,7 @@ it('a removed machine can join again, and a removal while it is connected ends i
   expect((await statusOfAttic()).removed).toBeUndefined();
   const box = await attic.api.mail.read({ box: 'notes' });
   let next = await box.next();
-  if (next.value?.type === 'empty') next = await box.next();
+  if (next.done !== true && next.value.type === 'empty') next = await box.next();
   expect(next.value).toMatchObject({ from: { name: 'desk' }, body: 'hi' });
   await attic.api.mail.clear({ box: 'notes' });
   expect((await box.next()).value).toEqual({ type: 'empty' });

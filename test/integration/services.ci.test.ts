@@ -130,8 +130,8 @@ it('never mixes different servers of one name, and a forwarded port stays with i
   await waitForInstances('db', ['ben']);
   const leaving = new AbortController();
   ends.push(() => leaving.abort());
-  const { value } = await (await services.forward({ name: 'db' }, { signal: leaving.signal })).next();
-  const address = `http://127.0.0.1:${value?.type === 'listening' ? value.port : 0}/`;
+  const first = await (await services.forward({ name: 'db' }, { signal: leaving.signal })).next();
+  const address = `http://127.0.0.1:${first.done !== true && first.value.type === 'listening' ? first.value.port : 0}/`;
   const throughPort = async () => text((await once(get(address, { agent: false }), 'response'))[0]);
 
   await offer(nodeAt(2), 'db', await answering('cleo'));

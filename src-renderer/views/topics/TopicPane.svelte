@@ -73,7 +73,9 @@
   {#if heardOn.length > 0}<p class="hint">{t('topics.listeners', { listeners })}</p>{/if}
   {#if feed.failure}<FailureCard title={t('topics.subscribeFailed')} failure={feed.failure} />{/if}
   {#if feed.earlier.count > 0}<p class="hint">
-      {feed.earlier.isUpperBound ? t('topics.earlierAtMost', { count: feed.earlier.count }) : t('topics.earlier', { count: feed.earlier.count })}
+      {feed.earlier.isUpperBound
+        ? t('topics.earlierAtMost', { count: feed.earlier.count })
+        : t('topics.earlier', { count: feed.earlier.count })}
     </p>{/if}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={t('topics.messagesOf', { name })} aria-live="polite">

@@ -58,10 +58,7 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
     .option('--tcp <port>', 'share any local TCP server, such as a database or SSH')
     .option('--check <path>', 'health check: take no calls unless a GET of this path returns 2xx or 3xx')
     .option('--for <machine...>', 'allow calls only from these machines; repeatable', collect)
-    .option(
-      '--group <name>',
-      'balance calls with the other instances in this group (default: those with the same command)',
-    )
+    .option('--group <name>', 'balance calls between the instances in this group')
     .option('--repeatable', 'allow an interrupted call to be retried on another instance')
     .option('--slots <n>', 'maximum concurrent runs of the command; further calls wait (default: number of CPUs)')
     .option('--release <text>', 'version to show in the service list')
@@ -170,7 +167,10 @@ async function forward(context: CliContext, flags: RoutingFlags, name: string, i
       if (event.type === 'listening') {
         if (!context.outJson('Forward', { port: event.port })) context.outRaw(`127.0.0.1:${event.port}`);
         context.note(`Forwarding this port to “${wanted.name}”. Press Ctrl+C to stop.`);
-      } else if (event.type === 'failed') context.note(`A connection could not be forwarded: ${event.failure.message} ${event.failure.hint ?? ''}`.trimEnd());
+      } else if (event.type === 'failed')
+        context.note(
+          `A connection could not be forwarded: ${event.failure.message} ${event.failure.hint ?? ''}`.trimEnd(),
+        );
     }
   });
   return exitCodes.interrupted;

@@ -46,7 +46,15 @@ function setUp() {
     roleOf: () => 'worker',
   });
   const connector = { open: () => Promise.resolve({}) } as unknown as ServiceConnector;
-  const router = new ServiceRouter({ directory, connector, clock, roundTripMs: () => null, changed: () => undefined });
+  const router = new ServiceRouter({
+    self: ada,
+    nameOf: (node) => node,
+    directory,
+    connector,
+    clock,
+    roundTripMs: () => null,
+    changed: () => undefined,
+  });
   const offer = (node: NodeId): void => {
     const id = serviceInstanceKey('pay', node, 1);
     instancesOf(node).add({ ...terms, id, service: 'pay', node, number: 1, since: clock.wall() });

@@ -13,7 +13,7 @@ from . import _worker
 
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
-    after allowDamaged answers apply argv assign asWritten atOnce awaitsWriters batch callerEnv cores createdFiles cutFirst cwd download each eachResult
+    after allowDamaged answers apply argv asWritten assign atOnce awaitsWriters batch callerEnv cores createdFiles cutFirst cwd download each eachResult
     env exclude expectSmaller failedOf firstOnly fresh gather gitignore gpus inheritsOutputs inputs interactive isFollowed isHarmless isOnTerminal
     isPiece isSharded keepRunning list listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd
     once onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project public race realHome recipe

@@ -2,42 +2,41 @@ import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import {
   FailureError,
-  toFailure,
   usageError,
   failureError,
   makeFailure,
   type Failure,
-  type FailureCode,
 } from '../../../shared/domain/failure.ts';
-import { jobId, wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Batch, StoredPlan } from '../../formats/job-records.ts';
-import { pause, withBackoff } from '../common/backoff.ts';
-import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
+import { pause } from '../common/backoff.ts';
+import type { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
-import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
-import { findSubmittedJob } from './find-submitted-job.ts';
+import { Feeds, hasFeed } from './feeds.ts';
 import { FolderFeed } from './folder-feed.ts';
-import { withNotices } from './plan-notices.ts';
 import { editOf, planSchedule } from './plan-schedule.ts';
-import { keptDaysWarnings, submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
-import { saysNoMachineLeft, type KnownMachines } from './removed-machines.ts';
+import { keptDaysWarnings, lateMs, missedReason, submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
+import { PlanUpdates } from './plan-updates.ts';
+import { PlanViews } from './plan-views.ts';
+import type { KnownMachines } from './removed-machines.ts';
 import { resultFeed } from './result-feed.ts';
-import { recordDestinations, restoreFolder, waitForFiles } from './results-disk.ts';
+import { recordDestinations, restoreFolder } from './results-disk.ts';
 import {
   blockerOf,
   isRunUnfinished,
+  nameOf,
   planIsOver,
   problemOf,
-  runStateInLog,
   withRun,
   withWatchRun,
 } from './run-state.ts';
+import { RunSubmitter } from './run-submitter.ts';
 import { recordSources } from './source-jobs.ts';
 import type { StepReadiness } from './step-readiness.ts';
-import { submitRun, type RunSubmitting, type Submitted } from './submit-run.ts';
+import type { RunSubmitting } from './submit-run.ts';
 import { WorkflowRuns } from './workflow-runs.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 
@@ -46,19 +45,13 @@ import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
  * the machine sleeps.
  */
 const pollMs = 20_000;
-/** A run that starts later than this is assumed to have been due while the machine was off or asleep. */
-const lateMs = 60_000;
 /** The delay between a job event and checking the workflow steps. It grows with the plans, since a check reads them all. */
 const debounceMsFor = (planCount: number): number => Math.min(100, Math.max(15, planCount));
-/** Failures that retrying cannot fix for a workflow step. */
-const permanentFailures: ReadonlySet<FailureCode> = new Set(['bad-input', 'not-found', 'precondition-failed']);
 /** After this long without a coordinator, `skein plan now` reports that the run has to wait. */
 const runNowTimeoutMs = 30_000;
 /** How long a finished one-off plan stays listed. */
 const finishedRetentionMs = 7 * 24 * 3_600_000;
 const succeededStepRetentionMs = 3_600_000;
-const noMajorityReason = msg('schedule.waitsForMajority');
-const missedReason = msg('schedule.missedWhileOff');
 
 export interface PlanSchedulerOptions extends RunSubmitting {
   readonly membership: KnownMachines;
@@ -79,6 +72,9 @@ export class PlanScheduler {
   readonly #busy = new Set<number>();
   readonly #steps: WorkflowSteps;
   readonly #workflows: WorkflowRuns;
+  readonly #updates: PlanUpdates;
+  readonly #views: PlanViews;
+  readonly #submitter: RunSubmitter;
   readonly #feeds: Feeds;
   #cancelPoll: (() => void) | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -90,13 +86,17 @@ export class PlanScheduler {
     this.#options = options;
     this.#steps = new WorkflowSteps(options);
     this.#workflows = new WorkflowRuns(options, this.#steps);
+    this.#updates = new PlanUpdates(options);
+    this.#views = new PlanViews(options, this.#steps, this.#workflows);
     const { signal } = this.#stopping;
+    const parts = { ...options, signal, steps: this.#steps, workflows: this.#workflows, updates: this.#updates };
+    this.#submitter = new RunSubmitter({ ...parts, onStepsAdded: () => this.#poll() });
     this.#feeds = new Feeds({
       ...options,
       open: (plan, wake) =>
         plan.shown.step === undefined
-          ? new FolderFeed({ ...options, update: (...change) => this.#update(...change) }, plan, wake)
-          : resultFeed({ ...options, signal, steps: this.#steps, finish: (...end) => this.#finishFeed(...end) }),
+          ? new FolderFeed({ ...options, update: (...change) => this.#updates.plan(...change) }, plan, wake)
+          : resultFeed({ ...parts, finish: (...end) => this.#finishFeed(...end) }),
       submit: (id, batch) => this.#submitBatch(id, batch),
     });
   }
@@ -104,7 +104,7 @@ export class PlanScheduler {
   start(): void {
     for (const { shown } of this.#options.store.list()) {
       const run = shown.runs.find(({ state }) => state === 'submitting');
-      if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), triesOf(shown));
+      if (run !== undefined) void this.#submitter.submitWithRetry(shown.id, wallTime(run.dueAt), triesOf(shown));
     }
     void recordDestinations(this.#options.store);
     this.#unsubscribe = this.#options.replica.onJobEvent(() => this.#schedulePoll());
@@ -121,7 +121,7 @@ export class PlanScheduler {
 
   /** Returns all plans with their current state, oldest first. */
   list(): readonly Unrendered<Plan>[] {
-    return this.#options.store.list().map((plan) => this.#currentView(plan));
+    return this.#options.store.list().map((plan) => this.#views.plan(plan));
   }
 
   /** The schedules and watches that cannot run. */
@@ -141,7 +141,7 @@ export class PlanScheduler {
       throw failureError('not-found', msg('schedule.noSuchPlan', { selector }), msg('schedule.listPlans'));
     if (second !== undefined)
       throw usageError(msg('schedule.ambiguousPlan', { selector }), msg('schedule.givePlanNumber'));
-    return { plan: this.#currentView(found), submission: found.submission, workflow: found.workflow };
+    return { plan: this.#views.plan(found), submission: found.submission, workflow: found.workflow };
   }
 
   /** What the user should know about a plan's times. */
@@ -162,7 +162,7 @@ export class PlanScheduler {
     if (duplicate !== undefined) {
       await store.change(duplicate.shown.id, { submission, workflow });
       await restoreFolder(duplicate);
-      return { plan: this.#currentView(duplicate), existing: true };
+      return { plan: this.#views.plan(duplicate), existing: true };
     }
     const added = await store.add({ ...planned, shown: { ...shown, state: 'active', runs: [] }, manifest: null });
     this.#poll();
@@ -196,7 +196,7 @@ export class PlanScheduler {
     void recordDestinations(this.#options.store);
     this.#options.changed();
     this.#poll();
-    return { plans: plans.map((plan) => this.#currentView(this.#options.store.get(plan.shown.id) ?? plan)), going };
+    return { plans: plans.map((plan) => this.#views.plan(this.#options.store.get(plan.shown.id) ?? plan)), going };
   }
 
   /** Records that a submission created no job because earlier jobs already produced all its results. */
@@ -235,18 +235,18 @@ export class PlanScheduler {
         msg('schedule.showPlan', { id: plan.id }),
       );
     const due = this.#options.clock.wall();
-    await this.#update(plan.id, {
+    await this.#updates.plan(plan.id, {
       runs: withRun(plan.runs, { dueAt: due, state: 'submitting', job: null, reason: '', isManual: true }),
       ...(plan.step === undefined ? {} : { state: 'over' }),
     });
     const answered = new AbortController();
     const failure = await Promise.race([
-      this.#submitWithRetry(plan.id, due, 1),
+      this.#submitter.submitWithRetry(plan.id, due, 1),
       this.#failWithoutCoordinator(answered.signal),
     ]);
     answered.abort();
     if (failure !== null) throw new FailureError(failure);
-    const steps = this.#workflows.stepsOf(plan.id, due).map((step) => this.#currentView(step));
+    const steps = this.#workflows.stepsOf(plan.id, due).map((step) => this.#views.plan(step));
     if (steps.length > 0) return { job: 0, steps };
     const run = this.#runOf(plan.id, due);
     if (run === undefined || run.job === null)
@@ -260,7 +260,7 @@ export class PlanScheduler {
     const failed = new Set(watch?.failed.map(({ file }) => file));
     const seen = Object.entries(this.#options.store.get(id)?.seen ?? {}).filter(([file]) => !failed.has(file));
     if (watch !== undefined)
-      await this.#update(id, { watch: { ...watch, failed: [] } }, { seen: Object.fromEntries(seen) });
+      await this.#updates.plan(id, { watch: { ...watch, failed: [] } }, { seen: Object.fromEntries(seen) });
     return { retried: failed.size };
   }
 
@@ -318,8 +318,8 @@ export class PlanScheduler {
       );
     const done = this.#steps.releasable(plan);
     if (done.length > 0)
-      void this.#update(id, {}, { handOn: undefined }).then(() => this.#options.taskFiles.release(done));
-    const known = runs.map((run) => this.#currentRun(plan, run));
+      void this.#updates.plan(id, {}, { handOn: undefined }).then(() => this.#options.taskFiles.release(done));
+    const known = runs.map((run) => this.#views.run(plan, run));
     const isOver = state === 'over' || this.#steps.readiness(plan)?.type === 'missed';
     // A step that succeeded is listed only briefly, since its job can be looked up instead.
     const shownMs =
@@ -331,40 +331,7 @@ export class PlanScheduler {
     // If deleting the file fails, the plan is loaded and pruned again at the next start.
     if (isStale) void this.#options.store.remove(id).catch(() => undefined);
     else if (known.some((run, at) => run.state !== runs[at]?.state || run.notices !== runs[at].notices))
-      void this.#update(id, { runs: known });
-  }
-
-  /** `otherwise` is the state of a run whose job is not in the log. */
-  #currentRun(plan: StoredPlan, run: Unrendered<PlanRun>, otherwise = run.state): Unrendered<PlanRun> {
-    if (plan.workflow !== undefined) return this.#workflows.current(plan, run);
-    const state = runStateInLog(this.#options.replica, run) ?? otherwise;
-    // A job still fails if its changes cannot be carried out.
-    const mayStillFail =
-      state === 'succeeded' && run.state === 'going' && run.job !== null && this.#options.isDelivering(jobId(run.job));
-    return { ...withNotices(this.#options.peer(), run), state: mayStillFail ? 'going' : state };
-  }
-
-  #currentView(plan: StoredPlan): Unrendered<Plan> {
-    const { shown, manifest } = plan;
-    const readiness = this.#steps.readiness(plan);
-    const isWaiting = manifest !== null && this.#options.replica.status().coordinator === null;
-    const runs = shown.runs.map((stored) => {
-      const run = this.#currentRun(plan, stored, stored.state === 'going' ? 'unknown' : stored.state);
-      return run.state === 'submitting' && run.reason === '' && isWaiting ? { ...run, reason: noMajorityReason } : run;
-    });
-    const problem = problemOf(plan, this.#options.membership);
-    if (shown.step === undefined) return { ...shown, runs, ...(problem !== '' && { problem }) };
-    const waits =
-      readiness?.type === 'missed'
-        ? sentences(readiness.reason, readiness.hint)
-        : readiness?.type === 'waits'
-          ? readiness.reason
-          : '';
-    return {
-      ...shown,
-      runs,
-      step: { ...shown.step, waits, ...(hasFeed(plan) && { isFeeding: readiness?.type === 'waits' }) },
-    };
+      void this.#updates.plan(id, { runs: known });
   }
 
   /**
@@ -378,7 +345,7 @@ export class PlanScheduler {
     if (next <= now) return next;
     const sooner = timesOf(plan).after(now);
     if (sooner === null || sooner >= next || runs.some(({ dueAt }) => dueAt === sooner)) return next;
-    void this.#update(id, { nextAt: sooner });
+    void this.#updates.plan(id, { nextAt: sooner });
     return sooner;
   }
 
@@ -391,7 +358,7 @@ export class PlanScheduler {
       job: null,
       reason: isMissed ? readiness.reason : '',
     };
-    const saved = this.#update(id, { state: isMissed ? 'active' : 'over', runs: [run] });
+    const saved = this.#updates.plan(id, { state: isMissed ? 'active' : 'over', runs: [run] });
     if (isMissed)
       this.#options.report(
         msg('schedule.runSkipped', {
@@ -400,7 +367,7 @@ export class PlanScheduler {
         }),
       );
     await saved;
-    if (!isMissed) await this.#submitWithRetry(id, now, submitBackoff.triesMax);
+    if (!isMissed) await this.#submitter.submitWithRetry(id, now, submitBackoff.triesMax);
     // A step that ends without a job causes no job event.
     this.#poll();
   }
@@ -412,12 +379,12 @@ export class PlanScheduler {
     const run: Unrendered<PlanRun> = { dueAt, state: 'submitting', job: null, reason: '' };
     // Later steps need all jobs of a step, so its runs are never trimmed.
     const earlier = shown.runs.filter(({ job }) => job !== null);
-    await this.#update(
+    await this.#updates.plan(
       id,
       { runs: shown.step === undefined ? withWatchRun(earlier, run) : [run, ...earlier] },
       { batch },
     );
-    const failure = await this.#submitWithRetry(id, dueAt, triesOf(shown));
+    const failure = await this.#submitter.submitWithRetry(id, dueAt, triesOf(shown));
     if (failure !== null && shown.step !== undefined) await this.#finishFeed(id, null);
     return failure === null;
   }
@@ -446,85 +413,16 @@ export class PlanScheduler {
       reason: blocker ?? '',
     };
     const next = timesOf(plan).after(clock.wall());
-    await this.#update(id, {
+    await this.#updates.plan(id, {
       nextAt: next,
       state: next === null ? 'over' : 'active',
       runs: withRun(plan.shown.runs, run),
     });
-    if (blocker === null) void this.#submitWithRetry(id, due, submitBackoff.triesMax);
+    if (blocker === null) void this.#submitter.submitWithRetry(id, due, submitBackoff.triesMax);
     // Report only the first of several consecutive skipped runs.
     else if (plan.shown.runs[0]?.state !== 'left-out')
       report(msg('schedule.runSkipped', { plan: nameOf(plan.shown), reason: blocker }));
     this.#poll();
-  }
-
-  /**
-   * Submits a run's job, waiting indefinitely for a majority. Returns the failure if the job is refused permanently or
-   * `triesMax` times.
-   */
-  async #submitWithRetry(id: number, due: WallTime, triesMax: number): Promise<Failure | null> {
-    const { store, clock, logger, report } = this.#options;
-    // A single try is for a user, who waits for the answer.
-    if (triesMax > 1)
-      await waitForFiles(this.#options, id, this.#stopping.signal, (reason) => this.#updateRun(id, due, { reason }));
-    const startedAt = clock.wall();
-    const tried: { last: Failure | null } = { last: null };
-    const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, this.#stopping.signal, async () => {
-      const listed = this.#steps.countListedSources(id);
-      tried.last = await this.#submit(id, due, startedAt);
-      if (tried.last === null) return true;
-      if (saysNoMachineLeft(tried.last.hint ?? '')) return false;
-      // A job that left the log meanwhile is taken from its record the next time.
-      const isPermanent = permanentFailures.has(tried.last.code) && listed === this.#steps.countListedSources(id);
-      if (store.get(id)?.shown.step !== undefined && isPermanent) return false;
-      await this.#updateRun(id, due, { reason: msg('schedule.willRetry', { message: tried.last.message }) });
-      return null;
-    });
-    const { last } = tried;
-    if (isDone === true || last === null || this.#stopping.signal.aborted) return null;
-    await this.#updateRun(id, due, { state: 'refused', reason: sentences(last.message, last.hint) });
-    const plan = store.get(id);
-    if (plan !== null) report(msg('schedule.submitFailed', { plan: nameOf(plan.shown), message: last.message }));
-    logger.warn('a planned job could not be submitted', { plan: id, reason: last.message });
-    return last;
-  }
-
-  /** Makes one submission attempt. Returns null once the job is in the log or is no longer wanted. */
-  async #submit(id: number, due: WallTime, startedAt: WallTime): Promise<Failure | null> {
-    const { store, clock } = this.#options;
-    const plan = store.get(id);
-    if (plan === null) return null;
-    try {
-      const known = await findSubmittedJob(this.#options, plan, this.#stopping.signal);
-      const { job, warnings = [] }: Submitted = known === null ? await this.#startRun(plan, due) : { job: known };
-      const waited = clock.wall() - startedAt > lateMs ? msg('schedule.ranLate') : '';
-      const reason = startedAt - due > lateMs ? missedReason : waited;
-      await this.#updateRun(
-        id,
-        due,
-        { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) },
-        withBatchSeen(store.get(id), job ?? undefined),
-      );
-      return null;
-    } catch (error) {
-      if (!(error instanceof AllUpToDateError)) return toFailure(error);
-      const reason = error.failure.message;
-      if (plan.shown.step === undefined)
-        await this.#updateRun(id, due, { state: 'left-out', reason }, withBatchSeen(store.get(id)));
-      else {
-        // Mark the step as succeeded so that later steps proceed with the results of earlier runs.
-        this.recordUpToDate(error);
-        await this.#updateRun(id, due, { state: 'succeeded', reason }, { reused: error.reused });
-      }
-      return null;
-    }
-  }
-
-  async #startRun(plan: StoredPlan, due: WallTime): Promise<Submitted> {
-    if (plan.workflow === undefined) return submitRun(this.#options, this.#steps, plan, this.#stopping.signal);
-    const warnings = await this.#workflows.start(plan, due);
-    this.#poll();
-    return { job: null, warnings };
   }
 
   /**
@@ -540,40 +438,11 @@ export class PlanScheduler {
 
   #blockerOf(id: number): Text | null {
     const plan = this.#options.store.get(id);
-    return plan === null ? null : blockerOf(this.#currentView(plan));
+    return plan === null ? null : blockerOf(this.#views.plan(plan));
   }
 
   #runOf(id: number, due: WallTime): Unrendered<PlanRun> | undefined {
     return this.#options.store.get(id)?.shown.runs.find((run) => run.dueAt === due);
-  }
-
-  async #updateRun(
-    id: number,
-    due: WallTime,
-    change: Partial<Unrendered<PlanRun>>,
-    more: Pick<StoredPlan, 'reused' | 'seen' | 'batch'> = {},
-  ): Promise<void> {
-    const { store } = this.#options;
-    const runs = store.get(id)?.shown.runs.map((run) => (run.dueAt === due ? { ...run, ...change } : run));
-    if (runs !== undefined)
-      await this.#update(id, { runs }, change.state === undefined ? {} : { ...more, manifest: null });
-  }
-
-  /**
-   * Updates a plan in memory immediately. If the disk is full, the change is written with the next one; no job is
-   * submitted before that.
-   */
-  async #update(
-    id: number,
-    shown: Partial<Unrendered<Plan>>,
-    more: Partial<Omit<StoredPlan, 'shown'>> = {},
-  ): Promise<void> {
-    const { store, logger, changed } = this.#options;
-    const written = store.change(id, { ...more, shown });
-    changed();
-    await written.catch((error: unknown) =>
-      logger.warn('could not save a schedule or workflow', { plan: id, reason: toFailure(error).message }),
-    );
   }
 
   async #updateAndPoll(id: number, shown: Partial<Unrendered<Plan>>): Promise<Unrendered<Plan>> {
@@ -584,4 +453,3 @@ export class PlanScheduler {
   }
 }
 
-const nameOf = ({ id, name }: Unrendered<Plan>): Text => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);

@@ -18,6 +18,10 @@ export interface NewPlan {
   readonly overlap: boolean;
 }
 
+/** A run that starts later than this is assumed to have been due while the machine was off or asleep. */
+export const lateMs = 60_000;
+export const missedReason = msg('schedule.missedWhileOff');
+
 /** Retries for about an hour, in which disk space may be freed or a drive attached. */
 export const submitBackoff = { firstMs: 5_000, longestMs: 600_000, triesMax: 13 };
 

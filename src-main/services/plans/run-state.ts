@@ -74,3 +74,6 @@ export function planIsOver({ id, state }: Unrendered<Plan>): FailureError {
       : [msg('schedule.planFinished', { id }), msg('schedule.submitNewPlan')];
   return failureError('precondition-failed', message, hint);
 }
+
+/** How the activity feed names a plan. */
+export const nameOf = ({ id, name }: Unrendered<Plan>): Text => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);

@@ -46,6 +46,8 @@ const planRunSchema = z.object({
   isManual: z.optional(z.boolean()),
   /** The run was refused, and the plan has been edited since, so `reason` may no longer apply. */
   isOutdated: z.optional(z.boolean()),
+  /** For a `lost` run: the jobs that were given up, each with the time of its last retry before that. */
+  lostJobs: z.optional(z.array(z.object({ job: z.number(), retriedAt: z.optional(wallTimeSchema) }))),
   /** Warnings from submitting the job, such as skipped files. */
   warnings: z.optional(z.array(textSchema)),
   /** Remarks on the job's results, such as what a conversion has left out. */
@@ -105,7 +107,7 @@ const scheduleFields = {
 
 const addedSchema = z.object({
   plan: planSchema,
-  /** Sentences that describe what would prevent the job from running now. */
+  /** Sentences that describe what would prevent the job from running now or after a restart, or say that start at login was turned on. */
   warnings: z.array(textSchema),
   /** True if the same job was already scheduled for the same times: `plan` is the existing one, and nothing was added. */
   existing: z.optional(z.boolean()),
@@ -116,7 +118,7 @@ const selected = z.object({ selector: text(200) });
 
 /** Schedules and workflows: jobs that this machine submits when they are due. */
 export const plans = {
-  /** Adds a schedule or a watched folder. */
+  /** Adds a schedule or a watched folder, and turns start at login on unless the user has turned it off. */
   add: procedure.input(z.object({ submission: submissionSchema, ...scheduleFields })).output(addedSchema),
   /** Like `add`, for a workflow: each run starts its steps, as `follow` does. They cannot depend on jobs. */
   addWorkflow: procedure.input(z.object({ ...namedStepsSchema.shape, ...scheduleFields })).output(addedSchema),

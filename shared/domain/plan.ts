@@ -26,6 +26,8 @@ export const planRunStates = [
   'succeeded',
   'failed',
   'cancelled',
+  /** Its machine was unreachable when the next run was due, so its job was cancelled. */
+  'lost',
   /** The run was skipped, for a reason that is not an error. */
   'left-out',
   /** The job could not be submitted, and is not retried. */
@@ -41,6 +43,7 @@ export const planRunLabels: Readonly<Record<PlanRunState, Text>> = {
   succeeded: msg('term.succeeded'),
   failed: msg('term.failed'),
   cancelled: msg('term.cancelled'),
+  lost: msg('term.lost'),
   'left-out': msg('schedule.runSkippedLabel'),
   refused: msg('schedule.runNotSubmitted'),
   unknown: msg('schedule.runForgotten'),

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { runTool } from '../adapters/process/local-tool.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
 import { fetchDeferredResults } from '../services/files/copies/fetch-deferred-results.ts';
 import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
 import { JobUploads } from '../services/files/inputs/job-uploads.ts';
@@ -9,6 +10,7 @@ import { ledgerTasksOf } from '../services/jobs/submit/record/upstream-steps.ts'
 import { InputReadProgress } from '../services/jobs/submit/store/input-read-progress.ts';
 import { submitJob } from '../services/jobs/submit/submit-job.ts';
 import { jobView } from '../services/jobs/views/jobs-view.ts';
+import { awaitedMachines } from '../services/plans/awaited-machines.ts';
 import { PlanScheduler } from '../services/plans/plan-scheduler.ts';
 import { PlanStore } from '../services/plans/plan-store.ts';
 import { withoutRemovedMachines } from '../services/plans/removed-machines.ts';
@@ -47,6 +49,7 @@ export async function openAutomationParts(
         readProgress: new InputReadProgress(systemClock),
       }),
     isDelivering: (id) => files.delivery.isDelivering(id),
+    awaitedMachines: (job) => awaitedMachines(peer(), job).map((node) => nodeRef(membership, node).name),
     tasksOf: (job) => ledgerTasksOf(peer(), job),
     fetchResults: (id, signal) => fetchDeferredResults(peer(), id, signal),
     changed: () => changes.changed(),

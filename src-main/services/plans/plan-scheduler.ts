@@ -1,12 +1,6 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import {
-  FailureError,
-  usageError,
-  failureError,
-  makeFailure,
-  type Failure,
-} from '../../../shared/domain/failure.ts';
+import { FailureError, usageError, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
@@ -17,6 +11,7 @@ import type { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
 import { Feeds, hasFeed } from './feeds.ts';
 import { FolderFeed } from './folder-feed.ts';
+import { LostRuns, type LostRunsDependencies } from './lost-runs.ts';
 import { editOf, planSchedule } from './plan-schedule.ts';
 import { keptDaysWarnings, lateMs, missedReason, submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { PlanUpdates } from './plan-updates.ts';
@@ -24,19 +19,10 @@ import { PlanViews } from './plan-views.ts';
 import type { KnownMachines } from './removed-machines.ts';
 import { resultFeed } from './result-feed.ts';
 import { recordDestinations, restoreFolder } from './results-disk.ts';
-import {
-  blockerOf,
-  isRunUnfinished,
-  nameOf,
-  planIsOver,
-  problemOf,
-  withRun,
-  withWatchRun,
-} from './run-state.ts';
+import { blockerOf, isRunUnfinished, nameOf, planIsOver, problemOf, withRun, withWatchRun } from './run-state.ts';
 import { RunSubmitter } from './run-submitter.ts';
 import { recordSources } from './source-jobs.ts';
 import type { StepReadiness } from './step-readiness.ts';
-import type { RunSubmitting } from './submit-run.ts';
 import { WorkflowRuns } from './workflow-runs.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 
@@ -53,11 +39,9 @@ const runNowTimeoutMs = 30_000;
 const finishedRetentionMs = 7 * 24 * 3_600_000;
 const succeededStepRetentionMs = 3_600_000;
 
-export interface PlanSchedulerOptions extends RunSubmitting {
+export interface PlanSchedulerOptions extends LostRunsDependencies {
   readonly membership: KnownMachines;
   readonly changed: () => void;
-  /** Records an event in the activity feed. */
-  readonly report: (text: Text) => void;
 }
 
 /**
@@ -75,6 +59,7 @@ export class PlanScheduler {
   readonly #updates: PlanUpdates;
   readonly #views: PlanViews;
   readonly #submitter: RunSubmitter;
+  readonly #lost: LostRuns;
   readonly #feeds: Feeds;
   #cancelPoll: (() => void) | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -91,6 +76,7 @@ export class PlanScheduler {
     const { signal } = this.#stopping;
     const parts = { ...options, signal, steps: this.#steps, workflows: this.#workflows, updates: this.#updates };
     this.#submitter = new RunSubmitter({ ...parts, onStepsAdded: () => this.#poll() });
+    this.#lost = new LostRuns(parts);
     this.#feeds = new Feeds({
       ...options,
       open: (plan, wake) =>
@@ -224,9 +210,11 @@ export class PlanScheduler {
    * later.
    */
   async now(selector: string): Promise<{ readonly job: number; readonly steps?: Unrendered<Plan>[] }> {
-    const { plan, submission } = this.find(selector);
-    if (hasFeed({ shown: plan, submission }))
-      throw usageError(msg('schedule.runsByItself', plan), msg('schedule.retryFailedFiles', plan));
+    const { plan: found, submission } = this.find(selector);
+    if (hasFeed({ shown: found, submission }))
+      throw usageError(msg('schedule.runsByItself', found), msg('schedule.retryFailedFiles', found));
+    if (found.step === undefined && this.#lost.hasStranded(found.id)) await this.#lost.giveUp(found.id);
+    const { plan } = this.find(String(found.id));
     const blocker = blockerOf(plan);
     if (blocker !== null || this.#busy.has(plan.id))
       throw failureError(
@@ -294,6 +282,7 @@ export class PlanScheduler {
     this.#feeds.follow(store.list());
     for (const plan of store.list()) {
       this.#recordAndPrune(plan, now);
+      this.#lost.cancelJobs(plan.shown.id);
       const readiness = plan.shown.state === 'active' ? this.#steps.readiness(plan) : null;
       if (readiness !== null) {
         this.#hasSteps = true;
@@ -398,10 +387,12 @@ export class PlanScheduler {
 
   async #startDueRun(id: number, due: WallTime): Promise<void> {
     const { store, replica, clock, report } = this.#options;
-    const isLate = clock.wall() - due > lateMs;
+    const noticedAt = clock.wall();
+    const isLate = noticedAt - due > lateMs;
     this.#busy.add(id);
     // Catch up with the log first: after a sleep, this machine may not know yet how the previous run ended.
-    if (this.#blockerOf(id) !== null) await replica.readIndex(this.#stopping.signal);
+    const caughtUp = this.#blockerOf(id) === null ? null : replica.readIndex(this.#stopping.signal);
+    await Promise.all([caughtUp, this.#lost.giveUp(id)]);
     this.#busy.delete(id);
     const plan = store.get(id);
     if (plan === null || plan.shown.nextAt !== due || this.#stopping.signal.aborted) return;
@@ -418,7 +409,8 @@ export class PlanScheduler {
       state: next === null ? 'over' : 'active',
       runs: withRun(plan.shown.runs, run),
     });
-    if (blocker === null) void this.#submitter.submitWithRetry(id, due, submitBackoff.triesMax);
+    if (blocker === null)
+      void this.#submitter.submitWithRetry(id, due, submitBackoff.triesMax, clock.wall() - noticedAt);
     // Report only the first of several consecutive skipped runs.
     else if (plan.shown.runs[0]?.state !== 'left-out')
       report(msg('schedule.runSkipped', { plan: nameOf(plan.shown), reason: blocker }));
@@ -452,4 +444,3 @@ export class PlanScheduler {
     return this.find(String(id)).plan;
   }
 }
-

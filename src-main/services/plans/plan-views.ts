@@ -6,7 +6,7 @@ import type { StoredPlan } from '../../formats/job-records.ts';
 import { hasFeed } from './feeds.ts';
 import { withNotices } from './plan-notices.ts';
 import type { KnownMachines } from './removed-machines.ts';
-import { problemOf, runStateInLog } from './run-state.ts';
+import { problemOf, runStateInLog, withLoss } from './run-state.ts';
 import type { RunSubmitting } from './submit-run.ts';
 import type { WorkflowRuns } from './workflow-runs.ts';
 import type { WorkflowSteps } from './workflow-steps.ts';
@@ -32,11 +32,17 @@ export class PlanViews {
   /** `otherwise` is the state of a run whose job is not in the log. */
   run(plan: StoredPlan, run: Unrendered<PlanRun>, otherwise = run.state): Unrendered<PlanRun> {
     if (plan.workflow !== undefined) return this.#workflows.current(plan, run);
-    const state = runStateInLog(this.#options.replica, run) ?? otherwise;
+    const { replica, isDelivering, peer } = this.#options;
+    const state = runStateInLog(replica, run) ?? otherwise;
+    const job = run.job === null ? null : replica.state().tasks.job(jobId(run.job));
     // A job still fails if its changes cannot be carried out.
     const mayStillFail =
-      state === 'succeeded' && run.state === 'going' && run.job !== null && this.#options.isDelivering(jobId(run.job));
-    return { ...withNotices(this.#options.peer(), run), state: mayStillFail ? 'going' : state };
+      state === 'succeeded' && (run.state === 'going' || run.state === 'lost') && job !== null && isDelivering(job.id);
+    return withLoss(
+      { ...withNotices(peer(), run), state: mayStillFail ? 'going' : state },
+      run.reason,
+      job ? [job] : [],
+    );
   }
 
   plan(plan: StoredPlan): Unrendered<Plan> {

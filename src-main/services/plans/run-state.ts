@@ -2,6 +2,7 @@ import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { PlanRunState } from '../../../shared/domain/plan.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
+import type { Job } from '../../core/tasks/job.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import type { Replica } from '../replica/replica.ts';
 import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
@@ -21,6 +22,23 @@ export function runStateInLog(replica: Replica, { job }: Unrendered<PlanRun>): P
 
 /** Whether a run is still being submitted or its job is still running. */
 export const isRunUnfinished = ({ state }: Unrendered<PlanRun>): boolean => state === 'submitting' || state === 'going';
+
+/** Whether the job was given up with this run, and has not been retried since. */
+export const isGivenUp = ({ lostJobs = [] }: Unrendered<PlanRun>, { id, retriedAt }: Job): boolean =>
+  lostJobs.some((lost) => lost.job === id && lost.retriedAt === retriedAt);
+
+/**
+ * Takes a run with the state that its jobs have now. If it was lost, it stays so unless the user has retried one of them, or
+ * they succeeded before they could be cancelled.
+ */
+export function withLoss(run: Unrendered<PlanRun>, lostReason: Text, jobs: readonly Job[]): Unrendered<PlanRun> {
+  const { lostJobs, ...found } = run;
+  if (lostJobs === undefined) return run;
+  const isRetried = (job: Job): boolean => lostJobs.some((lost) => lost.job === job.id) && !isGivenUp(run, job);
+  if (jobs.some(isRetried)) return { ...found, reason: '' };
+  if (run.state === 'succeeded') return { ...found, reason: msg('schedule.succeededAfterLoss') };
+  return { ...run, state: 'lost', reason: lostReason };
+}
 
 const runsRetained = 20;
 
@@ -76,4 +94,5 @@ export function planIsOver({ id, state }: Unrendered<Plan>): FailureError {
 }
 
 /** How the activity feed names a plan. */
-export const nameOf = ({ id, name }: Unrendered<Plan>): Text => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);
+export const nameOf = ({ id, name }: Unrendered<Plan>): Text =>
+  name === '' ? msg('schedule.plan', { id }) : `“${name}”`;

@@ -39,18 +39,18 @@ export class RunSubmitter {
 
   /**
    * Submits a run's job, waiting indefinitely for a majority. Returns the failure if the job is refused permanently or
-   * `triesMax` times.
+   * `triesMax` times. `heldMs` is how long the run has waited for the previous one, which does not make it a missed run.
    */
-  async submitWithRetry(id: number, due: WallTime, triesMax: number): Promise<Failure | null> {
+  async submitWithRetry(id: number, due: WallTime, triesMax: number, heldMs = 0): Promise<Failure | null> {
     const { store, clock, logger, report, signal, steps, updates } = this.#options;
     // A single try is for a user, who waits for the answer.
-    if (triesMax > 1)
-      await waitForFiles(this.#options, id, signal, (reason) => updates.run(id, due, { reason }));
+    if (triesMax > 1) await waitForFiles(this.#options, id, signal, (reason) => updates.run(id, due, { reason }));
     const startedAt = clock.wall();
+    const wasMissed = startedAt - heldMs - due > lateMs;
     const tried: { last: Failure | null } = { last: null };
     const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, signal, async () => {
       const listed = steps.countListedSources(id);
-      tried.last = await this.#submit(id, due, startedAt);
+      tried.last = await this.#submit(id, due, startedAt, wasMissed);
       if (tried.last === null) return true;
       if (saysNoMachineLeft(tried.last.hint ?? '')) return false;
       // A job that left the log meanwhile is taken from its record the next time.
@@ -69,7 +69,7 @@ export class RunSubmitter {
   }
 
   /** Makes one submission attempt. Returns null once the job is in the log or is no longer wanted. */
-  async #submit(id: number, due: WallTime, startedAt: WallTime): Promise<Failure | null> {
+  async #submit(id: number, due: WallTime, startedAt: WallTime, wasMissed: boolean): Promise<Failure | null> {
     const { store, clock, signal, steps, updates } = this.#options;
     const plan = store.get(id);
     if (plan === null) return null;
@@ -77,7 +77,7 @@ export class RunSubmitter {
       const known = await findSubmittedJob(this.#options, plan, signal);
       const { job, warnings = [] }: Submitted = known === null ? await this.#startRun(plan, due) : { job: known };
       const waited = clock.wall() - startedAt > lateMs ? msg('schedule.ranLate') : '';
-      const reason = startedAt - due > lateMs ? missedReason : waited;
+      const reason = wasMissed ? missedReason : waited;
       await updates.run(
         id,
         due,

@@ -8,7 +8,7 @@ import type { TaskFiles } from '../files/copies/task-files.ts';
 import { rereadTasks } from '../job-files/reread-tasks.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { PlanStore } from './plan-store.ts';
-import { isRunUnfinished, runStateInLog } from './run-state.ts';
+import { isRunUnfinished, runStateInLog, withLoss } from './run-state.ts';
 import type { WorkflowSteps } from './workflow-steps.ts';
 
 type Run = Unrendered<PlanRun>;
@@ -35,6 +35,14 @@ export class WorkflowRuns {
     return this.#options.store.list().filter(({ startedBy }) => startedBy?.plan === plan && startedBy.dueAt === dueAt);
   }
 
+  jobsOf(plan: number, dueAt: number): JobId[] {
+    return this.stepsOf(plan, dueAt).flatMap(jobsOf);
+  }
+
+  hasUnfinishedSteps(plan: number, dueAt: number): boolean {
+    return this.stepsOf(plan, dueAt).some((step) => this.#isUnfinished(step));
+  }
+
   /** Adds a run's steps, unless that happened before a restart, and returns warnings. Throws a FailureError. */
   async start(plan: StoredPlan, dueAt: number): Promise<Text[]> {
     const { workflow, shown, isDetached } = plan;
@@ -52,7 +60,13 @@ export class WorkflowRuns {
   }
 
   /** A run as its steps have it now. */
-  current({ shown, workflow }: StoredPlan, run: Run): Run {
+  current(plan: StoredPlan, run: Run): Run {
+    const { tasks } = this.#options.replica.state();
+    const jobs = this.jobsOf(plan.shown.id, run.dueAt).flatMap((id) => tasks.job(id) ?? []);
+    return withLoss(this.#byItsSteps(plan, run), run.reason, jobs);
+  }
+
+  #byItsSteps({ shown, workflow }: StoredPlan, run: Run): Run {
     if (run.state === 'submitting') return run;
     const steps = this.stepsOf(shown.id, run.dueAt);
     const runs = steps.flatMap(({ shown: step }) =>
@@ -89,7 +103,9 @@ export class WorkflowRuns {
     const plan = store.get(id);
     const runs = plan?.shown.runs.map((run) => this.current(plan, run)) ?? [];
     await store.change(id, { shown: { runs } });
-    const going = new Set(runs.filter(isRunUnfinished).map(({ dueAt }) => dueAt));
+    // The steps that follow the failure of a lost run may still have work to do.
+    const unfinished = runs.filter((run) => isRunUnfinished(run) || this.hasUnfinishedSteps(id, run.dueAt));
+    const going = new Set(unfinished.map(({ dueAt }) => dueAt));
     const ended = store.list().filter(({ startedBy }) => startedBy?.plan === id && !going.has(startedBy.dueAt));
     // All at once: a step that waits for a failure would take a removed one for that.
     await Promise.all(ended.map(({ shown }) => store.remove(shown.id)));

@@ -34,6 +34,6 @@ export function planOutlook({ nextAt, state, when, problem }: Plan): string {
 
 export function runTone({ state }: PlanRun): 'good' | 'bad' | 'busy' | 'quiet' {
   if (state === 'succeeded') return 'good';
-  if (state === 'failed' || state === 'refused') return 'bad';
+  if (state === 'failed' || state === 'refused' || state === 'lost') return 'bad';
   return state === 'going' || state === 'submitting' ? 'busy' : 'quiet';
 }

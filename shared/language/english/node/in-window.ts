@@ -116,6 +116,12 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'schedule.duplicateName': 'Plan {id} already has this name and was kept. You can remove it on the Tasks page.',
   'schedule.duplicateCommand': 'Plan {id} already runs this command and was kept. You can remove it on the Tasks page.',
   'schedule.noOtherMachine': 'Edit the schedule, and choose another machine under “Run on”.',
+  'schedule.autostartTurnedOn':
+    'Skein now starts when you log in, so that this plan goes on after a restart. You can turn that off in Settings.',
+  'schedule.needsLinger': 'It runs while you are logged in.',
+  'schedule.autostartIsOff': 'Start at login was turned off. You can turn it on in Settings.',
+  'schedule.autostartFailed':
+    'Start at login could not be turned on. You can try it in Settings. The error was: {reason}',
   'schedule.listPlans': 'The Tasks page shows all plans.',
   'schedule.showPlan': 'See plan {id} on the Tasks page.',
   'schedule.startsAfterRetry': 'It starts when a retry of job {job} succeeds.',

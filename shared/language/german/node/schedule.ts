@@ -48,6 +48,17 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.removePlans': 'Entferne einige.',
   'schedule.shuttingDown': 'Skein wird beendet.',
   'schedule.alreadyPlanned': 'Das ist schon Plan {id}; nichts wurde hinzugefügt.',
+  'schedule.autostartTurnedOn':
+    'Skein startet jetzt, wenn du dich anmeldest, damit dieser Plan nach einem Neustart weiterläuft. Du kannst das in den Einstellungen ausschalten.',
+  'schedule.needsLinger': 'Es läuft, solange du angemeldet bist.',
+  'schedule.stopsAtRestart': 'Nach einem Neustart dieses Rechners läuft der Plan erst wieder, wenn du Skein startest.',
+  'schedule.autostartIsOff':
+    'Der Start beim Anmelden wurde ausgeschaltet. Du kannst ihn in den Einstellungen einschalten.',
+  'schedule.homeIsTemporary':
+    'Der Start beim Anmelden wurde nicht eingeschaltet, weil Skeins Daten in einem temporären Ordner liegen.',
+  'schedule.otherHomeStarts': 'Beim Anmelden kann Skein nur mit einem Datenordner starten, und das ist {home}.',
+  'schedule.autostartFailed':
+    'Der Start beim Anmelden ließ sich nicht einschalten. Du kannst es in den Einstellungen versuchen. Der Fehler war: {reason}',
   'schedule.cannotReadPipe': 'Einen Auftrag, der später läuft, füttert niemand.',
   'schedule.giveStdinFile': 'Gib seine Standardeingabe als Datei.',
   'schedule.wouldWait': 'Jetzt würde er warten: <t>{reason}</t>.',
@@ -75,6 +86,10 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.stepAndJob': '{name} (Auftrag {job})',
   'schedule.runPending': 'noch nicht abgeschickt',
   'schedule.runActive': 'läuft',
+  'schedule.runWasLost': '{plan} hat einen Lauf verloren: {reason}',
+  'schedule.machineStayedAway': 'Zu {names} bestand noch keine Verbindung, als der nächste Lauf fällig war.',
+  'schedule.succeededAfterLoss':
+    'Er wurde als verloren gemeldet, war aber erfolgreich, bevor er abgebrochen werden konnte.',
   'schedule.runSkippedLabel': 'ausgelassen',
   'schedule.runNotSubmitted': 'nicht abgeschickt',
   'schedule.runForgotten': 'nicht mehr bekannt',

@@ -242,7 +242,7 @@ function formatNextRun(plan: Plan): string {
 
 const formatRunState = ({ state }: PlanRun, paint: Paint): string =>
   paint(
-    state === 'succeeded' ? 'good' : state === 'failed' || state === 'refused' ? 'bad' : 'quiet',
+    state === 'succeeded' ? 'good' : ['failed', 'refused', 'lost'].includes(state) ? 'bad' : 'quiet',
     english(planRunLabels[state]),
   );
 

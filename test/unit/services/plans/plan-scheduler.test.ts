@@ -1,134 +1,37 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Plan } from '../../../../shared/contract/plans.ts';
-import { submissionSchema, type Submission } from '../../../../shared/contract/submission.ts';
-import { FailureError, fail, unwrapResult, type Failure } from '../../../../shared/domain/failure.ts';
-import { contentHash, jobId, sessionId, type JobId } from '../../../../shared/domain/ids.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { contentHash, jobId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { AllUpToDateError } from '../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import { PlanStore } from '../../../../src-main/services/plans/plan-store.ts';
 import { similarScheduleWarnings } from '../../../../src-main/services/plans/duplicate-schedules.ts';
-import { PlanScheduler } from '../../../../src-main/services/plans/plan-scheduler.ts';
-import { LocalReplica, ManualClock, plainJob, silentLogger } from '../fakes.ts';
+import { plainJob, silentLogger } from '../fakes.ts';
+import {
+  add,
+  arriving,
+  clock,
+  deferred,
+  endJob,
+  finish,
+  home,
+  jobs,
+  lastOrdinal,
+  nightly,
+  plans,
+  refuseWith,
+  replica,
+  runs,
+  start,
+  stateOf,
+  submission,
+  submitted,
+  unpluggedMountOf,
+  until,
+  useScheduler,
+} from './scheduler-fixture.ts';
 
-const submission = submissionSchema.parse({ argv: ['true'], cwd: '/tmp', name: 'backup' });
-const nightly = { type: 'every', text: 'day at 02:00', timeZone: 'Europe/Berlin' } as const;
-
-let home: string;
-let clock: ManualClock;
-let replica: LocalReplica;
-let plans: PlanScheduler;
-let refusal: Failure | null;
-let lists = 0;
-let submitted: Submission[];
-/** Jobs whose results are being delivered. */
-const arriving = new Set<number>();
-/**
- * Jobs whose results stay on a worker until they are fetched, with the failure that fetching gives (null if it
- * succeeds).
- */
-const deferred = new Map<number, Failure | null>();
-
-const unpluggedMountOf = vi.fn(async () => undefined);
-let lastOrdinal = 0;
-const ordinals = { next: async () => ++lastOrdinal };
-const stateOf = vi.fn((): { remarks: string[] } | null => null);
-
-/** Creates and starts the scheduler, as a node does at start-up. */
-async function start(): Promise<void> {
-  plans = new PlanScheduler({
-    taskFiles: {
-      readList: () => expect.unreachable('no step hands on results'),
-      release: () => expect.unreachable('nothing is held'),
-    },
-    peer: () => ({ ledger: { disks: { unpluggedMountOf }, ordinals }, delivery: { stateOf } }) as never,
-    self: replica.self,
-    membership: { members: () => [], formerMembers: () => [] },
-    replica,
-    clock,
-    logger: silentLogger,
-    store: await PlanStore.open(home, silentLogger),
-    submit: async (asked, { signal, onStored, isScheduled }) => {
-      if (refusal !== null) throw new FailureError(refusal);
-      if (asked.newOnly === true) throw new AllUpToDateError(2, [{ job: 7, tasks: [0, 2] }]);
-      submitted.push(asked);
-      const manifest = contentHash(String(++lists).padStart(64, '0'));
-      await onStored(manifest, [{ job: 0, run: `run ${submitted.length}` }]);
-      const job = { submitter: replica.self, spec: { ...plainJob, isScheduled }, taskCount: 1, manifest };
-      const answer = unwrapResult(await replica.propose({ type: 'job-submitted', ...job }, { signal }));
-      return answer.type === 'job-accepted' ? answer : expect.unreachable('a job');
-    },
-    tasksOf: async ({ id }) => [{ job: id }],
-    isDelivering: (job) => arriving.has(job),
-    fetchResults: async (job) => {
-      const failure = deferred.get(job);
-      if (failure) throw new FailureError(failure);
-      if (deferred.delete(job)) arriving.add(job);
-    },
-    changed: () => undefined,
-    report: () => undefined,
-  });
-  plans.start();
-}
-
-beforeEach(async () => {
-  home = await mkdtemp(join(tmpdir(), 'skein-plans-'));
-  clock = new ManualClock();
-  clock.moveWall(Date.parse('2026-12-20T20:00Z') - clock.wall());
-  replica = new LocalReplica();
-  refusal = null;
-  submitted = [];
-  deferred.clear();
-  unpluggedMountOf.mockReset();
-  stateOf.mockReset();
-  await start();
-});
-
-afterEach(async () => {
-  await plans.stop();
-  await rm(home, { recursive: true, force: true, maxRetries: 5 });
-});
-
-const add = async (more: Partial<Parameters<PlanScheduler['add']>[0]> = {}): Promise<Plan> =>
-  english(await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
-
-/**
- * Jumps the wall clock to just before the given time, then runs timers through it, so that the machine is awake at that
- * time.
- */
-async function until(text: string): Promise<void> {
-  clock.moveWall(Date.parse(text) - 5_000 - clock.wall());
-  await clock.advance(30_000);
-}
-
-/** The due time, state and reason of each run, newest first. */
-const runs = () =>
-  english(plans.list()).flatMap((plan) =>
-    plan.runs.map(({ dueAt, state, reason }) => [new Date(dueAt).toISOString().slice(5, 16), state, reason]),
-  );
-const jobs = () => replica.state().tasks.jobs();
-
-/** Waits until a run is recorded as started, then cancels its job. */
-async function endJob(): Promise<void> {
-  await expect.poll(() => runs().some(([, state]) => state === 'going')).toBe(true);
-  const [job = expect.unreachable('a job')] = jobs();
-  replica.apply({ type: 'tasks-cancelled', job: job.id, indices: null, by: 'me', reason: '' });
-}
-
-/** Finishes the only task of a job with the given exit code. */
-function finish(job: JobId, exitCode: number): void {
-  const session = sessionId('s');
-  const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
-  replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
-  const attempt = (replica.state().tasks.task(job, 0)?.attemptCount ?? 0) + 1;
-  const task = { job, index: 0, attempt };
-  replica.apply({ type: 'tasks-assigned', assignments: [{ ...task, node: replica.self, session, reason: '' }] });
-  const token = replica.state().tasks.task(job, 0)?.attempts.at(-1)?.token ?? expect.unreachable('an attempt');
-  const result = { ...task, token, outcome: { type: 'exited', exitCode } as const, outputs: null };
-  replica.apply({ type: 'attempts-finished', session, results: [result] });
-}
+useScheduler();
 
 const off = 'This machine was off or asleep when it was due.';
 const full = fail('disk-full', 'The disk is full.').failure;
@@ -272,20 +175,20 @@ describe('a schedule', () => {
       return english(runs()[0])?.join(' ');
     };
     await add();
-    refusal = full;
+    refuseWith(full);
     await until('2026-12-21T01:00Z');
     await expect.poll(runs).toEqual([['12-21T01:00', 'submitting', 'The disk is full. It will be retried.']]);
-    refusal = null;
+    refuseWith(null);
     await expect.poll(laterRun, { interval: 1 }).toMatch('going');
     await endJob();
-    refusal = full;
+    refuseWith(full);
     await until('2026-12-22T01:00Z');
     await expect.poll(laterRun, { interval: 1 }).toBe('12-22T01:00 refused The disk is full.');
   });
 
   it('goes on saying why it cannot run while it skips later runs', async () => {
     const { id } = await add();
-    refusal = full;
+    refuseWith(full);
     await until('2026-12-21T01:00Z');
     const reason = 'The disk is full. It will be retried.';
     await expect.poll(() => runs()[0]?.[2]).toBe(reason);
@@ -298,7 +201,7 @@ describe('a schedule', () => {
 
   it('stops saying that it cannot run once it is edited, and keeps the refused run', async () => {
     const { id } = await add();
-    refusal = full;
+    refuseWith(full);
     await expect(plans.now('backup')).rejects.toThrow('The disk is full');
     expect(english(plans.find('backup').plan).problem).toBe('The disk is full.');
     const edited = await plans.edit(id, { submission, when: nightly, missed: 'run', overlap: false });

@@ -6,6 +6,9 @@ import { defineConfig } from 'vitest/config';
 // The usual temporary folder of macOS is behind a link, and leaves little of a socket path's 104 bytes.
 if (process.platform === 'darwin') process.env['TMPDIR'] = realpathSync('/tmp');
 
+// A node that a test starts, in whatever way, must not register itself with the service manager.
+process.env['SKEIN_AUTOSTART'] = 'manual';
+
 /** The timeouts only end a test that hangs. Speed is measured by the benchmarks. */
 const limits = {
   expect: { requireAssertions: true, poll: { timeout: 15_000 } },

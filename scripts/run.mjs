@@ -17,6 +17,8 @@ async function main([task, ...args]) {
   if (file === undefined) {
     throw new StartError(`there is no task "${task}"`, 'see "scripts" in package.json for the tasks there are');
   }
+  // The nodes of tests, benchmarks and demos must not register themselves with the service manager.
+  if (task !== 'launch/start') process.env.SKEIN_AUTOSTART = 'manual';
   runOn(await setUp(), file, args);
 }
 

@@ -14,6 +14,8 @@ export const variableGroups: readonly VariableGroup[] = [
     variables: {
       SKEIN_HOME: 'the [home folder](files.md), like `--home`',
       SKEIN_MICROMAMBA_RELEASES: 'a mirror of micromamba’s releases, for [packages](../packages.md)',
+      SKEIN_AUTOSTART:
+        '`manual` keeps the node from [turning start at login on](automation.md#start-at-login) for a schedule',
       SKEIN_LOG: 'the node’s log level, like `--log-level`',
       XDG_DATA_HOME: 'the parent of the default home folder, on every platform',
       LOCALAPPDATA: 'the parent of the default home folder on Windows',

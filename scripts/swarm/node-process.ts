@@ -112,7 +112,7 @@ export class NodeProcess {
     ];
     const child = spawn(command, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...this.#environment },
+      env: { ...process.env, SKEIN_AUTOSTART: 'manual', ...this.#environment },
     });
     this.#child = child;
     this.#client = null;

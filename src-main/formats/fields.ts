@@ -12,6 +12,9 @@ export const KiB = 1_024;
 export const MiB = 1_024 * KiB;
 
 export const count = z.int().check(z.gte(0));
+export const port = count.check(z.gte(1), z.lte(65_535));
+/** The mark of a record that has had only one format. */
+export const version = z.literal(1);
 export const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 /** A text for display, which is cut instead of refused if it is too long. */
 export const clipped = (charsMax: number) =>

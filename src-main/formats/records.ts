@@ -18,8 +18,11 @@ import {
   MiB,
   byName,
   hashField,
+  port,
+  version,
 } from './fields.ts';
 import { packageLockField } from './environments.ts';
+import { hostRecords } from './host-records.ts';
 import { jobSourcesSchema } from './job-inputs.ts';
 import { storedTransferSchema, storedPlanSchema, hookSchema, hookFailureSchema } from './job-records.ts';
 import { keptRecordSchema, type KeptRecord } from './kept-set.ts';
@@ -33,9 +36,6 @@ import { folderAnswersSchema } from '../../shared/contract/questions.ts';
 import { parkedFilesSchema } from './change-log.ts';
 
 const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
-
-const version = z.literal(1);
-const port = count.check(z.gte(1), z.lte(65_535));
 
 /** The format and size limit of a record with messages for users, which are stored as values beside their English text. */
 function withMessages<Value extends object>(bytesMax: number, schema: z.ZodMiniType<Value>) {
@@ -64,41 +64,7 @@ const machineRecords = {
     bytesMax: KiB,
     ifDamaged: 'refuse',
   }),
-  apiToken: defineRecord({
-    file: 'api-token',
-    about: 'the bearer token for the HTTP API on the web port',
-    format: {
-      parse: (content) => /^\s*([\w-]{43})\s*$/.exec(content.toString())?.[1],
-      print: (token: string) => `${token}\n`,
-    },
-    bytesMax: KiB,
-    ifDamaged: 'ignore',
-  }),
-  control: defineRecord({
-    file: 'control.json',
-    about:
-      'while a node runs: the addresses of its control socket (`path`) and its web server (`web`), and its `version`',
-    format: json(
-      z.object({
-        v: version,
-        path: z.string(),
-        pid: count,
-        web: z.string(),
-        version: z.optional(z.string()),
-        locked: z.optional(z.boolean()),
-      }),
-    ),
-    bytesMax: 4 * KiB,
-    ifDamaged: 'ignore',
-  }),
-  webPort: defineRecord({
-    file: 'web.json',
-    about: 'the previous web port, so that addresses and browser sessions survive a restart',
-    format: json(z.object({ v: orElse(version, 1), port })),
-    bytesMax: KiB,
-    ifDamaged: 'ignore',
-    isHint: true,
-  }),
+  ...hostRecords,
   policy: defineRecord({
     file: 'policy.json',
     about: 'the [sharing and resource settings](settings.md#sharing-and-resources)',

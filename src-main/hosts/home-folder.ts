@@ -16,6 +16,8 @@ export const homeFiles = {
   lock: 'node.lock',
   /** Records the web server's last port. */
   web: 'web.json',
+  /** Records that start at login has been turned on or off. */
+  autostart: '.skein-autostart.json',
 } as const;
 
 /**

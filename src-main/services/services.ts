@@ -97,6 +97,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
       tasks: jobs,
       plans: createPlansService(holder, changes, {
         clock: options.clock,
+        login: options.login,
         preview: jobs.preview,
         withAnswers: (submission) => withAnswers(requirePeer(holder), submission),
       }),

@@ -15,6 +15,7 @@ export interface Notice {
 
 const shownMax = 4;
 const goodShownMs = 6_000;
+const readingMsPerChar = 80;
 
 /** Toast messages at the edge of the window. A success disappears by itself; a failure stays until it is dismissed. */
 export class Notices {
@@ -25,7 +26,7 @@ export class Notices {
 
   good(text: string, hint = ''): void {
     const id = this.#add({ tone: 'good', text, hint });
-    setTimeout(() => this.dismiss(id), goodShownMs);
+    setTimeout(() => this.dismiss(id), Math.max(goodShownMs, (text.length + hint.length) * readingMsPerChar));
   }
 
   bad(failure: Failure, isUnseen = false): void {

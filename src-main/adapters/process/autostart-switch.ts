@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
-import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
-import { storedText } from '../../../shared/language/message.ts';
+import type { AutostartOutcome } from '../../../shared/domain/autostart.ts';
+import { failureError, toFailure, type FailureError } from '../../../shared/domain/failure.ts';
+import { english, storedText } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { AutostartSetting } from '../../ports/autostart.ts';
 
@@ -16,11 +17,12 @@ interface ServiceStatus {
  * mechanism and the calls can be slow.
  */
 export function createAutostartSwitch(home: string, commandLine: string): AutostartSetting {
-  const runServiceCommand = (...serviceArgs: readonly string[]): Promise<ServiceStatus> =>
+  let ensuring: Promise<AutostartOutcome> | null = null;
+  const runServiceCommand = <Answer = ServiceStatus>(...serviceArgs: readonly string[]): Promise<Answer> =>
     new Promise((resolve, reject) => {
       const args = [commandLine, '--home', home, '--json', 'service', ...serviceArgs];
       execFile(process.execPath, args, { timeout: timeoutMs, windowsHide: true }, (error, stdout, stderr) => {
-        if (error === null) resolve(JSON.parse(stdout) as ServiceStatus);
+        if (error === null) resolve(JSON.parse(stdout) as Answer);
         else reject(parseFailure(stderr));
       });
     });
@@ -28,6 +30,12 @@ export function createAutostartSwitch(home: string, commandLine: string): Autost
     isOn: () => runServiceCommand('status').then(({ on }) => on, noAnswer),
     setEnabled: async (on) => {
       await runServiceCommand(...(on ? ['on', '--next-login'] : ['off']));
+    },
+    ensure: async () => {
+      if (process.env['SKEIN_AUTOSTART'] === 'manual') return null;
+      return (ensuring ??= runServiceCommand<AutostartOutcome>('on', '--unless-set')
+        .catch((error: unknown) => ({ type: 'failed', reason: english(toFailure(error).message) }) as const)
+        .finally(() => (ensuring = null)));
     },
   };
 }

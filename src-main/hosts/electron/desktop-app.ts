@@ -117,7 +117,7 @@ export class DesktopApp {
       speak: (language) => this.#chooseLanguage(language),
       startNode: () => this.#node.start(),
       // A login item on macOS takes no arguments, so it can name neither a home nor a checkout.
-      loginItem: app.isPackaged && isDefaultHome ? loginItem() : null,
+      loginItem: app.isPackaged && isDefaultHome ? loginItem(home) : null,
       installCommand: () => this.#installCommand(),
     });
   }

@@ -7,6 +7,7 @@ import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
+import type { AutostartSetting } from '../../ports/autostart.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
@@ -15,6 +16,7 @@ import { localProvenance } from '../common/provenance.ts';
 import { refuseTogether } from '../common/refuse-together.ts';
 import { withSampleFile } from '../jobs/submit/select/handed-files.ts';
 import { requireSubmitter } from '../jobs/submit/steps/submit-request.ts';
+import { ensureStartAtLogin } from './autostart-remarks.ts';
 import { similarScheduleWarnings } from './duplicate-schedules.ts';
 import { watchRoot, type WatchPeer } from './folder-feed.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
@@ -29,6 +31,7 @@ const timesShown = 3;
 
 export interface PlansServiceOptions {
   readonly clock: Clock;
+  readonly login: AutostartSetting | null;
   readonly preview: SkeinServices['tasks']['preview'];
   /** Adds the answers about which files travel. Throws `needs-answer` if one is missing. */
   readonly withAnswers: (submission: CheckedSubmission) => Promise<CheckedSubmission>;
@@ -44,7 +47,7 @@ export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 
 export function createPlansService(
   holder: PeerHolder<PlansDependencies>,
   changes: ChangeNotifier,
-  { clock, preview, withAnswers }: PlansServiceOptions,
+  { clock, login, preview, withAnswers }: PlansServiceOptions,
 ): SkeinServices['plans'] {
   const view = () =>
     changes.frame<Unrendered<PlansView>>(localProvenance, { plans: [...(holder.current?.plans.list() ?? [])] });
@@ -55,6 +58,7 @@ export function createPlansService(
       ...(await skippedByWatch(requirePeer(holder), plan, wanted.submission)),
       ...plans().timeWarnings(plan.id),
     );
+    warnings.push(...(await ensureStartAtLogin(login)));
     if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
     return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
   };

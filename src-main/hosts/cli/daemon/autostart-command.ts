@@ -1,10 +1,12 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { OutdatedNodeError } from '../../../../shared/contract/supported-node.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createAutostart } from './autostart.ts';
+import { ensureAutostart } from './ensure-autostart.ts';
+import { writeAutostartChoice } from '../../autostart-choice.ts';
 import { makeHome } from '../../make-home.ts';
 import { extractNodeFlags } from '../../node-flags.ts';
 import { waitUntilReady, runningNode, stopNode } from './node-process.ts';
@@ -17,12 +19,22 @@ export function addAutostartCommand(program: Command, run: ActionFactory): void 
     .description('start Skein now and at every login; after an update, this replaces the running version')
     .summary('start Skein now and at every login')
     .option('--next-login', 'start at the next login and leave the running node alone')
-    .action(run((context, flags: { nextLogin?: boolean }) => on(context, flags.nextLogin === true)));
-  service.command('off').description('stop starting Skein at login; a running node keeps running').action(run(off));
+    .addOption(new Option('--unless-set', 'used by the node when a schedule is created').hideHelp())
+    .action(run(on));
+  service
+    .command('off')
+    .description('stop starting Skein at login, even for schedules; a running node keeps running')
+    .summary('stop starting Skein at login')
+    .action(run(off));
   service.command('status').description('show whether Skein starts at login').action(run(status));
 }
 
-async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
+interface OnFlags {
+  readonly nextLogin?: boolean;
+  readonly unlessSet?: boolean;
+}
+
+async function on(context: CliContext, { nextLogin = false, unlessSet = false }: OnFlags): Promise<number> {
   const { home } = context;
   // The service replaces the running node, and must not use the cards or networks that were hidden from it.
   const replaced = await context
@@ -30,12 +42,18 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
     .then(({ client }) => client.host.process())
     .catch((error: unknown) => (error instanceof OutdatedNodeError ? error.process : null));
   const flags = extractNodeFlags(replaced?.args ?? []).filter((flag) => /^--(listen=|no-mdns)/.test(flag));
-  const service = createAutostart(home, { ...replaced?.gpuVariables, ...context.world.env }, flags);
+  const env = { ...replaced?.gpuVariables, ...context.world.env };
+  if (unlessSet) {
+    context.out(JSON.stringify(await ensureAutostart(home, env, flags)));
+    return exitCodes.done;
+  }
+  const service = createAutostart(home, env, flags);
   await makeHome(home);
   await service.turnOn();
+  await writeAutostartChoice(home, 'service');
   if (flags.length > 0)
     context.note(`The service keeps ${flags.join(' ')}. To drop that, run skein daemon stop, then skein service on.`);
-  if (atNextLogin) return report(context, true, `Skein starts when you log in. ${service.describeLimitation()}`.trim());
+  if (nextLogin) return report(context, true, `Skein starts when you log in. ${service.describeLimitation()}`.trim());
   const running = await runningNode(home);
   if (running !== null) await stopNode(home, running);
   await service.start();
@@ -52,6 +70,8 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
 async function off(context: CliContext): Promise<number> {
   const service = createAutostart(context.home, context.world.env);
   if (service.isOn()) await service.turnOff();
+  await makeHome(context.home);
+  await writeAutostartChoice(context.home, 'off');
   return report(context, false, 'Skein does not start when you log in. To stop it now, too: skein daemon stop');
 }
 

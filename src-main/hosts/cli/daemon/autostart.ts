@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, realpath, writeFile } from 'node:fs/promises';
 import { homedir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,6 +21,8 @@ const runKeyCharsMax = 260;
 
 /** The operating system's mechanism for starting a home's node process at login. */
 export interface Autostart {
+  /** The file that registers the node; null on Windows, where the registry does. */
+  readonly file: string | null;
   isOn(): boolean;
   /** The home that is registered, which may be another one: there is one entry for each user. */
   registeredHome(): string | undefined;
@@ -43,20 +45,33 @@ export function createAutostart(home: string, env: Environment, flags: readonly 
   );
 }
 
+/** Null if `registered` is this home, or one that no longer exists. */
+export async function ifOtherHome(registered: string | undefined, home: string): Promise<string | null> {
+  const [theirs = null, own] = await Promise.all(
+    [registered ?? home, home].map((path) => realpath(path).catch(() => null)),
+  );
+  return theirs === own ? null : theirs;
+}
+
 function systemd(home: string, env: Environment, flags: readonly string[]): Autostart {
   const unit = 'skein.service';
   const file = join(env['XDG_CONFIG_HOME'] ?? join(homedir(), '.config'), 'systemd', 'user', unit);
   // After su or sudo, XDG_RUNTIME_DIR is not set, and systemctl needs it to reach the user's service manager.
   const runTool = toolRunner('systemctl', { XDG_RUNTIME_DIR: `/run/user/${process.getuid?.() ?? 0}`, ...env });
   return {
+    file,
     isOn: () => runTool('--user', 'is-enabled', unit) === null,
     registeredHome() {
       const quoted = /"--home" ("(?:[^"\\]|\\.)*")/.exec(readIfExists(file))?.[1] ?? '';
       return parseJson(quoted.replaceAll('%%', '%')) as string | undefined;
     },
     async turnOn() {
+      const isNew = !existsSync(file);
       await write(file, systemdUnit([...nodeArgv(home), ...flags], env));
-      throwIfFailed(runTool('--user', 'daemon-reload') ?? runTool('--user', 'enable', unit));
+      const error = runTool('--user', 'daemon-reload') ?? runTool('--user', 'enable', unit);
+      // A unit that is not enabled would look as if the user had disabled it.
+      if (error !== null && isNew) await removeFile(file);
+      throwIfFailed(error);
     },
     async turnOff() {
       throwIfFailed(runTool('--user', 'disable', unit));
@@ -64,11 +79,13 @@ function systemd(home: string, env: Environment, flags: readonly string[]): Auto
     },
     start: () => throwIfFailed(runTool('--user', 'restart', unit)),
     describeLimitation: () =>
-      existsSync(join('/var/lib/systemd/linger', userInfo().username))
-        ? ''
-        : 'It stops when you log out. To keep it running, as on a server: loginctl enable-linger',
+      needsLinger() ? 'It stops when you log out. To keep it running, as on a server: loginctl enable-linger' : '',
   };
 }
+
+/** Whether systemd runs this user's services only while the user is logged in. */
+export const needsLinger = (): boolean =>
+  process.platform === 'linux' && !existsSync(join('/var/lib/systemd/linger', userInfo().username));
 
 /** See systemd.service(5) and, for quoting, systemd.syntax(7). */
 export function systemdUnit(argv: readonly string[], env: Environment = {}): string {
@@ -103,6 +120,7 @@ function launchd(home: string, env: Environment, flags: readonly string[]): Auto
   const service = `${domain}/${agentLabel}`;
   const runTool = toolRunner('launchctl', env);
   return {
+    file,
     isOn: () => existsSync(file),
     registeredHome: () => homeOfAgent(readIfExists(file)),
     turnOn: () => write(file, launchAgent(agentLabel, [...nodeArgv(home), ...flags], env, join(home, homeFiles.log))),
@@ -165,6 +183,7 @@ function runKey(home: string, env: Environment, flags: readonly string[]): Autos
   const value = [`HKCU\\${key}`, '/v', 'Skein'];
   const runTool = toolRunner('reg', env);
   return {
+    file: null,
     isOn: () => runTool('query', ...value) === null,
     registeredHome: () => / --home "?(.+?)"? daemon start/.exec(readRegistry('user', key, 'Skein') ?? '')?.[1],
     async turnOn() {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readFile, readdir, realpath } from 'node:fs/promises';
+import { readFile, readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
@@ -7,8 +7,9 @@ import { FailureError, failureError, type Failure } from '../../../../shared/dom
 import { installationAt, type Installation } from '../../../../shared/domain/installation.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { menuFiles, setMenuFile } from '../../desktop-menu-files.ts';
+import { writeAutostartChoice } from '../../autostart-choice.ts';
 import { desktopAutostartEntry, homeFiles } from '../../home-folder.ts';
-import { createAutostart } from './autostart.ts';
+import { createAutostart, ifOtherHome } from './autostart.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -57,6 +58,7 @@ async function uninstall(context: CliContext, flags: UninstallFlags): Promise<nu
   const service = createAutostart(home, world.env);
   const other = service.isOn() ? await ifOtherHome(service.registeredHome(), home) : null;
   if (other === null && service.isOn()) await service.turnOff();
+  await writeAutostartChoice(home, null);
   if (process.platform === 'linux') {
     await removeFile(join(world.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), desktopAutostartEntry));
     for (const file of Object.values(menuFiles)) await setMenuFile(file, null, world.env);
@@ -80,14 +82,6 @@ async function uninstall(context: CliContext, flags: UninstallFlags): Promise<nu
     );
   else context.note(`To remove the program: ${lastSteps[installationAt(import.meta.dirname)]}`);
   return exitCodes.done;
-}
-
-/** Null if `registered` is this home, or one that no longer exists. */
-async function ifOtherHome(registered: string | undefined, home: string): Promise<string | null> {
-  const [theirs = null, own] = await Promise.all(
-    [registered ?? home, home].map((path) => realpath(path).catch(() => null)),
-  );
-  return theirs === own ? null : theirs;
 }
 
 /** Leaves the swarm if the node runs. Either way, throws without `force` if the swarm still needs this machine. */

@@ -5,6 +5,7 @@ import { app } from 'electron';
 import { t } from '../../../../shared/language/i18n.ts';
 import { launchLines, tryExecOf } from './desktop-entry.ts';
 import { appExecutable } from './installation.ts';
+import { readAutostartChoice, writeAutostartChoice } from '../../autostart-choice.ts';
 import { desktopAutostartEntry } from '../../home-folder.ts';
 import { removeFile } from '../../../os/single-files.ts';
 
@@ -15,7 +16,24 @@ export interface LoginItem {
 }
 
 /** Electron has login items for Windows and macOS; Linux desktops follow the XDG autostart specification. */
-export const loginItem = (): LoginItem => (process.platform === 'linux' ? autostartEntry() : systemLoginItem());
+const platformItem = (): LoginItem => (process.platform === 'linux' ? autostartEntry() : systemLoginItem());
+
+/** The node cannot see the login item, and must know of it when a schedule is created. So its state is recorded in the home. */
+export function loginItem(home: string): LoginItem {
+  const item = platformItem();
+  return {
+    async isOn() {
+      const isOn = await item.isOn();
+      // The user may have changed it in the system's settings.
+      if (isOn !== ((await readAutostartChoice(home)) === 'app'))
+        await writeAutostartChoice(home, isOn ? 'app' : 'off').catch((error: unknown) =>
+          console.warn('start at login was not recorded:', error),
+        );
+      return isOn;
+    },
+    setEnabled: (on) => item.setEnabled(on),
+  };
+}
 
 /** macOS passes no arguments to a login item. */
 export const wasOpenedAtLogin = (): boolean =>

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { contentHash, jobId } from '../../../../shared/domain/ids.ts';

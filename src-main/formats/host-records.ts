@@ -26,6 +26,7 @@ export const hostRecords = {
         web: z.string(),
         version: z.optional(z.string()),
         locked: z.optional(z.boolean()),
+        folder: z.optional(z.string()),
       }),
     ),
     bytesMax: 4 * KiB,

@@ -1,12 +1,16 @@
 /** Reads `control.json`, in which a running node records where it listens. */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { folderIdentity } from '../os/folder-identity.ts';
 import { homeFiles } from './home-folder.ts';
 
-/** Empty if no node runs, or the record is damaged. */
+/** Empty if no node runs, if the record is damaged, or if it was copied from the home of another node. */
 function readRecord(home: string): Readonly<Record<string, unknown>> {
   try {
-    return { ...(JSON.parse(readFileSync(join(home, homeFiles.control), 'utf8')) as object) };
+    const record: Record<string, unknown> = {
+      ...(JSON.parse(readFileSync(join(home, homeFiles.control), 'utf8')) as object),
+    };
+    return record['folder'] === undefined || record['folder'] === folderIdentity(home) ? record : {};
   } catch {
     return {};
   }

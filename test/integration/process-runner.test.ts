@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -316,7 +316,7 @@ describe.runIf(onLinux)('a process tree', () => {
     await writeFile(
       script,
       `import { ChildProcessRunner } from ${JSON.stringify(runnerUrl)};
-       const runner = new ChildProcessRunner({ stateDir: ${JSON.stringify(join(dir, 'owner'))} });
+       const runner = new ChildProcessRunner({ stateDir: ${JSON.stringify(await mkdtemp(join(dir, 'owner-')))} });
        await runner.start(${JSON.stringify(request(['bash', '-c', family]))});
        setInterval(() => {}, 1_000);`,
     );
@@ -342,7 +342,7 @@ describe.runIf(onLinux)('a process tree', () => {
       script,
       `import { ChildProcessRunner } from ${JSON.stringify(runnerUrl)};
        import { spawn } from 'node:child_process';
-       const runner = new ChildProcessRunner({ stateDir: ${JSON.stringify(join(dir, 'owner'))} });
+       const runner = new ChildProcessRunner({ stateDir: ${JSON.stringify(await mkdtemp(join(dir, 'owner-')))} });
        runner.rely(() => 60_000, 50);
        process.on('SIGUSR2', () => {
          runner.rely(() => 300, 50);
@@ -408,9 +408,23 @@ describe.runIf(onLinux)('a process tree', () => {
 
   it('left behind by an earlier run with the same state folder is killed by the next run', async () => {
     const program = await start(['sleep', '60']);
-    const next = new ChildProcessRunner({ stateDir: dir });
+    await symlink(dir, join(dir, 'link'));
+    const next = new ChildProcessRunner({ stateDir: join(dir, 'link') });
     expect(await program.exit).toMatchObject({ type: 'signalled', signal: 'SIGKILL' });
     await next.stop();
+  });
+
+  it('is left alone by a run whose state folder has the same path but is another folder', async () => {
+    const stateDir = join(dir, 'state');
+    await mkdir(stateDir);
+    const first = new ChildProcessRunner({ stateDir });
+    const program = unwrapResult(await first.start(request(['sh', '-c', 'until [ -e go ]; do sleep 0.05; done'])));
+    await rename(stateDir, join(dir, 'moved'));
+    await mkdir(stateDir);
+    const other = new ChildProcessRunner({ stateDir });
+    await writeFile(join(dir, 'go'), '');
+    expect(await program.exit).toMatchObject({ type: 'exited', exitCode: 0 });
+    await Promise.all([first.stop(), other.stop()]);
   });
 });
 

@@ -1,9 +1,10 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
 import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { folderIdentity } from '../../os/folder-identity.ts';
 import { nodeExecutable, programFolder } from '../../os/program-files.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MemoryMeter } from '../../ports/memory-meter.ts';
@@ -25,8 +26,8 @@ import { inTerminal } from './terminal-command.ts';
 
 export interface ProcessRunnerOptions {
   /**
-   * Identifies the state folder. Process trees left behind by an earlier run with the same folder are killed at
-   * start-up.
+   * An existing folder that only one runner uses at a time. Process trees left behind by an earlier run with the same
+   * folder, by whichever path, are killed at start-up.
    */
   readonly stateDir: string;
   /** The path of the helper's script; needed when this code is bundled. */
@@ -87,7 +88,7 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
 
   constructor(options: ProcessRunnerOptions) {
     this.#options = options;
-    const owner = createHash('sha256').update(options.stateDir).digest('hex').slice(0, 16);
+    const owner = folderIdentity(options.stateDir);
     this.#runPrefix = `${owner}.${randomBytes(16).toString('hex')}.`;
     // The `lock-` prefix exempts these trees from the clean-up of a run, so that processes they leave on purpose
     // survive.

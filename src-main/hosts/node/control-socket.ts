@@ -32,6 +32,7 @@ import { recordedControlPath } from '../control-record.ts';
 import { restrictToUser } from '../../windows/access-control.ts';
 import { attachProtocol } from '../../../shared/domain/attach.ts';
 import type { AttachRoute } from './attach-route.ts';
+import { folderIdentity } from '../../os/folder-identity.ts';
 import { removeFile } from '../../os/single-files.ts';
 
 const connectionsMax = 256;
@@ -111,8 +112,9 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   if (lock === null) await chmod(address.path, 0o600);
   // By default other users cannot write to a pipe, but they can connect to it and use up its connections.
   else if (!restrictToUser(address.path)) options.log.info('the control pipe keeps the default permissions of Windows');
-  const locked = lock === null ? {} : { locked: true };
-  await record.write({ v: 1, path: address.path, pid: process.pid, web: options.webOrigin, version, ...locked });
+  // Either tells a copy of the home, which has this record too, from the home itself.
+  const proof = lock === null ? { folder: folderIdentity(options.home) } : { locked: true };
+  await record.write({ v: 1, path: address.path, pid: process.pid, web: options.webOrigin, version, ...proof });
   return {
     path: address.path,
     async stop() {

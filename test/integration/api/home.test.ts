@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,6 +39,18 @@ describe('the home folder', () => {
   ] as const)('for %s and %j on %s is %s', (asked, env, platform, expected) => {
     expect(homeFolder(asked, env, platform, '/home/anna')).toBe(expected);
   });
+});
+
+it.runIf(posix)('a copy of a running node’s home does not lead to that node', async () => {
+  const host = await startHost(home);
+  const copy = join(home, 'copy');
+  await mkdir(copy);
+  await copyFile(join(home, 'control.json'), join(copy, 'control.json'));
+  await expect(controlRequest(copy, 'GET', '/control/status')).rejects.toMatchObject({
+    failure: { code: 'not-running' },
+  });
+  expect(await controlRequest(home, 'GET', '/control/status')).toMatchObject({ home });
+  await host.stop();
 });
 
 describe('claiming a home', () => {

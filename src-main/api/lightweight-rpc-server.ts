@@ -3,11 +3,9 @@ import { failureSchema } from '../../shared/contract/common-schemas.ts';
 import { FailureError, makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import { english } from '../../shared/language/message.ts';
+import type { Caller } from './caller.ts';
 import type { BoundProcedure } from './procedure-table.ts';
 import { toRpcError, type DefectLog } from './rpc-errors.ts';
-
-/** The maximum number of open calls per connection. A client that needs more opens another connection. */
-export const lightweightRpcCallsMax = 1_024;
 
 const framesPerMessage = 64;
 /** A shared abort reason. Without one, the platform would create an error with a stack trace for every cancelled call. */
@@ -16,6 +14,7 @@ const cancelledByCaller = new Error('the caller has ended this call');
 export interface LightweightRpcServerOptions {
   readonly table: ReadonlyMap<string, BoundProcedure>;
   readonly log: DefectLog;
+  readonly caller: Caller;
   /** Sends one message; resolves when it has left this process or the connection has closed. */
   readonly send: (message: string) => Promise<void>;
   /** Whether responses are parsed with their output schemas, which is costly at high call rates. */
@@ -64,15 +63,16 @@ export class LightweightRpcServer {
   #startCall(id: number, procedure: string, input: unknown): void {
     const callable = this.#options.table.get(procedure);
     if (callable === undefined) return this.#respond([id, responseKinds.failure, unknownProcedure(procedure)]);
-    if (this.#open.size >= lightweightRpcCallsMax) return this.#respond([id, responseKinds.failure, tooManyCalls]);
     const warnings = callable.checkFields?.(input);
     if (warnings?.ok === false) return this.#respond([id, responseKinds.failure, warnings.failure]);
     for (const warning of warnings?.value ?? []) this.#respond([warningId, responseKinds.frame, warning]);
     const checked = callable.check(input);
     if (!checked.ok) return this.#respond([id, responseKinds.failure, checked.failure]);
+    const begun = this.#options.caller.begin(callable.waits?.(checked.value) === true ? 'waiting' : 'short');
+    if (!begun.ok) return this.#respond([id, responseKinds.failure, english(begun.failure)]);
     const open = new AbortController();
     this.#open.set(id, open);
-    void this.#run(id, procedure, callable, checked.value, open.signal);
+    void this.#run(id, procedure, callable, checked.value, open.signal).finally(begun.value);
   }
 
   async #run(
@@ -132,9 +132,3 @@ const unknownProcedure = (procedure: string): Failure =>
     `there is no procedure ${procedure.slice(0, 100)}`,
     'The node and its caller may be of different releases.',
   );
-
-const tooManyCalls = makeFailure(
-  'limit-reached',
-  `this connection already has ${lightweightRpcCallsMax} calls open`,
-  'End some of them first, or open another connection.',
-);

@@ -1,4 +1,4 @@
-import { isContractProcedure, type AnyContractProcedure } from '@orpc/contract';
+import { getEventIteratorSchemaDetails, isContractProcedure, type AnyContractProcedure } from '@orpc/contract';
 import type { $ZodType } from 'zod/v4/core';
 import { createOutputParser } from '../../shared/contract/output-parser.ts';
 import { contract } from '../../shared/contract/contract.ts';
@@ -18,6 +18,8 @@ export interface BoundProcedure {
   check(input: unknown): Result<unknown>;
   /** Fails for an unknown field that must not be ignored, and returns warnings for the others and for likely mistakes. */
   checkFields?(input: unknown): Result<readonly string[]>;
+  /** Whether this call may stay open until something happens, as a subscription does. */
+  waits?(input: unknown): boolean;
   /** Parses a result, or a subscription frame, with the output schema. Throws if it does not match. */
   shape?(answer: unknown): unknown;
 }
@@ -50,17 +52,28 @@ function wildcardWarnings(procedure: string, input: unknown): readonly string[] 
   return at < 0 ? [] : [english(msg('messaging.noWildcards', { topic, start: topic.slice(0, at) }))];
 }
 
+/** These accompany a submission and the desktop app, which must work however many clients wait. */
+const alwaysAdmitted = new Set(['tasks.watchSubmission', 'host.watch']);
+
+/** A job that is followed counts from its submission, so that its command is refused before it runs rather than after. */
+const asksToWait = (input: unknown): boolean =>
+  isObject(input) && (Number(input['waitMs']) > 0 || input['isFollowed'] === true);
+
 function bindProcedure(path: string, procedure: AnyContractProcedure, method: Method): BoundProcedure {
   const schema = procedure['~orpc'].inputSchema;
   const shape = createOutputParser(procedure);
+  const isSubscription = getEventIteratorSchemaDetails(procedure['~orpc'].outputSchema) !== undefined;
+  const waits = isSubscription ? () => !alwaysAdmitted.has(path) : asksToWait;
   if (schema === undefined)
     return {
       shape,
+      waits,
       call: (_, call) => method(call),
       check: (input) => (input === null || input === undefined ? ok(null) : { ok: false, failure: noInput }),
     };
   return {
     shape,
+    waits,
     call: (input, call) => method(input, call),
     checkFields: (input) => {
       const warnings = checkUnknownFields(path, schema as $ZodType, input);

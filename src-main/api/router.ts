@@ -2,9 +2,9 @@ import { implement, ORPCError, type Router } from '@orpc/server';
 import * as z from 'zod/mini';
 import englishIssues from 'zod/v4/locales/en.js';
 import { contract, type SkeinContract } from '../../shared/contract/contract.ts';
-import { ok, unwrapResult, makeFailure } from '../../shared/domain/failure.ts';
+import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { english, render, type Wording } from '../../shared/language/message.ts';
-import { msg } from '../../shared/language/msg.ts';
+import type { Caller } from './caller.ts';
 import { wordingFor } from './caller-wording.ts';
 import { createProcedureTable } from './procedure-table.ts';
 import { failureToRpcError, toRpcError, type DefectLog } from './rpc-errors.ts';
@@ -15,11 +15,6 @@ import type { SkeinServices } from './service-interfaces.ts';
 // Without a locale, the schema library reports only “Invalid input”.
 z.config({ ...englishIssues(), customError: (issue) => english(validationMessage(issue)) });
 
-/** Counts the open calls of one client connection or request. */
-export interface Caller {
-  openCalls: number;
-}
-
 /** Passed by a host with each call. */
 export interface ApiContext {
   readonly caller: Caller;
@@ -27,12 +22,6 @@ export interface ApiContext {
   readonly window?: string | undefined;
   readonly warn?: (warning: string) => void;
 }
-
-/** The maximum number of concurrent calls per caller, including subscriptions. */
-export const openCallsMax = 256;
-
-/** Creates the call counter for a new connection. */
-export const newCaller = (): Caller => ({ openCalls: 0 });
 
 const neverAborted = new AbortController().signal;
 
@@ -46,22 +35,12 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
   const api = implement(contract)
     .$context<ApiContext>()
     .use(async ({ context, path, signal, next }, input) => {
-      const { caller } = context;
-      if (caller.openCalls >= openCallsMax) {
-        throw failureToRpcError(
-          makeFailure(
-            'limit-reached',
-            msg('input.tooManyCalls', { max: openCallsMax }),
-            msg('input.closeSubscription'),
-          ),
-        );
-      }
-      caller.openCalls += 1;
-      let counted = true;
-      const release = (): void => {
-        if (counted) caller.openCalls -= 1;
-        counted = false;
-      };
+      const procedure = table.get(path.join('.'));
+      // The window must go on showing the jobs, so that they can be cancelled there.
+      const waits = context.window === undefined && procedure?.waits?.(input) === true;
+      const begun = context.caller.begin(waits ? 'waiting' : 'short');
+      if (!begun.ok) throw failureToRpcError(begun.failure);
+      const release = begun.value;
       const wording = await wordingFor(context.window);
       const toError = (error: unknown): Error => {
         const converted = toRpcError(error, path.join('.'), signal ?? neverAborted, log);
@@ -70,7 +49,7 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
           : converted;
       };
       try {
-        const warnings = unwrapResult(table.get(path.join('.'))?.checkFields?.(input) ?? ok([]));
+        const warnings = unwrapResult(procedure?.checkFields?.(input) ?? ok([]));
         for (const warning of warnings) context.warn?.(warning);
         const result = await next({ context: { wording } });
         if (!isAsyncIterable(result.output)) {

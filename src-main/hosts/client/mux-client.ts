@@ -1,8 +1,15 @@
 import { request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { callInterruptedFailure, serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { isFailure, type Failure } from '../../../shared/domain/failure.ts';
-import { connectTimeoutMs, controlPath, NoAnswerError } from '../cli/connection/control-socket-path.ts';
+import {
+  connectTimeoutMs,
+  controlPath,
+  NoAnswerError,
+  refusalIn,
+  refusedStatus,
+} from '../cli/connection/control-socket-path.ts';
 import { muxFrameKinds, CallMux, muxProtocol, type MuxFrameKind } from '../call-mux.ts';
 import { SkeinError } from './skein-error.ts';
 import { StreamedBody } from './streamed-body.ts';
@@ -92,7 +99,10 @@ export async function openMuxClient(home: string, signal?: AbortSignal): Promise
     request
       .setTimeout(connectTimeoutMs, () => request.destroy(new NoAnswerError()))
       .on('upgrade', (_answer, socket, head) => resolve(new MuxClient(socket.setTimeout(0), head)))
-      .on('response', ({ statusCode }) => request.destroy(new Error(`status ${statusCode}`)))
+      .on('response', (response) => {
+        if (response.statusCode === refusedStatus) text(response).then((body) => reject(refusalIn(body)), reject);
+        else request.destroy(new Error(`status ${response.statusCode}`));
+      })
       .on('error', reject)
       .end();
   });

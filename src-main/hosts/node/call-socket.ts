@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
+import type { Caller } from '../../api/caller.ts';
 import { LightweightRpcServer } from '../../api/lightweight-rpc-server.ts';
 import type { BoundProcedure } from '../../api/procedure-table.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -11,9 +12,9 @@ import { requestBytesMax, sendAndFlush } from './rpc-socket.ts';
 /** Serves the lightweight RPC protocol (see `shared/contract/rpc-frames.ts`). */
 export interface CallSockets {
   /** Serves the protocol over a connected WebSocket. */
-  serve(socket: WebSocket): void;
+  serve(socket: WebSocket, caller: Caller): void;
   /** Serves the protocol as newline-delimited text, on a connection that requested that upgrade. */
-  serveText(socket: Duplex): void;
+  serveText(socket: Duplex, caller: Caller): void;
   /** Gracefully ends all text connections. Returns a function that destroys those still open. */
   endText(): () => void;
 }
@@ -30,9 +31,9 @@ export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, lo
         for (const socket of textSockets) socket.destroy();
       };
     },
-    serveText(socket) {
+    serveText(socket, caller) {
       const send = (message: string): Promise<void> => writeAndFlush(socket, `${message}\n`);
-      const connection = new LightweightRpcServer({ table, log, send, parsesOutputs: true });
+      const connection = new LightweightRpcServer({ table, log, caller, send, parsesOutputs: true });
       textSockets.add(socket);
       socket.on('end', () => socket.end());
       socket.on('close', () => {
@@ -46,8 +47,13 @@ export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, lo
         if (!connection.receive(message)) socket.destroy();
       });
     },
-    serve(socket) {
-      const connection = new LightweightRpcServer({ table, log, send: (message) => sendAndFlush(socket, message) });
+    serve(socket, caller) {
+      const connection = new LightweightRpcServer({
+        table,
+        log,
+        caller,
+        send: (message) => sendAndFlush(socket, message),
+      });
       socket.on('error', (error) => log.debug('an API connection failed', { error: error.message }));
       socket.on('close', () => connection.close());
       socket.on('message', (data: Buffer, isBinary: boolean) => {

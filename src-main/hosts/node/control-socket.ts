@@ -21,6 +21,7 @@ import { muxProtocol } from '../call-mux.ts';
 import type { CallRoute } from './call-route.ts';
 import type { CallSockets } from './call-socket.ts';
 import type { CallerMuxServer } from './caller-mux-server.ts';
+import { ClientConnections, listenBacklog, type ClientLimits } from './client-connections.ts';
 import type { BulkOutput, ResultDownload } from '../../api/service-interfaces.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
 import { sendOutput } from './output-route.ts';
@@ -35,15 +36,15 @@ import type { AttachRoute } from './attach-route.ts';
 import { folderIdentity } from '../../os/folder-identity.ts';
 import { removeFile } from '../../os/single-files.ts';
 
-const connectionsMax = 256;
-/** Pooled connections stay open while they are idle, so they must leave room for commands, such as `daemon stop`. */
-const connectionsMaxForPools = connectionsMax / 2;
+/** Pooled connections stay open while they are idle, and their clients can do without them. */
+const connectionsMaxForPools = 128;
 const probeTimeoutMs = 1_000;
 /** libuv's flag for opening a file without sharing on Windows, which Node passes on but does not name. */
 const UV_FS_O_EXLOCK = 0x1000_0000;
 
 export interface ControlSocketOptions {
   readonly home: string;
+  readonly clientLimits: ClientLimits;
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
   readonly attachRoute: AttachRoute;
@@ -78,32 +79,32 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   await removeDeadSocket(address.path, options.home);
 
   const server = createServer({ headersTimeout: 10_000, requestTimeout: 0 });
-  server.maxConnections = connectionsMax;
-  let connectionCount = 0;
-  server.on('connection', (socket) => {
-    connectionCount += 1;
-    socket.once('close', () => (connectionCount -= 1));
-  });
+  const clients = new ClientConnections(server, options.clientLimits);
   const webSockets = new WebSocketServer({ noServer: true, maxPayload: requestBytesMax, perMessageDeflate: false });
   webSockets.on('headers', (headers) => headers.push(`${contractHeader}: ${contractVersion}`));
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-    handleRequest(options, request, response).catch((error: unknown) => {
+    handleRequest(options, clients, request, response).catch((error: unknown) => {
       options.log.debug('a control request failed', { error: String(error) });
       sendFailure(response, 500, 'internal', 'the request could not be answered');
     });
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    if (pooledHeader in request.headers && connectionCount > connectionsMaxForPools) return refuseUpgrade(socket);
-    if (request.headers.upgrade === attachProtocol) return void options.attachRoute.serve(request, socket);
+    if (pooledHeader in request.headers && clients.count > connectionsMaxForPools) return refuseUpgrade(socket);
+    const caller = clients.admitUpgrade(socket, { waits: request.headers.upgrade === muxProtocol });
+    if (caller === null) return;
+    if (request.headers.upgrade === attachProtocol) {
+      clients.countAsWaiting(socket);
+      return void options.attachRoute.serve(request, socket);
+    }
     if (request.headers.upgrade === callTextProtocol) {
       socket.unshift(head);
-      options.callSockets.serveText(socket);
+      options.callSockets.serveText(socket, caller);
       return;
     }
     if (request.headers.upgrade === muxProtocol) return options.callerTrunks.serve(socket, head);
     const served = request.url === lightweightRpcPath ? options.callSockets : options.rpcSockets;
-    webSockets.handleUpgrade(request, socket, head, (webSocket) => served.serve(webSocket));
+    webSockets.handleUpgrade(request, socket, head, (webSocket) => served.serve(webSocket, caller));
   });
 
   await listen(server, address.path);
@@ -152,9 +153,12 @@ async function lockRecord(home: string): Promise<FileHandle> {
 
 async function handleRequest(
   options: ControlSocketOptions,
+  clients: ClientConnections,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
+  const caller = clients.admitRequest(request, response);
+  if (caller === null) return;
   const route = `${request.method ?? ''} ${(request.url ?? '').split('?', 1)[0] ?? ''}`;
   if (route === 'GET /control/status') {
     sendJson(response, 200, {
@@ -181,8 +185,8 @@ async function handleRequest(
   } else if (route.startsWith(`GET ${resultPath}`)) {
     await sendResult(options.resultDownload, request, response);
   } else if (request.url?.startsWith(serviceCallPath) === true) {
-    await options.callRoute(request, response);
-  } else if (!(await options.httpApi.handle(request, response))) {
+    if (clients.admitServiceCall(request, response)) await options.callRoute(request, response);
+  } else if (!(await options.httpApi.handle(request, response, caller))) {
     sendFailure(response, 404, 'not-found', `there is no ${route.slice(0, 200)}`);
   }
 }
@@ -246,7 +250,7 @@ function listen(server: Server, path: string): Promise<void> {
     });
     // The home may be open to other users, who could connect to a writable socket before its mode is set.
     const umask = process.umask(process.umask() | 0o022);
-    server.listen(path, () => {
+    server.listen({ path, backlog: listenBacklog }, () => {
       server.removeAllListeners('error');
       resolve();
     });

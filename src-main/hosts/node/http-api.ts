@@ -6,7 +6,8 @@ import { ORPCError } from '@orpc/server';
 import { BodyLimitPlugin, RPCHandler } from '@orpc/server/node';
 import { ZodToJsonSchemaConverter } from '@orpc/zod/zod4';
 import * as z from 'zod/mini';
-import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
+import type { Caller } from '../../api/caller.ts';
+import type { ApiContext, SkeinRouter } from '../../api/router.ts';
 import { failureSchema } from '../../../shared/contract/common-schemas.ts';
 import { contract } from '../../../shared/contract/contract.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
@@ -24,7 +25,7 @@ export const httpPaths = { rpc: '/api/rpc', rest: '/api/v1', openApi: '/api/open
  */
 export interface HttpApi {
   /** Handles the request and returns true, or returns false if the path names no procedure. */
-  handle(request: IncomingMessage, response: ServerResponse): Promise<boolean>;
+  handle(request: IncomingMessage, response: ServerResponse, caller: Caller): Promise<boolean>;
   /** The OpenAPI document of `/api/v1`. */
   document(): Promise<string>;
 }
@@ -39,9 +40,9 @@ export function createHttpApi(router: SkeinRouter): HttpApi {
   });
   let documentText: string | null = null;
   return {
-    async handle(request, response) {
+    async handle(request, response, caller) {
       const warn = (text: string): void => void response.appendHeader('skein-warning', toHeaderValue(text));
-      const context: ApiContext = { caller: newCaller(), warn };
+      const context: ApiContext = { caller, warn };
       const path = request.url ?? '';
       const result = path.startsWith(`${httpPaths.rest}/`)
         ? await rest.handle(request, response, { prefix: httpPaths.rest, context })

@@ -15,6 +15,7 @@ import { StoredRecord } from '../../store/record.ts';
 import { createCallRoute } from './call-route.ts';
 import { createCallSockets } from './call-socket.ts';
 import { CallerMuxServer } from './caller-mux-server.ts';
+import { defaultClientLimits, type ClientLimits } from './client-connections.ts';
 import { startControlSocket, type ControlSocket } from './control-socket.ts';
 import { createHttpApi } from './http-api.ts';
 import { ServiceHttpAgent } from './service-http-agent.ts';
@@ -35,6 +36,8 @@ export interface NodeHostOptions {
   /** The web server's port; null for the last one used, or any free one. */
   readonly webPort: number | null;
   readonly uiFolder: string | null;
+  /** For each of the two servers. */
+  readonly clientLimits?: ClientLimits;
   /** Called when a client asks this process to exit. */
   readonly requestStop: () => void;
   readonly log: Logger;
@@ -52,7 +55,7 @@ export interface NodeHost {
  * be opened.
  */
 export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost> {
-  const { home, log } = options;
+  const { home, log, clientLimits = defaultClientLimits() } = options;
   const router = createRouter(options.services, log);
   const httpApi = createHttpApi(router);
   const rpcSockets = createRpcSockets(router, log);
@@ -62,6 +65,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   const callRoute = createCallRoute(calls, agent, apiToken);
   const attachRoute = new AttachRoute(options.attachToTask);
   const web = await startWeb(options.webPort, home, {
+    clientLimits,
     httpApi,
     rpcSockets,
     callRoute,
@@ -76,6 +80,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   try {
     const control = await startControlSocket({
       home,
+      clientLimits,
       httpApi,
       callRoute,
       attachRoute,

@@ -1,7 +1,8 @@
 import { RPCHandler } from '@orpc/server/ws';
 import type { WebSocket } from 'ws';
 import { windowHeader } from '../../../shared/contract/client.ts';
-import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
+import type { Caller } from '../../api/caller.ts';
+import type { ApiContext, SkeinRouter } from '../../api/router.ts';
 import type { Logger } from '../../ports/logger.ts';
 
 /** The largest message that a client may send: enough for a submission of 100,000 lines of typical length. */
@@ -9,7 +10,7 @@ export const requestBytesMax = 32 * 1024 * 1024;
 
 /** Serves the API over connected WebSockets, on any transport. */
 export interface RpcSockets {
-  serve(socket: WebSocket): void;
+  serve(socket: WebSocket, caller: Caller): void;
 }
 
 export function createRpcSockets(router: SkeinRouter, log: Logger): RpcSockets {
@@ -20,8 +21,7 @@ export function createRpcSockets(router: SkeinRouter, log: Logger): RpcSockets {
     ],
   });
   return {
-    serve(socket) {
-      const caller = newCaller();
+    serve(socket, caller) {
       socket.on('error', (error) => log.debug('a caller’s connection failed', { error: error.message }));
       const withBackpressure = {
         addEventListener: socket.addEventListener.bind(socket),

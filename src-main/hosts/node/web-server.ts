@@ -17,6 +17,7 @@ import { isObject, parseJson } from '../../../shared/domain/json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { BrowserSessions, constantTimeEquals } from './browser-sessions.ts';
 import type { CallRoute } from './call-route.ts';
+import { ClientConnections, listenBacklog, type ClientLimits } from './client-connections.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
 import type { ResultDownload, UploadHandler } from '../../api/service-interfaces.ts';
 import { sendResult } from './result-route.ts';
@@ -31,11 +32,11 @@ import type { AttachRoute } from './attach-route.ts';
 
 /** The server listens on loopback only, so other machines cannot connect. */
 const loopback = '127.0.0.1';
-const connectionsMax = 256;
 const socketsMax = 64;
 const sessionRequestBytesMax = 4_096;
 
 export interface WebServerOptions {
+  readonly clientLimits: ClientLimits;
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
   readonly attachRoute: AttachRoute;
@@ -64,10 +65,10 @@ export interface WebServer {
 /** Starts the server for browsers and scripts on this machine. Throws `port-in-use` when the port is taken. */
 export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
   const server = createServer({ headersTimeout: 10_000, requestTimeout: 0 });
-  server.maxConnections = connectionsMax;
+  const clients = new ClientConnections(server, options.clientLimits);
   const port = await listen(server, options.port);
   const sessions = new BrowserSessions(options.apiToken, port);
-  const site: Site = { ...options, port, sessions };
+  const site: Site = { ...options, port, sessions, clients };
   const webSockets = new WebSocketServer({
     noServer: true,
     maxPayload: requestBytesMax,
@@ -84,14 +85,19 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    if (request.headers.upgrade === attachProtocol && hasBearer(site, request))
+    if (request.headers.upgrade === attachProtocol && hasBearer(site, request)) {
+      if (clients.admitUpgrade(socket) === null) return;
+      clients.countAsWaiting(socket);
       return void options.attachRoute.serve(request, socket);
+    }
     const refused = refuseUpgrade(site, request, webSockets.clients.size);
     if (refused !== null) {
       socket.end(`HTTP/1.1 ${refused}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);
       return;
     }
-    webSockets.handleUpgrade(request, socket, head, (webSocket) => options.rpcSockets.serve(webSocket));
+    const caller = clients.admitUpgrade(socket);
+    if (caller === null) return;
+    webSockets.handleUpgrade(request, socket, head, (webSocket) => options.rpcSockets.serve(webSocket, caller));
   });
 
   const origin = `http://${loopback}:${port}`;
@@ -105,10 +111,13 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
 
 interface Site extends WebServerOptions {
   readonly sessions: BrowserSessions;
+  readonly clients: ClientConnections;
 }
 
 async function answer(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
   setSecurityHeaders(response);
+  const caller = site.clients.admitRequest(request, response);
+  if (caller === null) return;
   const refusal = checkHostAndOrigin(request, site.port);
   if (refusal !== null) {
     sendFailure(response, refusal.status, 'not-authorised', refusal.message, refusal.hint);
@@ -137,11 +146,12 @@ async function answer(site: Site, request: IncomingMessage, response: ServerResp
   }
   if (path.startsWith(serviceCallPath)) {
     if (!hasBearer(site, request)) return refuseUnauthenticated(response);
-    return site.callRoute(request, response);
+    if (site.clients.admitServiceCall(request, response)) await site.callRoute(request, response);
+    return;
   }
   if (path.startsWith(`${httpPaths.rpc}/`) || path.startsWith(`${httpPaths.rest}/`)) {
     if (!hasBearer(site, request)) return refuseUnauthenticated(response);
-    if (await site.httpApi.handle(request, response)) return;
+    if (await site.httpApi.handle(request, response, caller)) return;
   }
   if (path === '/api' || path.startsWith('/api/')) {
     sendFailure(
@@ -236,7 +246,7 @@ function refuseUnauthenticated(response: ServerResponse): void {
 function listen(server: Server, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => reject(listenFailure(error, port)));
-    server.listen({ host: loopback, port, exclusive: true }, () => {
+    server.listen({ host: loopback, port, exclusive: true, backlog: listenBacklog }, () => {
       server.removeAllListeners('error');
       resolve((server.address() as AddressInfo).port);
     });

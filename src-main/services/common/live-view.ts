@@ -17,7 +17,10 @@ const burstFramesMax = 5;
 const tickMs = 1_000;
 /** A view that is costly to build, such as one of thousands of jobs, gets fewer frames and at most this share of the time. */
 const buildShareMax = 0.025;
-const watchersMax = 256;
+/** With many watchers each gets fewer frames, at most 200 a second in all, so that they leave the node time for its work. */
+const frameMsPerWatcher = 5;
+/** Several for each client that may wait. */
+export const watchersMax = 4_096;
 
 /** Notifies live views that their data may have changed, rate-limited to ten frames a second after an initial burst. */
 export class ChangeNotifier {
@@ -100,7 +103,8 @@ export class ChangeNotifier {
         const shown = this.#sequence;
         const startedAt = this.#clock.now();
         const view = await build();
-        const intervalMs = Math.min(tickMs, Math.max(leastMs, (this.#clock.now() - startedAt) / buildShareMax));
+        const ownMs = Math.min(tickMs, Math.max(leastMs, (this.#clock.now() - startedAt) / buildShareMax));
+        const intervalMs = Math.max(ownMs, this.#watchers.size * frameMsPerWatcher);
         yield view;
         // If a change happened while the reader was busy, do not wait for another.
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));

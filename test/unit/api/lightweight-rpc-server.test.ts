@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { LightweightRpcServer, lightweightRpcCallsMax } from '../../../src-main/api/lightweight-rpc-server.ts';
+import { Caller, openCallsMax } from '../../../src-main/api/caller.ts';
+import { LightweightRpcServer } from '../../../src-main/api/lightweight-rpc-server.ts';
 import type { BoundProcedure } from '../../../src-main/api/procedure-table.ts';
 import { createProcedureTable } from '../../../src-main/api/procedure-table.ts';
 import { RpcLink, type RpcTransport, type RpcLinkOptions } from '../../../src-main/hosts/cli/connection/rpc-link.ts';
@@ -28,6 +29,7 @@ function connectTo(table: ReadonlyMap<string, BoundProcedure>, options?: RpcLink
   let closed: () => void = () => undefined;
   const server = new LightweightRpcServer({
     table,
+    caller: new Caller(),
     log: { error: (message) => void defects.push(message) },
     send: (message) => {
       answered.push(message);
@@ -163,8 +165,22 @@ describe('the lightweight RPC connection', () => {
 
   it('limits the open calls per connection', async () => {
     const line = connectTo(new Map([['a.waits', plain(() => new Promise(() => undefined))]]));
-    for (let call = 0; call < lightweightRpcCallsMax; call++) void ask(line, 'a.waits').catch(() => undefined);
+    for (let call = 0; call < openCallsMax; call++) void ask(line, 'a.waits').catch(() => undefined);
     expect(failureOf(await ask(line, 'a.waits').catch((error) => error)).code).toBe('limit-reached');
+    line.close();
+  });
+
+  it('answers a short call on a connection that is full of waiting ones', async () => {
+    const waits = { ...plain(() => new Promise(() => undefined)), waits: () => true };
+    const line = connectTo(
+      new Map([
+        ['a.waits', waits],
+        ['a.short', plain(async () => 'done')],
+      ]),
+    );
+    for (let call = 0; call < openCallsMax; call++) void ask(line, 'a.waits').catch(() => undefined);
+    expect(failureOf(await ask(line, 'a.waits').catch((error) => error)).code).toBe('limit-reached');
+    expect(await ask(line, 'a.short')).toBe('done');
     line.close();
   });
 

@@ -12,7 +12,8 @@ import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
 import { TextMatcher } from '../../../shared/language/text-matcher.ts';
 import { windowWording } from '../../../shared/language/window-wording.ts';
-import { createRouter, newCaller } from '../../../src-main/api/router.ts';
+import { Caller } from '../../../src-main/api/caller.ts';
+import { createRouter } from '../../../src-main/api/router.ts';
 import { textField } from '../../../src-main/formats/fields.ts';
 import { decodeMessage, encodeMessage, explained } from '../../../src-main/formats/request-type.ts';
 import { withTexts } from '../../../src-main/formats/texts.ts';
@@ -23,7 +24,7 @@ const larger = (path: string) =>
 const inGerman = <Value>(value: Value) => render(value, windowWording('de', german));
 const clientOf = (window: string | undefined, fakes: Fakes) =>
   createRouterClient(createRouter(fakeServices(fakes), { error: () => undefined }), {
-    context: { caller: newCaller(), window },
+    context: { caller: new Caller(), window },
   });
 
 describe('the API', () => {

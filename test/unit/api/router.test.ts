@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
-import { createRouter, newCaller, openCallsMax } from '../../../src-main/api/router.ts';
+import { Caller, openCallsMax } from '../../../src-main/api/caller.ts';
+import { createRouter } from '../../../src-main/api/router.ts';
 import { fakeServices, framed, overview, stayOpen, type Fakes } from './fake-services.ts';
 
 function start(fakes: Fakes = {}) {
@@ -11,7 +12,7 @@ function start(fakes: Fakes = {}) {
   const router = createRouter(fakeServices(fakes), {
     error: (message, fields) => defects.push({ message, ...fields }),
   });
-  const caller = newCaller();
+  const caller = new Caller();
   return { client: createRouterClient(router, { context: { caller } }), caller, defects };
 }
 
@@ -102,7 +103,7 @@ describe('the router', () => {
 
   it('limits the open calls per caller', async () => {
     const { client, caller } = start();
-    caller.openCalls = openCallsMax;
+    for (let call = 0; call < openCallsMax; call++) caller.begin('short');
     expect(failureOf(await thrownBy(client.swarm.overview())).code).toBe('limit-reached');
     expect(caller.openCalls).toBe(openCallsMax);
   });

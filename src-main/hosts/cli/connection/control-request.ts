@@ -1,5 +1,12 @@
 import { request as httpRequest } from 'node:http';
-import { connectTimeoutMs, controlPath, NoAnswerError, notRunning } from './control-socket-path.ts';
+import {
+  connectTimeoutMs,
+  controlPath,
+  NoAnswerError,
+  notRunning,
+  refusalIn,
+  refusedStatus,
+} from './control-socket-path.ts';
 
 const responseBytesMax = 65_536;
 
@@ -24,6 +31,7 @@ export async function controlRequest(
           if (text.length > responseBytesMax) request.destroy(new Error('the answer is too long'));
         });
         response.on('end', () => {
+          if (response.statusCode === refusedStatus) return reject(refusalIn(text));
           try {
             resolve(JSON.parse(text) as Record<string, unknown>);
           } catch (error) {

@@ -1,4 +1,5 @@
-import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, FailureError, isFailure } from '../../../../shared/domain/failure.ts';
+import { isObject, parseJson } from '../../../../shared/domain/json.ts';
 import { recordedControlPath } from '../../control-record.ts';
 
 export const connectTimeoutMs = 5_000;
@@ -14,7 +15,21 @@ export async function controlPath(home: string): Promise<string> {
   return recordedControlPath(home) ?? (await import('../../control-address.ts')).controlAddress(home).path;
 }
 
+/** The HTTP status with which a node refuses a client that is over its limits. */
+export const refusedStatus = 429;
+
+/** The failure in the body of a response with `refusedStatus`. */
+export function refusalIn(body: string): FailureError {
+  const answer = parseJson(body);
+  const failure = isObject(answer) ? answer['error'] : null;
+  return isFailure(failure)
+    ? new FailureError(failure)
+    : failureError('limit-reached', 'the node has too many clients');
+}
+
+/** Explains why a connection to the node failed. A failure that the node itself has sent is returned as it is. */
 export function notRunning(home: string, error: unknown): FailureError {
+  if (error instanceof FailureError) return error;
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') {
     return failureError(
@@ -23,7 +38,8 @@ export function notRunning(home: string, error: unknown): FailureError {
       'Use your own home folder (--home or SKEIN_HOME).',
     );
   }
-  if (error instanceof NoAnswerError)
+  // `EAGAIN`: the socket's backlog is full.
+  if (error instanceof NoAnswerError || code === 'EAGAIN')
     return failureError(
       'not-running',
       `the node of ${home} does not answer`,

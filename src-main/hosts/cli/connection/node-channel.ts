@@ -5,7 +5,7 @@ import {
   requireSupportedNode,
 } from '../../../../shared/contract/supported-node.ts';
 import { contractVersion } from '../../../../shared/contract/version.ts';
-import { failureError, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { recordedVersion } from '../../control-record.ts';
 import { controlPath, notRunning } from './control-socket-path.ts';
 import { openTextChannel, type NodeChannel, type TextChannelOptions } from './text-channel.ts';
@@ -23,7 +23,7 @@ export async function openNodeChannel(home: string, options: TextChannelOptions)
     return channel;
   } catch (error) {
     channel?.close();
-    throw error instanceof FailureError ? error : notRunning(home, error);
+    throw notRunning(home, error);
   }
 }
 

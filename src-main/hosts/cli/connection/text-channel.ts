@@ -4,7 +4,7 @@ import { lightweightRpcPath, callTextProtocol } from '../../../../shared/contrac
 import { RpcLink, type RpcLinkOptions } from './rpc-link.ts';
 import { contractHeader, contractVersion } from '../../../../shared/contract/version.ts';
 import { onLines } from '../../text-lines.ts';
-import { connectTimeoutMs, NoAnswerError } from './control-socket-path.ts';
+import { connectTimeoutMs, NoAnswerError, refusalIn, refusedStatus } from './control-socket-path.ts';
 
 /** An open RPC channel to a node. */
 export interface NodeChannel {
@@ -35,7 +35,7 @@ export interface TextChannelOptions extends RpcLinkOptions {
 
 /**
  * Upgrades a connection on the control socket to the newline-delimited RPC protocol. Resolves with null if the node
- * does not support it, and rejects if no node responds.
+ * does not support it, and rejects if no node responds or the node refuses the connection.
  */
 export function openTextChannel(path: string, options: TextChannelOptions): Promise<NodeChannel | null> {
   return new Promise((resolve, reject) => {
@@ -49,6 +49,11 @@ export function openTextChannel(path: string, options: TextChannelOptions): Prom
     let onMessage: ((message: string) => void) | null = null;
     const readHeaderLine = (text: string): void => {
       const [name = '', value = ''] = text.trimEnd().split(/:? /, 2);
+      if (name === 'HTTP/1.1' && value === String(refusedStatus)) {
+        // The body is the last line.
+        onMessage = (line) => void (line.startsWith('{') && socket.destroy(refusalIn(line)));
+        return;
+      }
       if (name === 'HTTP/1.1' && value !== '101') {
         socket.destroy();
         resolve(null);

@@ -17,9 +17,11 @@ const progressPollMs = 500;
 
 export type { Submitted };
 
-/** The error to report for a command that follows a job: if the node has stopped, it names the job. */
+/** The error to report for a command that follows a job: if the node has stopped or lets no more clients wait, it names the job. */
 export function errorWhileFollowing(context: CliContext, job: number, error: unknown): unknown {
   const failure = context.failureOf(error);
+  if (failure.code === 'limit-reached')
+    return new FailureError({ ...failure, hint: `Job ${job} goes on. Wait for it later: skein wait ${job}` });
   return failure.code === 'not-running' ? new FailureError(namingJob(failure, job), { cause: error }) : error;
 }
 

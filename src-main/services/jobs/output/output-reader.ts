@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogChunk } from '../../../../shared/contract/task-output.ts';
 import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -26,6 +27,7 @@ import type { TailStore } from '../../files/results/transport/tail-store.ts';
 import { readLeftoverFiles } from '../../files/task-folders/leftover-files.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { Exchange } from '../../common/exchange.ts';
+import { LongPolls, type OutputPoll } from './long-polls.ts';
 import { toLogChunk, tailPiece, type LogEncoding, type OutputRange } from './output-chunks.ts';
 import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
 
@@ -75,6 +77,7 @@ export interface OutputReaderOptions {
 export class OutputReader {
   readonly #options: OutputReaderOptions;
   readonly #remoteReads = new KeyedLimiter(readsPerWorkerMax);
+  readonly #longPolls = new LongPolls();
 
   constructor(options: OutputReaderOptions) {
     this.#options = options;
@@ -134,14 +137,37 @@ export class OutputReader {
 
   /** Reads from the machine that ran the attempt, or what it has passed on. Throws a FailureError if it cannot be reached. */
   readPiece(key: AttemptKey, node: NodeId, request: PieceRequest, signal: AbortSignal): Promise<OutputRange> {
-    if (node === this.#options.self) return this.#readLocal(key, request);
-    const copy = this.#options.tails.wholeOutputOf(this.#storedKey(key));
-    if (existsSync(copy.root)) return this.#readCopy(key, copy, request);
-    const read = (): Promise<OutputRange> => this.#readRemote(key, node, request, signal);
+    const isLocal = node === this.#options.self;
+    const copy = isLocal ? null : this.#options.tails.wholeOutputOf(this.#storedKey(key));
+    if (copy !== null && existsSync(copy.root)) return this.#readCopy(key, copy, request);
+    const read = (waitMs: number, stop: AbortSignal): Promise<OutputRange> =>
+      isLocal
+        ? this.#readLocal(key, { ...request, waitMs })
+        : this.#readRemote(key, node, { ...request, waitMs }, stop);
     // A permit must be released without anyone's help: a piece is buffered whole, however slowly its caller consumes
     // it, and a long poll takes no permit, since a silent task would hold it.
-    const isLongPoll = request.waitMs > 0 && !this.#hasEnded(key);
-    return isLongPoll ? read() : this.#remoteReads.run(node, read);
+    const readSoon = (waitMs: number, stop: AbortSignal): Promise<OutputRange> =>
+      isLocal ? read(waitMs, stop) : this.#remoteReads.run(node, () => read(waitMs, stop));
+    if (request.waitMs === 0 || this.#hasEnded(key)) return readSoon(request.waitMs, signal);
+    const { stream, offset, otherOffset, bytesMax, waitMs, hold } = request;
+    const poll: OutputPoll = {
+      key: [attemptFolderName(key), key.token, stream, offset, otherOffset, bytesMax, waitMs, hold].join(),
+      worker: isLocal ? null : node,
+      readLong: (stop) => read(waitMs, stop),
+      readNow: (stop) => readSoon(0, stop),
+      pause: (ms, stop) => this.#pauseWhileRunning(key, Math.min(ms, waitMs), stop),
+    };
+    return this.#longPolls.run(poll, signal);
+  }
+
+  async #pauseWhileRunning(key: AttemptKey, ms: number, signal: AbortSignal): Promise<void> {
+    if (this.#hasEnded(key)) return;
+    const ended = new AbortController();
+    const unsubscribe = this.#options.replica.onJobEvent(() => {
+      if (this.#hasEnded(key)) ended.abort();
+    });
+    await sleep(ms, null, { signal: AbortSignal.any([signal, ended.signal]) }).catch(() => null);
+    unsubscribe();
   }
 
   async #readCopy(

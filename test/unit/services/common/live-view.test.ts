@@ -1,5 +1,6 @@
+import { setMaxListeners } from 'node:events';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { ChangeNotifier } from '../../../../src-main/services/common/live-view.ts';
+import { watchersMax, ChangeNotifier } from '../../../../src-main/services/common/live-view.ts';
 import { ManualClock, settled } from '../fakes.ts';
 
 describe('a live view', () => {
@@ -86,9 +87,33 @@ describe('a live view', () => {
     expect((await frames.next()).done).toBe(true);
   });
 
+  it('slows down many readers, except one that waits for the change', async () => {
+    const { signal } = new AbortController();
+    setMaxListeners(0, signal);
+    const read = (isAwaited: boolean) =>
+      changes.watch(
+        () => 1,
+        signal,
+        () => isAwaited,
+      );
+    for (let count = 0; count < 998; count++) await read(false).next();
+    const arrived: boolean[] = [];
+    for (const isAwaited of [true, false]) {
+      const reader = read(isAwaited);
+      await reader.next();
+      void reader.next().then(() => arrived.push(isAwaited));
+    }
+    changes.changed();
+    await clock.advance(2_000);
+    expect(arrived).toEqual([true]);
+    await clock.advance(3_000);
+    expect(arrived).toEqual([true, false]);
+  });
+
   it('frees the slot of a reader that stops, and rejects readers above the limit', async () => {
     const signal = new AbortController().signal;
-    const readers = Array.from({ length: 256 }, () => changes.watch(() => 1, signal));
+    setMaxListeners(0, signal);
+    const readers = Array.from({ length: watchersMax }, () => changes.watch(() => 1, signal));
     for (const reader of readers) await reader.next();
     await expect(changes.watch(() => 1, signal).next()).rejects.toMatchObject({ failure: { code: 'limit-reached' } });
     await readers[0]?.return(undefined);

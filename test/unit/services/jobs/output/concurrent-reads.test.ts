@@ -9,6 +9,7 @@ import type { AttemptKey } from '../../../../../src-main/core/tasks/commands.ts'
 import type { Task } from '../../../../../src-main/core/tasks/job.ts';
 import { requests } from '../../../../../src-main/formats/requests.ts';
 import { TailStore } from '../../../../../src-main/services/files/results/transport/tail-store.ts';
+import { longPollsPerWorkerMax } from '../../../../../src-main/services/jobs/output/long-polls.ts';
 import { OutputReader } from '../../../../../src-main/services/jobs/output/output-reader.ts';
 import { LocalReplica, silentLogger } from '../../fakes.ts';
 import { StreamSwitch } from '../../paired-streams.ts';
@@ -56,10 +57,15 @@ function startWorker(node: NodeId, mayAnswer: (waitMs: number) => Promise<void>)
   });
 }
 
-async function read(node: NodeId, index: number, waitMs: number): Promise<string> {
+async function read(
+  node: NodeId,
+  index: number,
+  waitMs: number,
+  signal = new AbortController().signal,
+): Promise<string> {
   const key = { job: jobId(7), index, attempt: 1, token: 9 } as AttemptKey;
   const request = { stream: 'stdout', offset: 0, bytesMax: 100, waitMs, hold: false } as const;
-  const { piece } = await reader.readPieceOrTail(key, node, request, new AbortController().signal);
+  const { piece } = await reader.readPieceOrTail(key, node, request, signal);
   return Buffer.from(piece.bytes).toString();
 }
 
@@ -81,14 +87,40 @@ it.each([
   },
 );
 
-it('reads that wait for silent tasks do not delay one that can be answered', async () => {
+function keepTasksRunning(): void {
   const running = { attempts: [{ number: 1, token: 9, endedAt: null }] } as unknown as Task;
   vi.spyOn(replica.state().tasks, 'task').mockReturnValue(running);
-  const printed = Promise.withResolvers<void>();
-  startWorker(slowWorker, (waitMs) => (waitMs > 0 ? printed.promise : Promise.resolve()));
+}
 
-  const followed = manyTasks.slice(0, byteStreamsPerPeerMax - 1).map((index) => read(slowWorker, index, 10_000));
+it('followers of more running tasks than a connection has streams get their output, and delay no other read', async () => {
+  keepTasksRunning();
+  const printed = Promise.withResolvers<void>();
+  let longPolls = 0;
+  startWorker(slowWorker, async (waitMs) => {
+    if (waitMs === 0) return;
+    longPolls += 1;
+    await printed.promise;
+  });
+
+  const followed = Promise.all(manyTasks.map((index) => read(slowWorker, index, 10_000)));
   expect(await read(slowWorker, 0, 0)).toBe('0');
   printed.resolve();
-  await Promise.all(followed);
+  expect(await followed).toEqual(manyTasks.map(String));
+  expect(longPolls).toBe(longPollsPerWorkerMax);
+});
+
+it('followers of one task share a request, which outlasts the follower that began it', async () => {
+  keepTasksRunning();
+  const printed = Promise.withResolvers<void>();
+  const asked = vi.fn(() => printed.promise);
+  startWorker(slowWorker, asked);
+
+  const leaving = new AbortController();
+  const first = read(slowWorker, 3, 10_000, leaving.signal);
+  const others = Promise.all(manyTasks.map(() => read(slowWorker, 3, 10_000)));
+  leaving.abort(new Error('gone'));
+  await expect(first).rejects.toThrow('gone');
+  printed.resolve();
+  expect(new Set(await others)).toEqual(new Set(['3']));
+  expect(asked).toHaveBeenCalledOnce();
 });

@@ -1,6 +1,6 @@
 /** The page of files in a home folder. Tests compare it with the source and with the home of a running node. */
 import { compareText } from '../../shared/domain/ids.ts';
-import { entriesOfOthers, topLevelNames, machineEntries, swarmEntries } from '../../src-main/formats/records.ts';
+import { entriesOfOthers, topLevelNames, machineEntries, swarmEntries } from '../../src-main/formats/home-contents.ts';
 import { homeFiles } from '../../src-main/hosts/home-folder.ts';
 import type { HomeEntry, RecordType } from '../../src-main/store/record.ts';
 import { blocks, table } from './markdown.ts';

@@ -19,3 +19,6 @@ export const interactiveModes = ['pipe', 'terminal'] as const;
 export type TerminalInput =
   | { readonly columns: number; readonly rows: number; readonly name: string }
   | { readonly base64: string; readonly isEnd?: true };
+
+/** The folder in the home where an interrupted command leaves the cancellation of its job if the node does not answer. */
+export const deferredCancellationsFolder = '.skein-cancel';

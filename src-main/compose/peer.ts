@@ -1,4 +1,6 @@
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { cancelTasks } from '../services/jobs/change-job.ts';
+import { DeferredCancellations } from '../services/jobs/deferred-cancellations.ts';
 import { cancelUnannounced } from '../services/jobs/submit/steps/unannounced-jobs.ts';
 import { ExclusiveLocks } from '../services/locks/exclusive-locks.ts';
 import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
@@ -47,13 +49,24 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     ...resilience,
   };
   const unsubscribe = routeEvents(machine, consensus, parts);
+  const cancellations = new DeferredCancellations({
+    home: machine.home.root,
+    clock: systemClock,
+    logger: machine.logger,
+    cancel: (selector, reason) => cancelTasks(peer, { selector, reason }),
+  });
   const peer: RunningPeer = {
     ...parts,
     ...consensusPartsOf(machine, stack),
-    stop: () => stopParts(stack, parts, unsubscribe),
+    stop: () => {
+      cancellations.stop();
+      return stopParts(stack, parts, unsubscribe);
+    },
   };
   serveRemovalHandover(peer);
+  await cancellations.load();
   await startParts(stack, parts);
+  cancellations.start();
   cancelUnannounced(peer).catch((error: unknown) =>
     machine.logger.warn('could not cancel an interrupted submission', { reason: String(error) }),
   );

@@ -118,6 +118,7 @@ const homeFolders = inHome({
 const anywhere = [
   temporary,
   folder(/\.skein-(downloads|moved|undelivered)/, 'all'),
+  folder(/\.skein-cancel/, [file(/\d+/)]),
   folder(/\.skein-followed/, record(/[0-9a-f]{32}/)),
   folder(/\.skein-ledger/, record(/(folder|command|recent|disk)-[0-9a-f]{32}/)),
   folder(/\.skein-undo/, [

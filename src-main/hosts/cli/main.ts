@@ -7,7 +7,15 @@ import { rawCwd, rawArgv } from './arguments/raw-argv.ts';
 /** Ctrl+C, a termination request and a closed terminal all mean that the command should stop. */
 const interrupts = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-function onInterrupt(listener: (signal: NodeJS.Signals) => void): () => void {
+/** How long output that nobody reads may keep an interrupted command alive. */
+const lastOutputMs = 2_000;
+let wasInterrupted = false;
+
+function onInterrupt(handle: (signal: NodeJS.Signals) => void): () => void {
+  const listener = (signal: NodeJS.Signals): void => {
+    wasInterrupted = true;
+    handle(signal);
+  };
   for (const signal of interrupts) process.on(signal, listener);
   return () => {
     for (const signal of interrupts) process.off(signal, listener);
@@ -80,6 +88,7 @@ async function main(): Promise<void> {
     wall: Date.now,
   });
   process.exitCode = isUnwritable ? exitCodes.runBroken : exitCode;
+  if (wasInterrupted) setTimeout(() => process.exit(), lastOutputMs).unref();
 }
 
 void main();

@@ -10,7 +10,7 @@ import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import { findAttemptByKey, isDeleted, isOpen } from '../../core/tasks/job.ts';
 import { taskOf, type KeptSet } from '../../formats/kept-set.ts';
-import { undeliveredFolder } from '../../formats/records.ts';
+import { undeliveredFolder } from '../../formats/home-contents.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import { writeFailure } from '../../store/write-failure.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';

@@ -53,10 +53,10 @@ export function runNode(context: CliContext, args: readonly string[]): Promise<n
     stdio: 'inherit',
     env: context.world.env,
   });
-  // A terminal sends Ctrl+C to both processes, so just wait for the node to exit. Without a terminal, forward the
-  // signal.
-  const unhook = context.world.onInterrupt(() => {
-    if (context.world.stdin.isTTY !== true) child.kill('SIGTERM');
+  // A terminal sends Ctrl+C to both processes, so just wait for the node to exit. Any other signal may have reached
+  // only this process.
+  const unhook = context.world.onInterrupt((signal = 'SIGINT') => {
+    if (signal === 'SIGTERM' || context.world.stdin.isTTY !== true) child.kill('SIGTERM');
   });
   return new Promise((resolve, reject) => {
     child.once('error', reject);

@@ -17,7 +17,8 @@ import { ProgressLine, formatTransferProgress } from '../terminal/progress-line.
 import { withInputToSend } from '../task-streams/standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../terminal/format.ts';
-import { resumingClient } from '../connection/reconnect.ts';
+import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
+import { untilUnanswered } from '../connection/stop-request.ts';
 
 interface SendFlags {
   readonly text?: string;
@@ -93,10 +94,18 @@ async function send(context: CliContext, flags: SendFlags, to: string, files: re
 
 /** Shows a transfer's progress until it finishes. Ctrl+C cancels the transfer. */
 async function follow(context: CliContext, id: number): Promise<number> {
-  const { client } = await context.node();
-  const unhook = context.world.onInterrupt(() => void client.sending.cancel({ id }).catch(() => undefined));
+  const done = new AbortController();
+  const unanswered = Promise.withResolvers<null>();
+  const unhook = context.world.onInterrupt(() => {
+    const cancelled = reconnectorOf(context).retry(done.signal, ({ client }) => client.sending.cancel({ id }));
+    unanswered.resolve(untilUnanswered(context, cancelled, done.signal));
+  });
   try {
-    const transfer = await waitForState(context, id, isTransferFinished);
+    const transfer = await Promise.race([waitForState(context, id, isTransferFinished), unanswered.promise]);
+    if (transfer === null) {
+      context.note('The transfer may continue when the node is back. You can cancel it in the window.');
+      return exitCodes.interrupted;
+    }
     const what = describeTransferContent(transfer);
     if (!context.outJson('Sent', transfer) && transfer.state === 'done')
       context.note(transfer.text === null ? `${transfer.machine.name} received ${english(what)}.` : 'Delivered.');
@@ -105,6 +114,7 @@ async function follow(context: CliContext, id: number): Promise<number> {
     if (transfer.note !== '') context.note(transfer.note);
     return exitCodeByState[transfer.state] ?? exitCodes.error;
   } finally {
+    done.abort();
     unhook();
   }
 }

@@ -1,28 +1,28 @@
-import { ctrlCReason } from '../../../../shared/domain/attach.ts';
-import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { JobCanceller, reasonOfSignal } from './job-canceller.ts';
 
-/** Like a local command, the job ends with Ctrl+C. Returns the exit code. */
+/** Like a local command, the job ends with Ctrl+C. A second one does not wait for that. Returns the exit code. */
 export async function cancelOnInterrupt(
   context: CliContext,
   job: number,
   follow: () => Promise<number>,
 ): Promise<number> {
-  const { client } = await context.node();
-  const selector = String(job);
+  const canceller = new JobCanceller(context, job);
+  const left = Promise.withResolvers<null>();
   let isInterrupted = false;
-  const unhook = context.world.onInterrupt((signal = 'SIGINT') => {
-    // A second Ctrl+C ends this process.
-    unhook();
+  const unhook = context.world.onInterrupt((signal) => {
+    if (isInterrupted) return left.resolve(null);
     isInterrupted = true;
-    context.note(`Cancelling job ${selector}. To take back what it has done so far: skein undo ${selector}`);
-    client.tasks
-      .cancel({ selector, reason: signal === 'SIGINT' ? ctrlCReason : signal })
-      .catch((error: unknown) =>
-        context.note(`Job ${selector} could not be cancelled: ${english(context.failureOf(error).message)}`),
-      );
+    context.note(`Cancelling job ${job}. To take back what it has done so far: skein undo ${job}`);
+    void canceller.cancel(reasonOfSignal(signal), () => left.resolve(null));
   });
-  const code = await follow().finally(unhook);
-  return isInterrupted ? exitCodes.interrupted : code;
+  let code: number | null = null;
+  try {
+    code = await Promise.race([follow(), left.promise]);
+    return code === null || isInterrupted ? exitCodes.interrupted : code;
+  } finally {
+    await canceller.close({ hasEnded: code !== null });
+    unhook();
+  }
 }

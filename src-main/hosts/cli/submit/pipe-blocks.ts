@@ -14,6 +14,8 @@ import {
   readStart,
 } from '../../../os/repeated-header.ts';
 import { usage, writeAndFlush, type CliContext } from '../cli-context.ts';
+import { untilUnanswered } from '../connection/stop-request.ts';
+import { JobCanceller } from './job-canceller.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import { printFailure } from '../terminal/failure-output.ts';
 import { outcomeExitCode } from '../jobs/job-outcome.ts';
@@ -145,23 +147,28 @@ class Pipe {
   }
 
   async cancelUnfinished(): Promise<void> {
+    if (this.#unfinished.size === 0) return;
     const context = this.#context;
+    const done = new AbortController();
     const cancel = async ({ job }: Submitted): Promise<void> => {
-      const cancelled = context
-        .node()
-        .then(({ client }) => client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' }))
-        .catch((error: unknown) => {
-          if (isUnanswered(context.failureOf(error))) context.note(`Job ${job} may still run: skein cancel ${job}`);
-        });
+      const canceller = new JobCanceller(context, job);
+      const givenUp = Promise.withResolvers<void>();
+      void canceller.cancel('its pipe was closed', givenUp.resolve);
       // A result that arrived later would create the temporary folder again.
-      await Promise.allSettled([cancelled, waitForJob(context, String(job), cancelTimeoutMs)]);
+      const ended = waitForJob(context, String(job), cancelTimeoutMs).catch(() => undefined);
+      await canceller.close({ hasEnded: (await Promise.race([ended, givenUp.promise])) !== undefined });
     };
     // Only the first failure has been printed, but each may name a job.
     const report = (error: unknown): void => {
       const failure = context.failureOf(error);
       if (error !== this.#printedError && isUnanswered(failure)) printFailure(context.world, failure, false);
     };
-    await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel, report)));
+    // A node withdraws a submission that it has not answered when the connection closes.
+    const unanswered = untilUnanswered(context, Promise.allSettled(this.#unfinished), done.signal);
+    const cancelOnceSubmitted = (submitted: Promise<Submitted>): Promise<unknown> =>
+      Promise.race([submitted, unanswered]).then((answer) => (answer === null ? undefined : cancel(answer)), report);
+    await Promise.allSettled([...this.#unfinished].map(cancelOnceSubmitted));
+    done.abort();
   }
 
   async #submit(path: string): Promise<Submitted> {

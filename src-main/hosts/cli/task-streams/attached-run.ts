@@ -6,14 +6,16 @@ import type { Submission } from '../../../../shared/contract/submission.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
+import { anySignal, unlessAborted } from '../../operations/cancellation.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { offerHeldResults } from '../jobs/offer-held-results.ts';
 import { isLost, isDelivering, isOver } from '../jobs/job-outcome.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
-import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
+import { resumingClient } from '../connection/reconnect.ts';
 import { feedInput } from './standard-input.ts';
 import { afterEarlierJobs } from '../submit/earlier-jobs.ts';
+import { JobCanceller, reasonOfSignal } from '../submit/job-canceller.ts';
 import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
 import { resultRemarks } from '../jobs/wait-for-job.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
@@ -22,7 +24,7 @@ const interruptMs = 10_000;
 
 /**
  * Submits one task and streams the output of each attempt to stdout and stderr. The first Ctrl+C cancels the task and
- * the second detaches from it. If the reader closes the output pipe, the task is cancelled silently. Returns the task's
+ * the second detaches from it, as does an outage after the first. If the reader closes the output pipe, the task is cancelled silently. Returns the task's
  * exit code, but never 0 unless all output was written.
  */
 export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
@@ -32,25 +34,26 @@ export async function runAttached(context: CliContext, submission: Submission): 
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const id = String(job);
   const detach = new AbortController();
+  const exited = new AbortController();
   const { interactive } = submission;
   // Input, a terminal and a port pass through the node, and cannot be resumed.
   const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
   const client = hasStreams ? node.client : resumingClient(context);
-  const cancel = (reason: string): Promise<unknown> =>
-    reconnectorOf(context).retry(detach.signal, (current) => current.client.tasks.cancel({ selector: id, reason }));
   const attachment = () => import('./task-attachment.ts');
   // A cancelled task returns its files only after the job has ended, too late for the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
-  const interrupt = async (reason: string): Promise<unknown> => {
-    if (!runsInWorkspace) return cancel(reason);
+  const interrupt = async (reason: string): Promise<boolean> => {
+    if (!runsInWorkspace) return false;
     const { attachTo } = await attachment();
-    const signal = AbortSignal.timeout(interruptMs);
+    const signal = anySignal(AbortSignal.timeout(interruptMs), exited.signal);
     const socket = await attachTo(context, id, reason === ctrlCReason ? 'ctrl-c' : 'interrupt', signal);
-    return socket === null ? cancel(reason) : socket.destroy();
+    socket?.destroy();
+    return socket !== null;
   };
+  const canceller = new JobCanceller(context, job, interrupt);
   let interrupts = 0;
-  let readerGoneCancel: Promise<unknown> | null = null;
-  const unhook = context.world.onInterrupt((signal = 'SIGINT') => {
+  let isReaderGone = false;
+  const unhook = context.world.onInterrupt((signal) => {
     interrupts += 1;
     if (interrupts > 1) {
       detach.abort();
@@ -59,19 +62,15 @@ export async function runAttached(context: CliContext, submission: Submission): 
     context.note(
       `${runsInWorkspace ? 'Stopping' : 'Cancelling'} job ${id}. Press Ctrl+C again to exit without waiting.`,
     );
-    interrupt(signal === 'SIGINT' ? ctrlCReason : signal).catch((error: unknown) => {
-      if (detach.signal.aborted) return;
-      context.note(`Job ${id} could not be cancelled: ${english(context.failureOf(error).message)}`);
-    });
+    void canceller.cancel(reasonOfSignal(signal), () => detach.abort());
   });
   const onInputError = (error: unknown): void => {
     if (!detach.signal.aborted)
       context.note(`skein: standard input was interrupted: ${english(context.failureOf(error).message)}`);
   };
   const unhookReader = context.world.onReaderGone(() => {
-    // Ignore errors: if the job has finished or the node is gone, there is nothing to cancel.
-    readerGoneCancel ??= interrupt('nobody reads its output').catch(() => null);
-    void readerGoneCancel.then(() => detach.abort());
+    isReaderGone = true;
+    void canceller.cancel('nobody reads its output', () => detach.abort()).then(() => detach.abort());
   });
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
@@ -85,6 +84,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
     interactive &&
     attachment().then(({ relayTerminal }) => relayTerminal(context, id, detach.signal, () => detach.abort()));
   let hasStarted = false;
+  let hasEnded = false;
   try {
     for await (const frame of await client.tasks.watchOne(
       { selector: id, attached: true },
@@ -111,9 +111,10 @@ export async function runAttached(context: CliContext, submission: Submission): 
         (state === 'running' && detail.job.hint === undefined) || (line.isVisible && transfer !== undefined);
       notice.update(isShown || isSilent ? '' : formatJobWait(detail.job));
       if (!isOver(detail, false) || isDelivering(detail)) continue;
+      hasEnded = true;
       notice.update('');
       await terminal;
-      const whole = await printer.drain();
+      const whole = await unlessAborted(printer.drain(), detach.signal);
       detach.signal.throwIfAborted();
       const code = await finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       for (const notice of asList(detail.notices)) context.note(notice);
@@ -126,20 +127,23 @@ export async function runAttached(context: CliContext, submission: Submission): 
     return exitCodes.runBroken;
   } catch (error) {
     if (!detach.signal.aborted) throw errorWhileFollowing(context, job, error);
-    if (readerGoneCancel !== null) return exitCodes.runUnread;
+    if (isReaderGone) return exitCodes.runUnread;
     await terminal;
-    context.note(
-      terminal === undefined
-        ? `Detached from job ${id}. To follow it again: skein logs ${id} --follow`
-        : `Disconnected from job ${id}.`,
-    );
+    if (!(await canceller.close({ hasEnded })))
+      context.note(
+        terminal === undefined
+          ? `Detached from job ${id}. To follow it again: skein logs ${id} --follow`
+          : `Disconnected from job ${id}.`,
+      );
     return exitCodes.interrupted;
   } finally {
     notice.update('');
     line.show('');
+    detach.abort();
+    await canceller.close({ hasEnded });
+    exited.abort();
     unhook();
     unhookReader();
-    detach.abort();
   }
 }
 

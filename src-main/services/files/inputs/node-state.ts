@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { machineEntries, swarmEntries } from '../../../formats/records.ts';
+import { machineEntries, swarmEntries } from '../../../formats/home-contents.ts';
 import {
   alternativeName,
   isHome,

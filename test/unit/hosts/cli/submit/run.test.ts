@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AttemptView, Job, JobDetail } from '../../../../../shared/contract/job-views.ts';
+import { ctrlCReason } from '../../../../../shared/domain/attach.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { berta, detail, framed, job, noon, stayOpen, task, type Fakes } from '../../../api/fake-services.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
@@ -289,6 +290,30 @@ describe('skein run', () => {
     expect(code).toBe(130);
     expect(err).toContain('skein logs 81 --follow');
   });
+
+  it.each([[['run']], [['run', '--on', 'all']], [['here', '--shards', '2']]])(
+    '%j ends at one signal while its node is stopped, and leaves the cancellation to the node',
+    async (command) => {
+      const watched = Promise.withResolvers<void>();
+      const view = framed(jobWith({}, []));
+      cli = await cliHarness({
+        tasks: {
+          submit: async () => ({ job: 81, taskCount: 1, inputBytes: 0, warnings: [] }),
+          show: async () => view,
+          watchOne: (_input, call) => (watched.resolve(), stayOpen([view], call)),
+        },
+      });
+      const running = cli.start([...command, '--', 'x']);
+      await watched.promise;
+      await cli.replaceNode(null);
+      await expect.poll(() => running.err()).toContain('The node has stopped.');
+      running.interrupt();
+      const { code, err } = await running.result;
+      expect(code).toBe(130);
+      expect(err).toContain('Job 81 may still be running. The node cancels it as soon as it can.');
+      expect(await readFile(`${cli.home}/.skein-cancel/81`, 'utf8')).toBe(ctrlCReason);
+    },
+  );
 });
 
 describe('skein wait', () => {

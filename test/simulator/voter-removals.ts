@@ -1,5 +1,5 @@
 import type { Slot } from '../../shared/domain/ids.ts';
-import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
+import { baseLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { removalAnnouncedMs } from '../../src-main/core/membership/pending-removals.ts';
 import { voteMoveMs } from '../../src-main/core/membership/removal-rule.ts';
@@ -96,7 +96,7 @@ export class VoterRemovals {
   #start(random: Random, needsMove: boolean): Removal | null {
     const world = this.#world;
     const removers = this.#members.filter(
-      ({ id, up, clock }) => up && !clock.asleep && world.versions.supportedBy(id) === supportedLevel,
+      ({ id, up, clock }) => up && !clock.asleep && world.versions.supportedBy(id) >= baseLevel,
     );
     if (removers.length === 0) return null;
     const remover = pick(random, removers);

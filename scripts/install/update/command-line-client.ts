@@ -8,9 +8,12 @@ import { patienceMs, type ClientKind } from './client.ts';
 /** With this code, `mail send` has stopped waiting for a machine that is away. The message stays in the outbox. */
 const timedOutExitCode = 8;
 
+/** The package of this version. */
+export const thisVersion = join(import.meta.dirname, '../../..');
+
 const withoutSender = (line: string): string => line.slice(line.indexOf('\t') + 1);
 
-const argumentsFor = (release: string, home: string, args: readonly string[]): string[] => [
+export const argumentsFor = (release: string, home: string, args: readonly string[]): string[] => [
   join(release, 'scripts/skein.cjs'),
   '--home',
   home,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { until } from '../../swarm/node-process.ts';
 import { installLastRelease, installRelease } from '../last-release.ts';
 import { patienceMs, type Client } from './client.ts';
-import { commandLineClient, runSkein } from './command-line-client.ts';
+import { commandLineClient, runSkein, thisVersion } from './command-line-client.ts';
 import { assertNothingLost, readStoredData } from './stored-data.ts';
 import { nodeOf, UpdatingSwarm } from './updating-swarm.ts';
 import { Workload } from './workload.ts';
@@ -12,7 +12,6 @@ import { Workload } from './workload.ts';
 const release8 = '6427e7de';
 const levelOf8 = 39;
 const levelOf9 = 40;
-const thisVersion = join(import.meta.dirname, '../../..');
 
 type Clients = Record<'anna' | 'boris' | 'chloe', Client>;
 

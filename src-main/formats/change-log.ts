@@ -19,7 +19,7 @@ const fileVersionSchema = z.object({
 });
 export type FileVersion = z.infer<typeof fileVersionSchema>;
 
-export const versionSchema = z.discriminatedUnion('type', [
+const versionSchema = z.discriminatedUnion('type', [
   fileVersionSchema,
   z.object({ type: z.literal('link'), target: z.string() }),
   z.object({

@@ -11,5 +11,5 @@ from skein import Skein
 skein = Skein()
 with skein.lock("count-notes", waitMs=60_000):
     total = sum(int(skein.call("words", pathlib.Path(name).read_bytes(), timeout=10)) for name in sys.argv[1:])
-    skein.ask("kv/put", key="notes/words", value=str(total))
+    skein.put("notes/words", str(total))
     print(total)

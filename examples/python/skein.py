@@ -18,10 +18,13 @@
 """
 
 from __future__ import annotations
+from collections import abc
+from typing import Any
 from typing import Any, BinaryIO, Iterable, Iterator, cast
 from typing import Any, Callable
 from typing import Any, Callable, Generator, Iterator, TypeVar
 from typing import Any, Callable, Generator, Literal
+from typing import Any, Callable, Iterator
 from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
 from typing import Any, Iterable, Iterator, Mapping, Union
 from typing import Any, Iterable, Iterator, cast
@@ -30,13 +33,20 @@ from typing import Any, NamedTuple
 from typing import Callable
 import atexit
 import base64
+import builtins
 import collections
+import concurrent.futures
 import contextlib
+import contextvars
 import dataclasses
 import datetime
+import dis
+import functools
+import gc
 import hashlib
 import http.client
 import inspect
+import io
 import itertools
 import json
 import logging
@@ -45,9 +55,12 @@ import pathlib
 import re
 import selectors
 import socket
+import subprocess
 import sys
 import threading
 import time
+import traceback
+import types
 import urllib.parse
 import uuid
 import warnings
@@ -286,6 +299,96 @@ READS = frozenset("""
     results/list results/byInput results/read results/download
 """.split())
 
+# The writes that carry the locks that enclose them.
+FENCED_WRITES = frozenset("""
+    kv/put kv/compareAndSet kv/delete kv/transact
+    queues/put queues/purge queues/retry
+    topics/publish
+    mail/send
+    table/put table/remove
+    sending/send
+    tasks/submit tasks/submitPrivate
+""".split())
+
+
+# How long a release waits for the writes that other threads have already sent under the lock.
+DRAIN_SECONDS = 10
+
+
+class LockScope:
+    """The block under one lock, with the threads and asyncio tasks that it starts."""
+
+    def __init__(self, fences: list[str]) -> None:
+        self.fences = fences
+        self.writes: set[concurrent.futures.Future[None]] = set()
+
+    def enter(self) -> None:
+        _follow_threads()
+        _enclosing.set((*_active_scopes(), self))
+
+    def leave(self, is_lost: bool) -> None:
+        """After a loss the scope stays in force for whatever the block has left running, so that its writes are refused."""
+        _enclosing.set(tuple(scope for scope in _active_scopes() if scope is not self))
+        if not is_lost:
+            self.fences = []
+            concurrent.futures.wait(self.writes.copy(), DRAIN_SECONDS)
+
+
+_enclosing: contextvars.ContextVar[tuple[LockScope, ...]] = contextvars.ContextVar("skein_locks")
+
+
+def _active_scopes() -> tuple[LockScope, ...]:
+    scopes = _enclosing.get(getattr(threading.current_thread(), "_skein_locks", ()))
+    return tuple(scope for scope in scopes if scope.fences)
+
+
+@contextlib.contextmanager
+def _fenced(procedure: str, given: Any) -> Iterator[Any]:
+    """Yields a call's input with the fences of the enclosing locks, unless the caller has chosen its own."""
+    if procedure not in FENCED_WRITES or "fences" in given:
+        yield given
+        return
+    scopes = _active_scopes()
+    write: concurrent.futures.Future[None] = concurrent.futures.Future()
+    for scope in scopes:
+        scope.writes.add(write)
+    try:
+        fences = os.environ.get("SKEIN_FENCES", "").split() + [fence for scope in scopes for fence in scope.fences]
+        yield {**given, "fences": fences} if fences else given
+    finally:
+        write.set_result(None)
+        for scope in scopes:
+            scope.writes.discard(write)
+
+
+@functools.lru_cache(maxsize=None)
+def _follow_threads() -> None:
+    """Python passes context variables neither to a new thread nor to a pool. Tracing libraries wrap the same two methods."""
+    start_thread, submit_call = threading.Thread.start, concurrent.futures.ThreadPoolExecutor.submit
+
+    @functools.wraps(start_thread)
+    def start(thread: threading.Thread) -> None:
+        setattr(thread, "_skein_locks", _active_scopes())
+        start_thread(thread)
+
+    @functools.wraps(submit_call)
+    def submit(pool: concurrent.futures.ThreadPoolExecutor, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+        # That pool pickles its calls, which a scope does not allow.
+        if type(pool).__name__ != "InterpreterPoolExecutor":
+            call = functools.partial(_call_within, _active_scopes(), call)
+        return submit_call(pool, call, *args, **kwargs)
+
+    setattr(threading.Thread, "start", start)
+    setattr(concurrent.futures.ThreadPoolExecutor, "submit", submit)
+
+
+def _call_within(scopes: tuple[LockScope, ...], call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+    token = _enclosing.set(scopes)
+    try:
+        return call(*args, **kwargs)
+    finally:
+        _enclosing.reset(token)
+
 
 # The oldest release whose node this package works with.
 OLDEST_NODE = [0, 9]
@@ -404,8 +507,8 @@ class Connection:
         return self._post(self._connect(patience, check), procedure, given)
 
     def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
-        with cast(Line, connection.sock) as line:
-            body = json.dumps(given, default=_as_json).encode()
+        with cast(Line, connection.sock) as line, _fenced(procedure, given) as fenced:
+            body = json.dumps(fenced, default=_as_json).encode()
             headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
             connection.request("POST", f"/api/v1/{procedure}", None, headers)
             if line.check is None:
@@ -778,6 +881,77 @@ class Client(Connection):
         return Operation(self._monitor, None, timeout, procedure).resume(procedure, **given)
 
 
+UNCHECKED_MAX = 100
+# What to report at exit, by job.
+_unchecked: dict[int, SkeinError] = {}
+
+
+class FailureCheck:
+    """Records whether a program knows that a job has failed."""
+
+    def __init__(self, job: int) -> None:
+        self.job, self.is_checked = job, False
+
+    def expect(self, failure: SkeinError) -> None:
+        if not self.is_checked and len(_unchecked) < UNCHECKED_MAX:
+            _unchecked[self.job] = failure
+
+    def confirm(self) -> None:
+        self.is_checked = True
+        _unchecked.pop(self.job, None)
+
+
+class FailedJob(dict):  # type: ignore[type-arg]
+    """The details of a job that has not succeeded. Reading `state` or `counts`, or all of them, counts as a check."""
+
+    check: FailureCheck
+
+    def __getitem__(self, key: str) -> Any:
+        if key in ("state", "counts"):
+            self.check.confirm()
+        return super().__getitem__(key)
+
+    def get(self, key: str, default: Any = None) -> Any:
+        return self[key] if key in self else default
+
+    def items(self) -> Any:
+        self.check.confirm()
+        return super().items()
+
+    def __iter__(self) -> Any:
+        self.check.confirm()
+        return super().__iter__()
+
+    def __repr__(self) -> str:
+        return repr(dict(self))
+
+
+def discards_result(caller: types.FrameType) -> bool:
+    """Whether the call that this frame is making is a statement of its own, so that nothing can look at its result."""
+    following = (each.opname for each in dis.get_instructions(caller.f_code) if each.offset > caller.f_lasti)
+    return next(following, None) == "POP_TOP"
+
+
+@atexit.register
+def _fail_if_unchecked() -> None:
+    """Registered at import, so that it runs after the program's own handlers."""
+    # A program that has raised has failed already, and a person at the prompt has seen the job.
+    if not _unchecked or hasattr(sys, "last_value") or hasattr(sys, "ps1"):
+        return
+    for failure in _unchecked.values():
+        print(f"skein: This program has not checked a failure. {failure}", file=sys.stderr)
+    # Only `os._exit` can still set the exit code, and it writes no buffers.
+    for each in gc.get_objects():
+        if issubclass(type(each), io.IOBase):
+            with contextlib.suppress(Exception):
+                each.flush()
+    os._exit(1)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_unchecked.clear)
+
+
 OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 
@@ -821,9 +995,12 @@ class Job:
         self.skein = skein
         self.id = id
         self.warnings = list(warnings)
+        self._check = FailureCheck(id)
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
-        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises like `done`."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises
+        if results cannot be written or changes cannot be carried out. A failure that the program never looks at makes it exit with code 1.
+        """
         operation, yielded, total = self._following(timeout), 0, 1
         while yielded < total:
             offset = yielded
@@ -831,19 +1008,31 @@ class Job:
                 tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
                 for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
                     yielded += 1
-                    yield Task(self.skein, task)
+                    yield Task(self.skein, task, self._check)
                 if yielded == offset + len(tasks):
                     break
                 if frame["view"]["job"]["state"] in OVER:
                     self._check_delivery(frame["view"]["job"]["delivery"])
         # Deletions, and changes that several tasks make to one file, are carried out only after the last task.
-        self._done(operation)
+        job = self._done(operation)
+        if job["state"] != "succeeded":
+            self._check.expect(_not_succeeded(job))
 
     def done(self, *, timeout: float | None = None) -> dict[str, Any]:
         """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome.
-        Raises if results cannot be written, or the tasks' changes cannot be carried out here.
+        Raises if results cannot be written, or the tasks' changes cannot be carried out here. A job that has not succeeded raises
+        `task-failed` if the details are discarded, and makes the program exit with code 1 if their `state` is never read.
         """
-        return self._done(self._following(timeout))
+        job = self._done(self._following(timeout))
+        if job["state"] == "succeeded":
+            return job
+        if not self._check.is_checked and discards_result(sys._getframe(1)):
+            self._check.confirm()
+            raise _not_succeeded(job)
+        self._check.expect(_not_succeeded(job))
+        failed = FailedJob(job)
+        failed.check = self._check
+        return failed
 
     def _done(self, operation: Operation) -> dict[str, Any]:
         for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True):
@@ -860,6 +1049,7 @@ class Job:
 
     def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
         self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
+        self._check.confirm()
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
@@ -877,17 +1067,57 @@ class Job:
 class Task:
     """The outcome of one task. `label` is its input file or line, and `reason` says why it has its `state`."""
 
-    def __init__(self, skein: Client, task: dict[str, Any]) -> None:
+    def __init__(self, skein: Client, task: dict[str, Any], check: FailureCheck | None = None) -> None:
         last: Any = task["attempts"][-1] if task["attempts"] else None
         self.skein = skein
-        self.index, self.label, self.state = task["index"], task["label"], task["state"]
-        self.reason = task["reason"]
-        self.exit_code = last and last["exitCode"]
+        self.index, self.label = task["index"], task["label"]
+        self._outcome = {"state": task["state"], "reason": task["reason"], "exitCode": last and last["exitCode"]}
+        self._check = check or FailureCheck(task["job"])
+        self._is_unchecked = task["state"] != "succeeded"
+        self._name = f"{task['job']}.{task['index']}"
         self.machine = last and last["node"]["name"]
-        self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
+        self._output = last and {"selector": self._name, "attempt": last["number"]}
+
+    @property
+    def state(self) -> str:
+        return str(self._inspect("state"))
+
+    @property
+    def reason(self) -> str:
+        return str(self._inspect("reason"))
+
+    @property
+    def exit_code(self) -> int | None:
+        code: int | None = self._inspect("exitCode")
+        return code
+
+    def _inspect(self, field: str) -> Any:
+        if self._is_unchecked:
+            self._is_unchecked = False
+            self._check.confirm()
+        return self._outcome[field]
 
     def text(self, stream: str = "stdout", *, timeout: float | None = None) -> str:
-        """Returns the task's standard output, or its standard error if given "stderr"."""
+        """Returns the task's standard output, or its standard error if given "stderr". Raises like `bytes`, and if standard output is not text."""
+        output, code_page = self._read(stream, timeout)
+        # Standard error is for people, who are better served by a replaced character.
+        if code_page or stream != "stdout":
+            return "".join(_decoded(line, code_page) for line in output.splitlines(keepends=True))
+        try:
+            return output.decode()
+        except UnicodeDecodeError:
+            raise SkeinError("bad-input", f"The output of task {self._name} is not UTF-8 text.", "Use bytes().") from None
+
+    def bytes(self, stream: str = "stdout", *, timeout: float | None = None) -> builtins.bytes:
+        """The standard output of a task that has not succeeded raises `task-failed`, unless `state`, `reason` or `exit_code` has been read."""
+        return self._read(stream, timeout)[0]
+
+    def _read(self, stream: str, timeout: float | None) -> tuple[builtins.bytes, int | None]:
+        if self._is_unchecked and stream == "stdout":
+            self._check.confirm()
+            name = f"{self._name} ({self.label})" if self.label else self._name
+            reason = self._outcome["reason"] or self._outcome["state"]
+            raise SkeinError("task-failed", f"Task {name} has not succeeded: {reason}", "To read what it has printed anyway, check its state first.")
         parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
         deadline = self.skein._deadline(timeout, "the task's output")
         while self._output:
@@ -907,7 +1137,11 @@ class Task:
             if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
                 break
             offset = part["nextOffset"]
-        return "".join(_decoded(line, code_page) for line in b"".join(parts).splitlines(keepends=True))
+        return b"".join(parts), code_page
+
+
+def _not_succeeded(job: dict[str, Any]) -> SkeinError:
+    return SkeinError("task-failed", f"Job {job['id']} has not succeeded: its state is “{job['state']}”.", f"See: skein show {job['id']}")
 
 
 def _decoded(line: bytes, code_page: int | None) -> str:
@@ -935,6 +1169,17 @@ def run_handler(handler: Callable[[Any], Any], argument: Any) -> Any:
         asyncio.get_running_loop()
         raise NotRunnable("This call blocks the event loop, so its handler cannot run. Make the call in another thread.")
     return asyncio.run(asyncio.wait_for(result, None))
+
+
+def lacks_program(error: Exception) -> bool:
+    """Whether a handler could not import a module or start a program, or a shell has reported that."""
+    if isinstance(error, subprocess.CalledProcessError):
+        return error.returncode in (126, 127, 9009)
+    if isinstance(error, (FileNotFoundError, PermissionError)):
+        frame, _ = list(traceback.walk_tb(error.__traceback__))[-1]
+        # The same errors report a working folder that cannot be entered, which may be the message's fault.
+        return frame.f_globals.get("__name__") == "subprocess" and (error.filename is None or str(error.filename) != str(frame.f_locals.get("cwd")))
+    return isinstance(error, ModuleNotFoundError)
 
 
 Result = TypeVar("Result")
@@ -980,7 +1225,8 @@ class Locks(Client):
     @contextlib.contextmanager
     def lock(self, name: str, *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Iterator[Lock]:
         """Waits for the lock, for at most `timeout` seconds or until `stop` is set. It is released at the end of the block, or
-        when this program dies. Raises `unknown-outcome` there if it was lost. `more` is passed on to `locks/hold`.
+        when this program dies. Raises `unknown-outcome` there if it was lost. Skein's own writes in the block carry the
+        lock, and raise `precondition-failed` after a loss. `more` is passed on to `locks/hold`.
         """
         with self._holding({**more, "name": name}, timeout, stop, False) as lock:
             yield lock
@@ -1023,20 +1269,28 @@ class Locks(Client):
             raise request.stopped()
         request.line.settimeout(None)
         lock = request.lock = Lock(grant["token"], wanted["name"])
+        scope = LockScope(grant.get("fences", []))
         # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
         with request.line.makefile("rb"):
             try:
                 threading.Thread(target=_watch_for_loss, args=(frames, lock), daemon=True).start()
+                scope.enter()
                 yield lock
+            except Exception:
+                self._is_held(lock)
+                raise
             finally:
+                scope.leave(lock.lost.is_set())
                 _hang_up(request.line)
 
     def _is_held(self, lock: Lock) -> bool:
-        """Asks the node, because after a sleep the news of a loss may still be on its way."""
+        """Asks the node, because after a sleep the news of a loss may still be on its way. Sets `lock.lost` if it is not."""
         given = {"name": lock.name, "token": lock.token, "isOver": True}
         if not lock.lost.is_set():
             with contextlib.suppress(SkeinError, *BROKEN), self._begin("locks/guard", given, silence_limit(SILENCE_SECONDS)) as answer:
-                return bool(json.load(answer).get("isHeld"))
+                if json.load(answer).get("isHeld"):
+                    return True
+        lock.lost.set()
         return False
 
     def _find_outage(self) -> str | None:
@@ -1121,9 +1375,31 @@ class _MessageFields(TypedDict):
 
 
 class Message(_MessageFields, total=False):
-    """A queue's message. One that is large or not text is in `file`, and `body` is only its first line."""
+    """A queue's message. One that is large or not text is also in `file`. `body` is whole, or reading it raises."""
 
     file: str
+
+
+class _FileMessage(dict):  # type: ignore[type-arg]
+    """A message that the node hands over as a file, which is read only if the handler asks for `body`."""
+
+    @functools.cached_property
+    def _text(self) -> str:
+        try:
+            return pathlib.Path(self["file"]).read_bytes().decode()
+        except UnicodeDecodeError:
+            raise SkeinError("bad-input", f"Message {self['id']} is not UTF-8 text.", 'Read its "file".') from None
+
+    def __getitem__(self, key: str) -> Any:
+        value = super().__getitem__(key)
+        return self._text if key == "body" and value is ... else value
+
+    def __iter__(self) -> Iterator[str]:
+        """Being overridden makes `dict()`, `copy()` and `**` use `__getitem__`."""
+        return super().__iter__()
+
+    # Those of `dict` bypass `__getitem__`.
+    get, items, values, pop = abc.Mapping.get, abc.Mapping.items, abc.Mapping.values, abc.MutableMapping.pop  # type: ignore[assignment]
 
 
 class _PostFields(NamedTuple):
@@ -1184,11 +1460,13 @@ class Report(Operation):
 
 class Messages(Client):
     def enqueue(self, queue: str, body: str, *, timeout: float | None = None, **more: Any) -> bool:
-        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
+        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs`, `isLine` or `file`. Returns False if the `key` is there already."""
         return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}], timeout=timeout)["count"])
 
     def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None, timeout: float | None = None) -> None:
-        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
+        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered.
+        If `work` raises because a program or module is missing, the message uses no try and the error is passed on.
+        """
         taking = Operation(self._monitor, stop, timeout, f"messages of {queue}")
         with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
@@ -1197,12 +1475,12 @@ class Messages(Client):
                 if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
-                    run_handler(work, message)
+                    run_handler(work, _FileMessage(message, body=...) if "file" in message else message)
                     outcome = {"type": "done"}
-                except (KeyboardInterrupt, NotRunnable):
-                    self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
-                    raise
-                except Exception as error:
+                except (KeyboardInterrupt, Exception) as error:
+                    if isinstance(error, (KeyboardInterrupt, NotRunnable)) or lacks_program(error):
+                        self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
+                        raise
                     outcome = {"type": "failed", "reason": _reason_of(error)}
                 if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop, taking.time_left):
                     log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
@@ -1230,13 +1508,13 @@ class Messages(Client):
         next(events, None)
         return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
-    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
-        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, is_line: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
+        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived. With `is_line`, a command reads it with a newline."""
         if timeout is None and not wait:
             timeout = 2 * RESTART_SECONDS if self.timeout is None else self.timeout
         operation = Operation(self._monitor, stop, timeout, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()), **({"isLine": True} if is_line else {}))
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
     def receive(self, box: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Mail]:
@@ -1404,13 +1682,9 @@ class Values(Client):
 
     def compare_and_set(self, key: str, before: str | None, value: str, *, timeout: float | None = None) -> bool:
         """Sets the key only if its value is `before` (None: it does not exist). Returns whether it did."""
-        try:
-            self.ask("kv/compareAndSet", key=key, expected=before, value=value, timeout=timeout)
-            return True
-        except SkeinError as error:
-            if error.code != "precondition-failed":
-                raise
-            return False
+        # `kv/compareAndSet` has the same error code for a lost lock, which must not look like a reason to try again.
+        compare = {"type": "revision", "key": key, "revision": 0} if before is None else {"type": "value", "key": key, "value": before}
+        return bool(self.ask("kv/transact", compares=[compare], thenOperations=[{"type": "put", "key": key, "value": value}], timeout=timeout)["succeeded"])
 
     def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Change]:
         """Yields every change after this call. Raises `precondition-failed` if the next ones are no longer retained."""

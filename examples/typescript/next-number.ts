@@ -5,10 +5,10 @@ const [series = 'numbers'] = process.argv.slice(2);
 const key = `numbers/${series}`;
 
 const skein = await connect();
-const number = await skein.lock(key, async (lock) => {
+const number = await skein.lock(key, async () => {
   const next = Number((await skein.get(key)) ?? 0) + 1;
-  // A fenced write: it fails if this machine has lost the lock meanwhile, for example by sleeping.
-  await skein.put(key, String(next), { lock });
+  // The write carries the lock: it fails if this machine has lost the lock meanwhile, for example by sleeping.
+  await skein.put(key, String(next));
   return next;
 });
 console.log(number);

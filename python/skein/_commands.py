@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import base64
+import builtins
 import contextlib
 import http.client
 import itertools
 import os
 import re
+import sys
 import time
 from typing import Any, BinaryIO, Iterable, Iterator, cast
 
 from ._connection import RESTART_SECONDS, Deadline, SkeinError
 from ._line import Line
 from ._outages import Client, Operation
+from ._unchecked import FailedJob, FailureCheck, discards_result
 
 OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
@@ -58,9 +61,12 @@ class Job:
         self.skein = skein
         self.id = id
         self.warnings = list(warnings)
+        self._check = FailureCheck(id)
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
-        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises like `done`."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises
+        if results cannot be written or changes cannot be carried out. A failure that the program never looks at makes it exit with code 1.
+        """
         operation, yielded, total = self._following(timeout), 0, 1
         while yielded < total:
             offset = yielded
@@ -68,19 +74,31 @@ class Job:
                 tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
                 for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
                     yielded += 1
-                    yield Task(self.skein, task)
+                    yield Task(self.skein, task, self._check)
                 if yielded == offset + len(tasks):
                     break
                 if frame["view"]["job"]["state"] in OVER:
                     self._check_delivery(frame["view"]["job"]["delivery"])
         # Deletions, and changes that several tasks make to one file, are carried out only after the last task.
-        self._done(operation)
+        job = self._done(operation)
+        if job["state"] != "succeeded":
+            self._check.expect(_not_succeeded(job))
 
     def done(self, *, timeout: float | None = None) -> dict[str, Any]:
         """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome.
-        Raises if results cannot be written, or the tasks' changes cannot be carried out here.
+        Raises if results cannot be written, or the tasks' changes cannot be carried out here. A job that has not succeeded raises
+        `task-failed` if the details are discarded, and makes the program exit with code 1 if their `state` is never read.
         """
-        return self._done(self._following(timeout))
+        job = self._done(self._following(timeout))
+        if job["state"] == "succeeded":
+            return job
+        if not self._check.is_checked and discards_result(sys._getframe(1)):
+            self._check.confirm()
+            raise _not_succeeded(job)
+        self._check.expect(_not_succeeded(job))
+        failed = FailedJob(job)
+        failed.check = self._check
+        return failed
 
     def _done(self, operation: Operation) -> dict[str, Any]:
         for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True):
@@ -97,6 +115,7 @@ class Job:
 
     def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
         self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
+        self._check.confirm()
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
@@ -114,17 +133,57 @@ class Job:
 class Task:
     """The outcome of one task. `label` is its input file or line, and `reason` says why it has its `state`."""
 
-    def __init__(self, skein: Client, task: dict[str, Any]) -> None:
+    def __init__(self, skein: Client, task: dict[str, Any], check: FailureCheck | None = None) -> None:
         last: Any = task["attempts"][-1] if task["attempts"] else None
         self.skein = skein
-        self.index, self.label, self.state = task["index"], task["label"], task["state"]
-        self.reason = task["reason"]
-        self.exit_code = last and last["exitCode"]
+        self.index, self.label = task["index"], task["label"]
+        self._outcome = {"state": task["state"], "reason": task["reason"], "exitCode": last and last["exitCode"]}
+        self._check = check or FailureCheck(task["job"])
+        self._is_unchecked = task["state"] != "succeeded"
+        self._name = f"{task['job']}.{task['index']}"
         self.machine = last and last["node"]["name"]
-        self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
+        self._output = last and {"selector": self._name, "attempt": last["number"]}
+
+    @property
+    def state(self) -> str:
+        return str(self._inspect("state"))
+
+    @property
+    def reason(self) -> str:
+        return str(self._inspect("reason"))
+
+    @property
+    def exit_code(self) -> int | None:
+        code: int | None = self._inspect("exitCode")
+        return code
+
+    def _inspect(self, field: str) -> Any:
+        if self._is_unchecked:
+            self._is_unchecked = False
+            self._check.confirm()
+        return self._outcome[field]
 
     def text(self, stream: str = "stdout", *, timeout: float | None = None) -> str:
-        """Returns the task's standard output, or its standard error if given "stderr"."""
+        """Returns the task's standard output, or its standard error if given "stderr". Raises like `bytes`, and if standard output is not text."""
+        output, code_page = self._read(stream, timeout)
+        # Standard error is for people, who are better served by a replaced character.
+        if code_page or stream != "stdout":
+            return "".join(_decoded(line, code_page) for line in output.splitlines(keepends=True))
+        try:
+            return output.decode()
+        except UnicodeDecodeError:
+            raise SkeinError("bad-input", f"The output of task {self._name} is not UTF-8 text.", "Use bytes().") from None
+
+    def bytes(self, stream: str = "stdout", *, timeout: float | None = None) -> builtins.bytes:
+        """The standard output of a task that has not succeeded raises `task-failed`, unless `state`, `reason` or `exit_code` has been read."""
+        return self._read(stream, timeout)[0]
+
+    def _read(self, stream: str, timeout: float | None) -> tuple[builtins.bytes, int | None]:
+        if self._is_unchecked and stream == "stdout":
+            self._check.confirm()
+            name = f"{self._name} ({self.label})" if self.label else self._name
+            reason = self._outcome["reason"] or self._outcome["state"]
+            raise SkeinError("task-failed", f"Task {name} has not succeeded: {reason}", "To read what it has printed anyway, check its state first.")
         parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
         deadline = self.skein._deadline(timeout, "the task's output")
         while self._output:
@@ -144,7 +203,11 @@ class Task:
             if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
                 break
             offset = part["nextOffset"]
-        return "".join(_decoded(line, code_page) for line in b"".join(parts).splitlines(keepends=True))
+        return b"".join(parts), code_page
+
+
+def _not_succeeded(job: dict[str, Any]) -> SkeinError:
+    return SkeinError("task-failed", f"Job {job['id']} has not succeeded: its state is “{job['state']}”.", f"See: skein show {job['id']}")
 
 
 def _decoded(line: bytes, code_page: int | None) -> str:

@@ -17,6 +17,7 @@ import warnings
 from typing import Any, Iterable, Iterator, cast
 
 from ._connection_pool import FREQUENT_READS, read_on_pooled_connection
+from ._fences import _fenced
 from ._line import RETRY_SECONDS, Check, Line, _dial
 from ._reads import READS
 
@@ -137,8 +138,8 @@ class Connection:
         return self._post(self._connect(patience, check), procedure, given)
 
     def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
-        with cast(Line, connection.sock) as line:
-            body = json.dumps(given, default=_as_json).encode()
+        with cast(Line, connection.sock) as line, _fenced(procedure, given) as fenced:
+            body = json.dumps(fenced, default=_as_json).encode()
             headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
             connection.request("POST", f"/api/v1/{procedure}", None, headers)
             if line.check is None:

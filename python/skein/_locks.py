@@ -9,6 +9,7 @@ import threading
 from typing import Any, Callable, Generator, Iterator, TypeVar
 
 from ._connection import ANSWER_SECONDS, BROKEN, Deadline, SkeinError, _hang_up
+from ._fences import LockScope
 from ._line import RETRY_SECONDS
 from ._handlers import run_handler
 from ._outages import Client, Operation, log, silence_limit
@@ -56,7 +57,8 @@ class Locks(Client):
     @contextlib.contextmanager
     def lock(self, name: str, *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Iterator[Lock]:
         """Waits for the lock, for at most `timeout` seconds or until `stop` is set. It is released at the end of the block, or
-        when this program dies. Raises `unknown-outcome` there if it was lost. `more` is passed on to `locks/hold`.
+        when this program dies. Raises `unknown-outcome` there if it was lost. Skein's own writes in the block carry the
+        lock, and raise `precondition-failed` after a loss. `more` is passed on to `locks/hold`.
         """
         with self._holding({**more, "name": name}, timeout, stop, False) as lock:
             yield lock
@@ -99,20 +101,28 @@ class Locks(Client):
             raise request.stopped()
         request.line.settimeout(None)
         lock = request.lock = Lock(grant["token"], wanted["name"])
+        scope = LockScope(grant.get("fences", []))
         # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
         with request.line.makefile("rb"):
             try:
                 threading.Thread(target=_watch_for_loss, args=(frames, lock), daemon=True).start()
+                scope.enter()
                 yield lock
+            except Exception:
+                self._is_held(lock)
+                raise
             finally:
+                scope.leave(lock.lost.is_set())
                 _hang_up(request.line)
 
     def _is_held(self, lock: Lock) -> bool:
-        """Asks the node, because after a sleep the news of a loss may still be on its way."""
+        """Asks the node, because after a sleep the news of a loss may still be on its way. Sets `lock.lost` if it is not."""
         given = {"name": lock.name, "token": lock.token, "isOver": True}
         if not lock.lost.is_set():
             with contextlib.suppress(SkeinError, *BROKEN), self._begin("locks/guard", given, silence_limit(SILENCE_SECONDS)) as answer:
-                return bool(json.load(answer).get("isHeld"))
+                if json.load(answer).get("isHeld"):
+                    return True
+        lock.lost.set()
         return False
 
     def _find_outage(self) -> str | None:

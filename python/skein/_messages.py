@@ -5,12 +5,15 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime
+import functools
+import pathlib
 import threading
 import uuid
+from collections import abc
 from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
 
 from ._connection import RESTART_SECONDS, SkeinError
-from ._handlers import NotRunnable, run_handler
+from ._handlers import NotRunnable, lacks_program, run_handler
 from ._outages import Client, Operation, log
 
 # How long a stopping consumer waits for the answer to its last report. The node logs the report either way.
@@ -24,9 +27,31 @@ class _MessageFields(TypedDict):
 
 
 class Message(_MessageFields, total=False):
-    """A queue's message. One that is large or not text is in `file`, and `body` is only its first line."""
+    """A queue's message. One that is large or not text is also in `file`. `body` is whole, or reading it raises."""
 
     file: str
+
+
+class _FileMessage(dict):  # type: ignore[type-arg]
+    """A message that the node hands over as a file, which is read only if the handler asks for `body`."""
+
+    @functools.cached_property
+    def _text(self) -> str:
+        try:
+            return pathlib.Path(self["file"]).read_bytes().decode()
+        except UnicodeDecodeError:
+            raise SkeinError("bad-input", f"Message {self['id']} is not UTF-8 text.", 'Read its "file".') from None
+
+    def __getitem__(self, key: str) -> Any:
+        value = super().__getitem__(key)
+        return self._text if key == "body" and value is ... else value
+
+    def __iter__(self) -> Iterator[str]:
+        """Being overridden makes `dict()`, `copy()` and `**` use `__getitem__`."""
+        return super().__iter__()
+
+    # Those of `dict` bypass `__getitem__`.
+    get, items, values, pop = abc.Mapping.get, abc.Mapping.items, abc.Mapping.values, abc.MutableMapping.pop  # type: ignore[assignment]
 
 
 class _PostFields(NamedTuple):
@@ -87,11 +112,13 @@ class Report(Operation):
 
 class Messages(Client):
     def enqueue(self, queue: str, body: str, *, timeout: float | None = None, **more: Any) -> bool:
-        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
+        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs`, `isLine` or `file`. Returns False if the `key` is there already."""
         return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}], timeout=timeout)["count"])
 
     def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None, timeout: float | None = None) -> None:
-        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
+        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered.
+        If `work` raises because a program or module is missing, the message uses no try and the error is passed on.
+        """
         taking = Operation(self._monitor, stop, timeout, f"messages of {queue}")
         with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
@@ -100,12 +127,12 @@ class Messages(Client):
                 if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
-                    run_handler(work, message)
+                    run_handler(work, _FileMessage(message, body=...) if "file" in message else message)
                     outcome = {"type": "done"}
-                except (KeyboardInterrupt, NotRunnable):
-                    self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
-                    raise
-                except Exception as error:
+                except (KeyboardInterrupt, Exception) as error:
+                    if isinstance(error, (KeyboardInterrupt, NotRunnable)) or lacks_program(error):
+                        self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
+                        raise
                     outcome = {"type": "failed", "reason": _reason_of(error)}
                 if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop, taking.time_left):
                     log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
@@ -133,13 +160,13 @@ class Messages(Client):
         next(events, None)
         return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
-    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
-        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, is_line: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
+        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived. With `is_line`, a command reads it with a newline."""
         if timeout is None and not wait:
             timeout = 2 * RESTART_SECONDS if self.timeout is None else self.timeout
         operation = Operation(self._monitor, stop, timeout, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()), **({"isLine": True} if is_line else {}))
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
     def receive(self, box: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Mail]:

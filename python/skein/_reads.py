@@ -28,3 +28,14 @@ READS = frozenset("""
     sending/list sending/watch
     results/list results/byInput results/read results/download
 """.split())
+
+# The writes that carry the locks that enclose them.
+FENCED_WRITES = frozenset("""
+    kv/put kv/compareAndSet kv/delete kv/transact
+    queues/put queues/purge queues/retry
+    topics/publish
+    mail/send
+    table/put table/remove
+    sending/send
+    tasks/submit tasks/submitPrivate
+""".split())

@@ -39,13 +39,9 @@ class Values(Client):
 
     def compare_and_set(self, key: str, before: str | None, value: str, *, timeout: float | None = None) -> bool:
         """Sets the key only if its value is `before` (None: it does not exist). Returns whether it did."""
-        try:
-            self.ask("kv/compareAndSet", key=key, expected=before, value=value, timeout=timeout)
-            return True
-        except SkeinError as error:
-            if error.code != "precondition-failed":
-                raise
-            return False
+        # `kv/compareAndSet` has the same error code for a lost lock, which must not look like a reason to try again.
+        compare = {"type": "revision", "key": key, "revision": 0} if before is None else {"type": "value", "key": key, "value": before}
+        return bool(self.ask("kv/transact", compares=[compare], thenOperations=[{"type": "put", "key": key, "value": value}], timeout=timeout)["succeeded"])
 
     def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Change]:
         """Yields every change after this call. Raises `precondition-failed` if the next ones are no longer retained."""

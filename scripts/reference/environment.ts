@@ -40,6 +40,7 @@ export const variableGroups: readonly VariableGroup[] = [
         'the number from `--array`, or else the task’s position from 0; like `{index}` but never zero-padded',
       SKEIN_ATTEMPT: 'the number of this attempt, from 1',
       SKEIN_FENCING_TOKEN: 'the fencing token of the job’s `--lock`, or else of this attempt',
+      SKEIN_FENCES: 'with `--lock`, what makes [Skein’s own writes](../locks.md#writes-under-a-lock) carry the lock',
       SKEIN_PEER: 'the ID of the machine that runs the task',
       SKEIN_PROGRESS: 'the file in which the task reports progress; `skein progress` writes to it',
       PORT: 'the value of `--port`, if given',
@@ -60,10 +61,12 @@ export const variableGroups: readonly VariableGroup[] = [
   },
   {
     title: 'Set under a lock',
-    intro: 'For the command that `skein lock` runs. `skein lock downgrade` uses both as its defaults.',
+    intro: 'For the command that `skein lock` runs. `skein lock downgrade` uses the first two as its defaults.',
     variables: {
       SKEIN_LOCK: 'the name of the lock',
       SKEIN_FENCING_TOKEN: 'the fencing token of this acquisition',
+      SKEIN_FENCES:
+        'what makes [Skein’s own writes](../locks.md#writes-under-a-lock) carry this lock and those around it',
     },
   },
   {

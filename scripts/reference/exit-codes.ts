@@ -33,6 +33,7 @@ const meanings: Readonly<Record<FailureCode, string>> = {
   cancelled: 'the operation was cancelled or interrupted',
   'not-running': 'the node is not running, or is shutting down',
   internal: 'an unexpected error',
+  'task-failed': 'a program has asked for the result of a task or job that has not succeeded',
   'results-pending': 'a job of `after` may still change the files; wait for it, or use `plans.follow`',
   'needs-answer': 'the user has to say which files travel; the hint names the flags that answer',
 };

@@ -2,6 +2,7 @@ import { oc } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { failureCodes } from '../domain/failure.ts';
 import type { RenderedText } from '../language/message.ts';
+import { fencesMax } from '../domain/fence.ts';
 
 /** A text for users. Services give a message, which the API renders for its caller. */
 export const textSchema: z.ZodMiniType<string | RenderedText, string | RenderedText> = z.string();
@@ -47,3 +48,18 @@ export interface Frame<View> {
 
 export const nodeRefSchema = z.object({ id: z.string(), name: z.string() });
 export const wallTimeSchema = z.number();
+
+/** The input field of the procedures that `fencedWrites` lists. */
+export const fencedFields = {
+  /** The `fences` of the locks that enclose this write. It fails with `precondition-failed` if one of them has been lost. */
+  fences: z.optional(z.array(z.string().check(z.maxLength(8_192))).check(z.maxLength(fencesMax))),
+};
+
+/** Text that is stored as UTF-8, which would replace a lone surrogate. Python and the command line keep raw bytes as those. */
+export const unicodeText = (charsMax: number) =>
+  z
+    .string()
+    .check(
+      z.maxLength(charsMax),
+      z.regex(/^\P{Cs}*$/u, 'has only UTF-8 text; encode other bytes, such as with base64'),
+    );

@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const nameSchema = z
   .string()
@@ -29,7 +29,9 @@ export const table = {
    * Publishes a record of this machine. The value has at most 4,096 bytes in UTF-8. Fails with `unknown-outcome` if
    * the swarm has other members and none stored the record; this machine then keeps it and tries again.
    */
-  put: procedure.input(z.object({ name: nameSchema, value: z.string() })).output(z.object({ at: wallTimeSchema })),
+  put: procedure
+    .input(z.object({ name: nameSchema, value: z.string(), ...fencedFields }))
+    .output(z.object({ at: wallTimeSchema })),
   /** Returns the records with this name, newest first, from the machine `of` or from all machines. */
   get: procedure
     .input(z.object({ name: nameSchema, of: z.optional(z.string().check(z.maxLength(200))) }))
@@ -74,6 +76,6 @@ export const table = {
    * then return the record for up to two days.
    */
   remove: procedure
-    .input(z.object({ name: nameSchema }))
+    .input(z.object({ name: nameSchema, ...fencedFields }))
     .output(z.object({ removed: z.boolean(), published: z.optional(z.boolean()) })),
 };

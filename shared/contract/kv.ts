@@ -1,9 +1,17 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, provenanceSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import {
+  unicodeText,
+  fencedFields,
+  nodeRefSchema,
+  procedure,
+  provenanceSchema,
+  viewOf,
+  wallTimeSchema,
+} from './common-schemas.ts';
 
-const keySchema = z.string().check(z.minLength(1), z.maxLength(512));
-const valueSchema = z.string().check(z.maxLength(16_384));
+const keySchema = unicodeText(512).check(z.minLength(1));
+const valueSchema = unicodeText(16_384);
 const revisionSchema = z.int().check(z.gte(0));
 const tokenSchema = z.int().check(z.gte(1));
 
@@ -89,6 +97,7 @@ export const kvTransactionSchema = z.object({
   compares: z._default(compares, []),
   thenOperations: z._default(operations, []),
   elseOperations: z._default(operations, []),
+  ...fencedFields,
 });
 export type KvTransactionInput = z.input<typeof kvTransactionSchema>;
 
@@ -160,7 +169,9 @@ export const kv = {
     ),
   /** Sets the value of a key. */
   put: procedure
-    .input(z.object({ key: keySchema, value: valueSchema, withSession: z._default(z.boolean(), false) }))
+    .input(
+      z.object({ key: keySchema, value: valueSchema, withSession: z._default(z.boolean(), false), ...fencedFields }),
+    )
     .output(z.object({ revision: z.number(), previous: z.number(), version: z.number() })),
   /**
    * Puts only if the key still has the given `revision` (0 for a missing key) or `expected` value (null for a missing
@@ -174,6 +185,7 @@ export const kv = {
         revision: z.optional(revisionSchema),
         expected: z.optional(z.nullable(valueSchema)),
         withSession: z._default(z.boolean(), false),
+        ...fencedFields,
       }),
     )
     .output(z.object({ revision: z.number(), version: z.number() })),
@@ -182,7 +194,7 @@ export const kv = {
    * `precondition-failed`.
    */
   delete: procedure
-    .input(z.object({ key: keySchema, revision: z.optional(tokenSchema) }))
+    .input(z.object({ key: keySchema, revision: z.optional(tokenSchema), ...fencedFields }))
     .output(z.object({ deleted: z.boolean(), revision: z.number() })),
   /** Operates atomically on several keys in one log entry; `succeeded` tells which branch was taken. */
   transact: procedure

@@ -122,6 +122,8 @@ export const lockHoldEventSchema = z.discriminatedUnion('type', [
      * `guard` uses it to find descendants that leave the process group.
      */
     mark: z.optional(z.string()),
+    /** Pass these as the `fences` of each write that is made under the lock. */
+    fences: z.optional(z.array(z.string())),
   }),
   /** The lease could not be renewed in time: the holder must stop now. */
   z.object({ type: z.literal('lost'), reason: textSchema }),

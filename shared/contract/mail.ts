@@ -1,6 +1,14 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import {
+  unicodeText,
+  fencedFields,
+  nodeRefSchema,
+  procedure,
+  textSchema,
+  viewOf,
+  wallTimeSchema,
+} from './common-schemas.ts';
 
 const boxName = z
   .string()
@@ -46,6 +54,8 @@ const messageSchema = z.object({
   /** When the message arrived on this machine. */
   at: wallTimeSchema,
   body: z.string(),
+  /** `body` is a line. Add a newline if you pass it to a command. */
+  isLine: z.optional(z.boolean()),
 });
 export type MailMessage = z.infer<typeof messageSchema>;
 
@@ -80,10 +90,13 @@ export const mail = {
       z.object({
         to: z.string().check(z.minLength(1), z.maxLength(200)),
         box: boxName,
-        body: z.string().check(z.maxLength(65_536)),
+        body: unicodeText(65_536),
+        /** `body` is a line, so a command reads it with a newline at its end. */
+        isLine: z.optional(z.boolean()),
         wait: z._default(z.boolean(), false),
         /** Idempotency key: sending again with the same key does not create a second message. */
         key: z.optional(z.uuid()),
+        ...fencedFields,
       }),
     )
     .output(z.object({ id: z.number(), arrived: z.boolean(), reason: textSchema })),

@@ -1,6 +1,14 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import {
+  unicodeText,
+  fencedFields,
+  nodeRefSchema,
+  procedure,
+  textSchema,
+  viewOf,
+  wallTimeSchema,
+} from './common-schemas.ts';
 import { listedMessagesMax } from '../domain/queue-limits.ts';
 
 const nameSchema = z
@@ -54,6 +62,8 @@ const takenSchema = z.object({
    * is then its first line.
    */
   file: z.optional(z.string()),
+  /** `body` is a line. Add a newline if you pass it to a command. */
+  isLine: z.optional(z.boolean()),
   tries: z.number(),
   by: nodeRefSchema,
   at: wallTimeSchema,
@@ -101,7 +111,9 @@ export const queues = {
         messages: z
           .array(
             z.object({
-              body: z._default(z.string().check(z.maxLength(1_048_576)), ''),
+              body: z._default(unicodeText(1_048_576), ''),
+              /** `body` is a line, so a command reads it with a newline at its end. */
+              isLine: z.optional(z.boolean()),
               /** Path of a local file to use as the message, up to 1 GiB of arbitrary bytes; `body` is then ignored. */
               file: z.optional(z.string().check(z.minLength(1), z.maxLength(4_096))),
               priority: z._default(z.int().check(z.gte(0), z.lte(9)), 0),
@@ -111,6 +123,7 @@ export const queues = {
             }),
           )
           .check(z.minLength(1), z.maxLength(64)),
+        ...fencedFields,
       }),
     )
     .output(z.object({ count: z.number() })),
@@ -155,10 +168,10 @@ export const queues = {
     .output(z.object({})),
   /** Deletes all messages that no consumer holds, or only the failed ones. An empty queue is removed. */
   purge: procedure
-    .input(z.object({ queue: nameSchema, failedOnly: z._default(z.boolean(), false) }))
+    .input(z.object({ queue: nameSchema, failedOnly: z._default(z.boolean(), false), ...fencedFields }))
     .output(z.object({ count: z.number() })),
   /** Requeues the failed messages in `ids`, or all failed messages. */
   retry: procedure
-    .input(z.object({ queue: nameSchema, ids: z.optional(z.array(count).check(z.maxLength(1_000))) }))
+    .input(z.object({ queue: nameSchema, ids: z.optional(z.array(count).check(z.maxLength(1_000))), ...fencedFields }))
     .output(z.object({ count: z.number() })),
 };

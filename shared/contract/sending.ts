@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { userTransferStates, transferTextCharsMax } from '../domain/user-transfer.ts';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 export const userTransferSchema = z.object({
@@ -71,7 +71,7 @@ export const sending = {
    * `wait`, fails if the recipient is offline.
    */
   send: procedure
-    .input(z.object({ to: machineText, content: contentSchema, wait: z._default(z.boolean(), false) }))
+    .input(z.object({ to: machineText, content: contentSchema, wait: z._default(z.boolean(), false), ...fencedFields }))
     .output(selected),
   /** Accepts a transfer request; with `always`, also all future requests from the same sender. */
   accept: procedure.input(z.object({ id: z.number(), always: z._default(z.boolean(), false) })).output(selected),

@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { jobPriorities, taskStates } from '../domain/task.ts';
-import { nodeRefSchema, procedure, textSchema, viewOf } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf } from './common-schemas.ts';
 import {
   transferSchema,
   jobSchema,
@@ -76,9 +76,9 @@ export type DownloadOffer = z.infer<typeof downloadOfferSchema>;
 
 export const tasks = {
   /** Submits a job. */
-  submit: procedure.input(submissionSchema).output(submittedSchema),
+  submit: procedure.input(z.extend(submissionSchema, fencedFields)).output(submittedSchema),
   /** The same as `submit` with `private`. */
-  submitPrivate: procedure.input(submissionSchema).output(submittedSchema),
+  submitPrivate: procedure.input(z.extend(submissionSchema, fencedFields)).output(submittedSchema),
   /**
    * Streams requests for a job's standard input. For a job submitted with `stdin: fed`: each frame requests the input
    * from `offset`, which the caller supplies with `feed`. The input ends when the subscription does.

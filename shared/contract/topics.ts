@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { topicOrders } from '../domain/topic-order.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { unicodeText, fencedFields, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const nameSchema = z
   .string()
@@ -75,8 +75,9 @@ export const topics = {
     .input(
       z.object({
         topic: nameSchema,
-        body: z.string().check(z.maxLength(12_000)),
+        body: unicodeText(12_000),
         order: z._default(orderSchema, 'sender'),
+        ...fencedFields,
       }),
     )
     .output(z.object({ number: z.number() })),

@@ -1,4 +1,5 @@
 import type { SkeinContract } from './contract.ts';
+import { isObject } from '../domain/json.ts';
 
 /**
  * The procedures that leave nothing behind once their call or connection has ended. Any other is a write, so that one
@@ -65,3 +66,25 @@ export function isWrite([area = '', name = '']: readonly string[], input?: unkno
 
 const namesProcedure = (input: unknown): input is { readonly procedure: string } =>
   typeof input === 'object' && input !== null && 'procedure' in input && typeof input.procedure === 'string';
+
+/** The writes that take `fences`. Clients add those of the locks that enclose the call. */
+export const fencedWrites: { readonly [Area in keyof SkeinContract]?: readonly (keyof SkeinContract[Area])[] } = {
+  kv: ['put', 'compareAndSet', 'delete', 'transact'],
+  queues: ['put', 'purge', 'retry'],
+  topics: ['publish'],
+  mail: ['send'],
+  table: ['put', 'remove'],
+  sending: ['send'],
+  tasks: ['submit', 'submitPrivate'],
+};
+
+/** Returns the input with `fences`, if its procedure takes them and the caller has not chosen any itself. */
+export function withFences(
+  [area = '', name = '']: readonly string[],
+  input: unknown,
+  fences: readonly string[],
+): unknown {
+  const isFenced = (fencedWrites as Record<string, readonly string[] | undefined>)[area]?.includes(name) === true;
+  if (!isFenced || fences.length === 0 || !isObject(input) || input['fences'] !== undefined) return input;
+  return { ...input, fences };
+}

@@ -35,6 +35,7 @@ export const failureCodes = [
   'internal',
   'needs-answer',
   'results-pending',
+  'task-failed',
 ] as const;
 
 export type FailureCode = (typeof failureCodes)[number];

@@ -3,6 +3,7 @@ import type { ContractProcedure, InferSchemaInput, InferSchemaOutput } from '@or
 import type { SkeinContract } from '../../shared/contract/contract.ts';
 import type { UploadPart } from '../../shared/contract/uploads.ts';
 import type { Text, Unrendered } from '../../shared/language/message.ts';
+import type { Fence } from '../../shared/domain/fence.ts';
 
 /** The context of the API call that a service method is handling. */
 export interface Call {
@@ -13,6 +14,8 @@ export interface Call {
   readonly signal: AbortSignal;
   /** Set if the caller is an admin at another machine, not this machine's owner. */
   readonly isRemote?: boolean;
+  /** The locks that enclose a write. They were held when the call arrived. */
+  readonly fences?: readonly Fence[];
 }
 
 type Answer<Output> =

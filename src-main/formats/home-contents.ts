@@ -10,6 +10,7 @@ export const machineEntries: readonly HomeEntry[] = [
   lineLogs.projects,
   lineLogs.fileHashes,
   lineLogs.changes,
+  { file: '.skein-fences/', about: 'an empty file for each command of `skein lock` that runs, or has lost its lock' },
   {
     file: 'workspaces/',
     about:

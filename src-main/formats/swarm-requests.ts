@@ -284,7 +284,14 @@ export const swarmRequests = {
       6 * mailBatchCharsMax + 256 * KiB,
       z.object({
         letters: z
-          .array(z.object({ key: uuid, box: text(200).check(z.regex(/^\P{Cc}+$/u)), body: text(65_536) }))
+          .array(
+            z.object({
+              key: uuid,
+              box: text(200).check(z.regex(/^\P{Cc}+$/u)),
+              body: text(65_536),
+              isLine: z.optional(z.boolean()),
+            }),
+          )
           .check(z.maxLength(mailBatchMessagesMax)),
       }),
     ),

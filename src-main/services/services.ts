@@ -54,6 +54,7 @@ import { createSummaryWatch } from './swarm/summary-view.ts';
 import { createBarriers } from './kv/barriers.ts';
 import { withCallerSurroundings } from './jobs/caller-surroundings.ts';
 import type { LoginEnvironment } from '../ports/login-environment.ts';
+import { withFencedWrites } from './locks/fenced-writes.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
@@ -142,5 +143,5 @@ export function createServices(options: ServicesOptions): SkeinServices {
     clock: options.clock,
     wasAwaited: awaited.wasAwaited,
   });
-  return { ...services, host: { ...awaited.host, watch } };
+  return withFencedWrites({ ...services, host: { ...awaited.host, watch } }, holder);
 }

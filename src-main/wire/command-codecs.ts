@@ -30,6 +30,7 @@ import { bool, decode, double, encode, hex, text, uint53, stringEnum, type Infer
 import { list, message, nullable, optional, required, union } from './composite-codecs.ts';
 import { boxedListCodec, codecOf } from './schema-codecs.ts';
 import { client, lock, name, node, reason, session, slot } from './common-fields.ts';
+import { fencesMax } from '../../shared/domain/fence.ts';
 
 /**
  * Codecs for the log's commands, which clients and the coordinator submit to the state machine. The rules in
@@ -67,6 +68,9 @@ const outputSummary = message('OutputSummary', {
 });
 
 const indexList = boxedListCodec('Indices', uint53(), tasksPerJobMax);
+
+const fence = message('Fence', { name: required(1, lock), token: required(2, token), session: required(3, session) });
+const fences = boxedListCodec('Fences', fence, fencesMax);
 
 const key = text<KvKey>(kvKeyCharsMax);
 const value = text(kvValueBytesMax);
@@ -200,6 +204,7 @@ const command = union('Command', 'type', {
       compares: list(2, kvCompare, kvStepsPerTransactionMax),
       thenOperations: list(3, kvOperation, kvStepsPerTransactionMax),
       elseOperations: list(4, kvOperation, kvStepsPerTransactionMax),
+      fences: optional(5, fences),
     }),
   ],
   'ranks-changed': [
@@ -222,6 +227,7 @@ const command = union('Command', 'type', {
       queue: required(1, queue),
       by: required(2, node),
       messages: list(3, codecOf(record('NewMessage', newMessageFields)), messagesPerCommandMax),
+      fences: optional(4, fences),
     }),
   ],
   'message-wanted': [71, message('MessageWanted', { queue: required(1, queue), ...taker })],
@@ -242,13 +248,19 @@ const command = union('Command', 'type', {
   ],
   'queue-purged': [
     74,
-    message('QueuePurged', { queue: required(1, queue), failedOnly: required(2, bool), by: required(3, name) }),
+    message('QueuePurged', {
+      queue: required(1, queue),
+      failedOnly: required(2, bool),
+      by: required(3, name),
+      fences: optional(4, fences),
+    }),
   ],
   'messages-retried': [
     75,
     message('MessagesRetried', {
       queue: required(1, queue),
       messages: nullable(2, boxedListCodec('MessageIds', uint53(), queueMessagesMax)),
+      fences: optional(3, fences),
     }),
   ],
   'rest-ended': [

@@ -79,7 +79,7 @@ it('consumers on two machines share the messages from a third, and a failed mess
 
 const workSource = `
   const message = require('node:fs').readFileSync(0, 'utf8');
-  if (message === 'bad') process.exit(3);
+  if (message === 'bad\\n') process.exit(3);
   console.log(message);
 `;
 

@@ -1,4 +1,5 @@
 import type { FencingToken, KvKey, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
+import type { Fence } from '../../../shared/domain/fence.ts';
 
 export type KvRelation = 'equal' | 'not-equal' | 'less' | 'greater';
 
@@ -39,4 +40,7 @@ export interface KvTransaction {
   readonly elseOperations: readonly KvOperation[];
 }
 
-export type KvCommand = { readonly type: 'kv-transacted' } & KvTransaction;
+export type KvCommand = {
+  readonly type: 'kv-transacted';
+  readonly fences?: readonly Fence[] | undefined;
+} & KvTransaction;

@@ -16,6 +16,15 @@ export const baseLevel = 40;
 /** The highest level that this version supports. What it adds to the log is gated by this level until it is released. */
 export const supportedLevel = 41;
 
+/** A change of values or queues can carry the locks that enclose it, and is refused if one of them has been lost. */
+export const fencedWritesLevel = 41;
+
+/** A queue's message can say that it is a line. */
+export const lineMessagesLevel = 41;
+
+/** A message whose task lacked its program returns to its queue without using a try. */
+export const missingProgramLevel = 41;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

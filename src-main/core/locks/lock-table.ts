@@ -23,6 +23,7 @@ import {
 } from './records.ts';
 import { LockClaimIndex, type LockClaimKey } from './claim-index.ts';
 import { localSuccessorsOf } from './local-handoff.ts';
+import type { Fence } from '../../../shared/domain/fence.ts';
 
 interface MutableLock {
   readonly name: LockName;
@@ -79,6 +80,12 @@ export class LockTable {
 
   isHeldWith(name: LockName, token: FencingToken): boolean {
     return this.#locks.get(name)?.holders.some((holder) => holder.token === token) === true;
+  }
+
+  holds({ name, token, session }: Fence): boolean {
+    return (
+      this.#locks.get(name)?.holders.some((holder) => holder.token === token && holder.session === session) === true
+    );
   }
 
   /** Returns this claim's grant, if it has one. */

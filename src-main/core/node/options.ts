@@ -4,6 +4,7 @@ import type { NodeTiming } from '../machine/timing.ts';
 import type { UptimeRecord } from '../ranks/uptime-record.ts';
 import type { Command, LoggedRequest } from '../state-machine/command.ts';
 import type { RecoveredNodeData } from './messages.ts';
+import { fencesOf } from '../state-machine/fences.ts';
 
 export interface NodeOptions {
   readonly self: { readonly node: NodeId; readonly incarnation: string };
@@ -23,7 +24,10 @@ export interface NodeOptions {
 /** Estimates a logged request's size in bytes, never much too low. Only submitted jobs and stored values are large. */
 export const estimateRequestBytes = ({ request }: LoggedRequest): number => estimateCommandBytes(request.command);
 
-export function estimateCommandBytes(command: Command): number {
+export const estimateCommandBytes = (command: Command): number =>
+  estimateUnfencedBytes(command) + 800 * fencesOf(command).length;
+
+function estimateUnfencedBytes(command: Command): number {
   switch (command.type) {
     case 'job-submitted': {
       const { argv, env, outputs } = command.spec;

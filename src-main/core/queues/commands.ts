@@ -1,7 +1,8 @@
 import type { FencingToken, NodeId, QueueName, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import type { QueueMessage, QueueConsumer } from './records.ts';
+import type { Fence } from '../../../shared/domain/fence.ts';
 
-export interface NewMessage extends Pick<QueueMessage, 'body' | 'large' | 'priority' | 'key' | 'retries'> {
+export interface NewMessage extends Pick<QueueMessage, 'body' | 'large' | 'isLine' | 'priority' | 'key' | 'retries'> {
   /** The message is not delivered before this delay has passed. */
   readonly delayMs: number;
 }
@@ -17,6 +18,7 @@ export type QueueCommand =
       readonly queue: QueueName;
       readonly by: NodeId;
       readonly messages: readonly NewMessage[];
+      readonly fences?: readonly Fence[] | undefined;
     }
   /**
    * Requests the next message, now or once there is one. A consumer that already holds a message gets the same one
@@ -36,9 +38,20 @@ export type QueueCommand =
       readonly outcome: MessageOutcome;
     }
   /** Deletes messages that no consumer holds: only the failed ones, or all. */
-  | { readonly type: 'queue-purged'; readonly queue: QueueName; readonly failedOnly: boolean; readonly by: string }
+  | {
+      readonly type: 'queue-purged';
+      readonly queue: QueueName;
+      readonly failedOnly: boolean;
+      readonly by: string;
+      readonly fences?: readonly Fence[] | undefined;
+    }
   /** Requeues failed messages; null `messages` means all of them. */
-  | { readonly type: 'messages-retried'; readonly queue: QueueName; readonly messages: readonly number[] | null }
+  | {
+      readonly type: 'messages-retried';
+      readonly queue: QueueName;
+      readonly messages: readonly number[] | null;
+      readonly fences?: readonly Fence[] | undefined;
+    }
   /** The delay of the messages delayed at slot `since` for `delayMs` has elapsed on the coordinator's clock. */
   | {
       readonly type: 'rest-ended';

@@ -44,6 +44,8 @@ export interface QueueMessage {
   readonly body: string;
   /** Absent if `body` is the whole message. */
   readonly large?: LargeBody | undefined;
+  /** A command reads the body with a newline at its end. */
+  readonly isLine?: boolean | undefined;
   /** Higher priorities are delivered first. */
   readonly priority: number;
   /** De-duplication key: a second message with the same key is dropped. Empty for none. */

@@ -12,6 +12,7 @@ import { settleBlame } from './settle-blame.ts';
 import { stopJobs } from './stop-jobs.ts';
 import { checkPermission } from './permissions.ts';
 import type { SwarmState } from './state.ts';
+import { fencesOf, lockLost } from './fences.ts';
 
 /**
  * Applies a chosen request. Total and deterministic: the same state and the same entry give the same result and events
@@ -39,6 +40,8 @@ function checkRequest({ levels, tasks }: SwarmState, role: Role, { client, comma
 }
 
 function execute(context: ApplyContext, command: Command): ApplyResult {
+  const lost = fencesOf(command).find((fence) => !context.state.locks.holds(fence));
+  if (lost !== undefined) return refused(lockLost(lost));
   const applied = settleBlame(context, command, applyCommand(context, command));
   const stopped = stopJobs(context, command, applied.events);
   const cancelledDependents = cancelDependentJobs(context, command, [...applied.events, ...stopped]);

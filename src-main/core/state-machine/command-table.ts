@@ -2,7 +2,7 @@ import type { JobId, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import { baseLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
+import { baseLevel, fencedWritesLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
@@ -16,9 +16,11 @@ import * as sessions from './apply-sessions.ts';
 import * as tasks from './apply-tasks.ts';
 import type { Command, CommandOf, Request } from './command.ts';
 import { machineAttributeFields } from './inventory-schema.ts';
-import { requiredLevelIn, type LevelRequirement } from './schema.ts';
+import { highestRequirement, requiredLevelIn, type LevelRequirement } from './schema.ts';
 import { adminsMay, onlyCoordinatorMay, anyRoleMay, workersMay, type CommandPermission } from './permissions.ts';
 import { jobSpecFields } from './job-schema.ts';
+import { fencesOf } from './fences.ts';
+import { newMessageFields } from './queue-schema.ts';
 
 interface CommandRule<Cmd extends Command> {
   /**
@@ -76,6 +78,8 @@ const balancedJobInLog: LevelRequirement = {
   level: unreachableLevel,
   what: msg('feature.balancedJobInLog'),
 };
+
+const fencedWrite: LevelRequirement = { level: fencedWritesLevel, what: msg('feature.thisRequest') };
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
@@ -234,6 +238,8 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: (from, { by }) => by === from,
     whenFull: false,
+    requiredLevel: ({ messages }) =>
+      highestRequirement(messages.map((each) => requiredLevelIn(newMessageFields, each))),
     apply: queues.putMessages,
   },
   'message-wanted': {
@@ -426,7 +432,7 @@ export function permissionFor(command: Command): CommandPermission {
 
 /** Returns the feature level that the log must have reached to hold this command. */
 export const requiredLevelOf = (command: Command): LevelRequirement =>
-  ruleOf(command).requiredLevel?.(command) ?? {
+  (fencesOf(command).length > 0 ? fencedWrite : ruleOf(command).requiredLevel?.(command)) ?? {
     level: ruleOf(command).since ?? baseLevel,
     what: msg('feature.thisRequest'),
   };

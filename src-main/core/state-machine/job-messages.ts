@@ -10,6 +10,8 @@ import { queueEvents } from './apply-queues.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
 import type { SwarmState } from './state.ts';
+import { reportsMissingProgram } from '../../../shared/domain/missing-program.ts';
+import { missingProgramLevel } from '../levels/feature-levels.ts';
 
 const taskOwner = (job: JobId, index: number): string => `task:${job}.${index}`;
 
@@ -83,7 +85,7 @@ function touchedBy(
 }
 
 function settleTasks(context: ApplyContext, job: Job, indices: Iterable<number>): readonly StateEvent[] {
-  const { queues, tasks } = context.state;
+  const { queues, tasks, levels } = context.state;
   const { messages } = job.spec;
   const queue = messages === undefined ? null : queues.get(messages.queue);
   if (messages === undefined || queue === null) return [];
@@ -92,14 +94,18 @@ function settleTasks(context: ApplyContext, job: Job, indices: Iterable<number>)
     const task = tasks.task(job.id, index);
     const held = queue.heldBy({ session: messages.session, owner: taskOwner(job.id, index) });
     if (task === null || held === null || !finalTaskStates.has(task.state)) continue;
-    isChanged = queue.settle(held.message, held.session, held.token, outcomeOf(task), context) || isChanged;
+    isChanged =
+      queue.settle(held.message, held.session, held.token, outcomeOf(task, levels.level), context) || isChanged;
   }
   return isChanged ? queueEvents(context, [queue]) : [];
 }
 
-function outcomeOf({ state, job, index, reason }: Task): MessageOutcome {
+function outcomeOf({ state, job, index, reason, attempts }: Task, level: number): MessageOutcome {
   if (state === 'succeeded') return { type: 'done' };
-  if (state === 'cancelled') return { type: 'back' };
+  const last = attempts.at(-1)?.outcome;
+  const lacksProgram =
+    last?.type === 'exited' || last?.type === 'broken' ? reportsMissingProgram(last.exitCode) : false;
+  if (state === 'cancelled' || (lacksProgram && level >= missingProgramLevel)) return { type: 'back' };
   return {
     type: 'failed',
     reason: msgToStore('stored.taskEnded', { job, index, state, detail: reason === '' ? '' : `: ${reason}` }),

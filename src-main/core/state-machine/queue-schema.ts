@@ -8,7 +8,8 @@ import {
 } from '../machine/limits.ts';
 import type { MessageOutcome, NewMessage } from '../queues/commands.ts';
 import type { LargeBody, QueueConsumer } from '../queues/records.ts';
-import { added, count, list, record, required, text, union, type FieldsOf } from './schema.ts';
+import { added, count, flag, list, record, required, text, union, type FieldsOf } from './schema.ts';
+import { lineMessagesLevel } from '../levels/feature-levels.ts';
 
 const largeBody = record<LargeBody>('LargeBody', {
   hash: required(1, text<ContentHash>(idCharsMax)),
@@ -25,6 +26,7 @@ export const newMessageFields: FieldsOf<NewMessage> = {
   retries: required(4, count),
   delayMs: required(5, count),
   large: added(6, largeBody),
+  isLine: added(7, flag, lineMessagesLevel),
 };
 
 export const queueConsumerFields: FieldsOf<QueueConsumer> = {
@@ -37,3 +39,7 @@ export const messageOutcome = union<MessageOutcome>('MessageOutcome', 'type', {
   back: [2, 'MessageBack', {}],
   failed: [3, 'MessageFailed', { reason: required(1, text(reasonCharsMax)) }],
 });
+
+/** Marks a new message as a line, if a swarm of this level can store that. */
+export const lineMark = (level: number): Pick<NewMessage, 'isLine'> =>
+  level >= lineMessagesLevel ? { isLine: true } : {};

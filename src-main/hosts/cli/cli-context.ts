@@ -6,6 +6,7 @@ import { formatJsonDocument, provenanceFields } from './terminal/json-output.ts'
 import type { Paint } from './terminal/terminal-colours.ts';
 import { formatTable } from './terminal/format-table.ts';
 import { sanitizeForTerminal, sanitizeCell } from './terminal/sanitize-output.ts';
+import { fencesIn } from '../../../shared/domain/fence.ts';
 
 export const outputFormats = ['table', 'json', 'name'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
@@ -107,6 +108,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       (warning) => context.note(`skein: ${warning}`),
       closing.signal,
       () => (hasSentWrite = true),
+      fencesIn(world.env),
     ));
   };
   const context: CliContext = {

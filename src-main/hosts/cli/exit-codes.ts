@@ -25,6 +25,7 @@ const byFailure: Readonly<Partial<Record<FailureCode, number>>> = {
   'bad-input': exitCodes.usage,
   'invitation-malformed': exitCodes.usage,
   'results-pending': exitCodes.preconditionFailed,
+  'task-failed': exitCodes.taskFailed,
   'needs-answer': exitCodes.usage,
   'not-found': exitCodes.notFound,
   'not-a-member': exitCodes.notAuthorised,
@@ -75,8 +76,8 @@ export const exitCodesHelp = `Exit codes
    11  the awaited task was cancelled
    12  the awaited task was lost
   125  run only: the swarm could not run the command or return all of its output
-  126  run only: the program cannot be executed
-  127  run only: the program was not found
+  126  run and consumers: the program cannot be executed
+  127  run and consumers: the program was not found
   130  interrupted
   141  run only: the output pipe was closed, as by “head”; the job was cancelled
 

@@ -18,13 +18,17 @@ export function createKvMethods(
       else await writeFenced(api, lock, { ...options, type: 'put', key, value }, signal);
     },
     async compareAndSet(key, expected, value, { signal, ...options } = {}) {
-      try {
-        await api.kv.compareAndSet({ ...options, key, expected, value }, { signal });
-        return true;
-      } catch (error) {
-        if (hasCode(error, 'precondition-failed')) return false;
-        throw error;
-      }
+      // `kv.compareAndSet` has the same error code for a lost lock, which must not look like a reason to try again.
+      const { succeeded } = await api.kv.transact(
+        {
+          compares: [
+            expected === null ? { type: 'revision', key, revision: 0 } : { type: 'value', key, value: expected },
+          ],
+          thenOperations: [{ ...options, type: 'put', key, value }],
+        },
+        { signal },
+      );
+      return succeeded;
     },
     async delete(key, { lock, signal, ...options } = {}) {
       if (lock === undefined) return (await api.kv.delete({ ...options, key }, { signal })).deleted;

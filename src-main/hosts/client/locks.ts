@@ -6,6 +6,7 @@ import { passBarrier } from '../operations/pass-barrier.ts';
 import type { NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { HeldLock, Skein } from './skein.ts';
+import { LockScope } from './lock-scope.ts';
 
 /** The interval and timeout of heartbeats to the node, as fractions of the lease. */
 const heartbeatInterval = 1 / 20;
@@ -64,14 +65,17 @@ async function workUnder<Result>(
     isSilent = true;
     lose('the node does not answer');
   });
+  const scope = new LockScope(grant.fences);
   // The wall clock also counts a sleep.
   const startedAt = Date.now();
   try {
-    const result = await runToEnd(() => work({ name, token, signal: lost.signal })).finally(async () => {
-      // If the work has blocked this process, or the machine has slept, news of a loss may still be on its way.
-      if (lost.signal.aborted || Date.now() - startedAt <= leaseMs * heartbeatInterval) return;
-      if (!(await unlessAborted(isStillHeld(grant, name), lost.signal))) lose('it ended before the work did');
-    });
+    const result = await runToEnd(() => scope.run(() => work({ name, token, signal: lost.signal }))).finally(
+      async () => {
+        // If the work has blocked this process, or the machine has slept, news of a loss may still be on its way.
+        if (lost.signal.aborted || Date.now() - startedAt <= leaseMs * heartbeatInterval) return;
+        if (!(await unlessAborted(isStillHeld(grant, name), lost.signal))) lose('it ended before the work did');
+      },
+    );
     lost.signal.throwIfAborted();
     return { result };
   } catch (error) {
@@ -79,6 +83,8 @@ async function workUnder<Result>(
     if (!(loss instanceof SkeinError)) throw error;
     return { loss: error === loss ? loss : new SkeinError(loss, { cause: error }) };
   } finally {
+    // After a loss the scope stays open, so that the writes of work that is still running are refused.
+    if (!lost.signal.aborted) await unlessAborted(scope.close(), lost.signal).catch(() => undefined);
     isOver = true;
     stopHeartbeat();
     const released = grant.release();

@@ -14,6 +14,7 @@ import { SkeinError } from './skein-error.ts';
 import type { ConnectOptions } from './skein.ts';
 import { createCursor } from '../operations/cursors.ts';
 import { createResumingLink } from '../operations/resuming-link.ts';
+import { sendFenced } from './lock-scope.ts';
 
 const framesMax = 1_000;
 const redialMs = 100;
@@ -89,10 +90,12 @@ export class NodeLink implements ClientLink<ClientContext> {
     const procedure = path.join('.');
     if (createCursor(procedure, input) !== null)
       return this.#resuming.call(path, input, { context: {}, signal: this.withCloseSignal(signal) });
-    const writes = isWrite(path, input);
-    if (writes) await this.awaitWatches(signal);
-    const answer = callOn(await this.open(signal), path, input, signal);
-    return signal !== undefined && writes ? answer.catch(unconfirmed(procedure)) : answer;
+    if (!isWrite(path, input)) return callOn(await this.open(signal), path, input, signal);
+    return sendFenced(path, input, async (fenced) => {
+      await this.awaitWatches(signal);
+      const answer = callOn(await this.open(signal), path, fenced, signal);
+      return signal === undefined ? answer : answer.catch(unconfirmed(procedure));
+    });
   }
 
   /** Makes this client's later writes wait until a watch has begun, so that it sees them even if nobody awaits it. */
@@ -117,7 +120,7 @@ export class NodeLink implements ClientLink<ClientContext> {
         lost.abort();
       });
       const link: ClientLink<ClientContext> = {
-        call: (path, input, { signal }) => callOn(channel, path, input, signal),
+        call: (path, input, { signal }) => sendFenced(path, input, (fenced) => callOn(channel, path, fenced, signal)),
       };
       return { ...channel, client: createORPCClient(link), lost: lost.signal };
     } catch (error) {

@@ -107,8 +107,8 @@ export interface SubmittedJob {
   /** Yields the job's status now and after every change, until the job has finished and its result files are delivered. */
   follow(options?: Cancellable): AsyncIterable<Job>;
   /**
-   * Waits until the job has finished and its result files are delivered. A failed task does not throw; it sets the
-   * job's `state` to `failed`. Throws if results cannot be written, or the tasks' changes cannot be carried out here.
+   * Waits until the job has finished and its result files are delivered. Read the result's `state`: a failure that
+   * the program never looks at makes it exit with code 1. Throws if results cannot be written, or the tasks' changes cannot be carried out here.
    */
   done(options?: WaitOptions): Promise<Job>;
   /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. Then throws like `done`. */
@@ -127,18 +127,25 @@ export interface TaskResult {
   /** The name of the machine that ran the last attempt; null if there was no attempt. */
   readonly machine: string | null;
   /**
-   * Returns the task's standard output (the default) or standard error. Throws if part of it was not retained or its
-   * machine is unreachable.
+   * Returns the task's standard output (the default) or standard error. Throws like `bytes`, and if standard output
+   * is not text.
    */
   text(stream?: 'stdout' | 'stderr', options?: Cancellable): Promise<string>;
+  /**
+   * Throws if part of the output was not retained or its machine is unreachable. The standard output of a task that has not
+   * succeeded throws `task-failed`, unless `state`, `reason` or `exitCode` has been read.
+   */
+  bytes(stream?: 'stdout' | 'stderr', options?: Cancellable): Promise<Uint8Array>;
 }
 
 export interface TakenMessage {
   readonly id: number;
+  /** The whole message. Reading this throws if it is not UTF-8 text, or too long for a string. */
   readonly body: string;
+  bytes(): Promise<Uint8Array>;
   /**
-   * For a message that is larger than 1 MiB or is not text, the path of a file with its full content; `body` then holds
-   * only the first line. Do not modify the file, and use it only while handling the message.
+   * For a message that is larger than 1 MiB or is not text, the path of a file with its content. Do not modify the file, and
+   * read it, `body` and `bytes` only while handling the message.
    */
   readonly file?: string | undefined;
   /** How many times processing of this message has started, including this time. */
@@ -146,6 +153,8 @@ export interface TakenMessage {
 }
 
 export interface SendOptions extends Cancellable {
+  /** Makes a command read the message with a newline at its end. */
+  readonly isLine?: boolean | undefined;
   /** Resolves only once the message has arrived, even if the recipient is currently offline. */
   readonly wait?: boolean | undefined;
 }
@@ -241,7 +250,7 @@ export interface Skein {
 
   /**
    * Acquires the lock, runs `work`, releases the lock and returns the result of `work`. Fails with `unknown-outcome` if
-   * the lock was lost before `work` finished.
+   * the lock was lost before `work` finished. Skein's own writes in `work` carry the lock, and are refused after a loss.
    */
   lock<Result>(
     name: string,
@@ -277,7 +286,8 @@ export interface Skein {
   enqueue(queue: string, body: string, options?: EnqueueOptions): Promise<boolean>;
   /**
    * Consumes a queue's messages one at a time. A message is acknowledged when `work` returns, and retried later if
-   * `work` throws. Aborting `signal` stops after the current message.
+   * `work` throws. If it throws because a program or module is missing, the message uses no try and the error is passed on.
+   * Aborting `signal` stops after the current message.
    */
   take(queue: string, work: (message: TakenMessage) => unknown, options?: Cancellable): Promise<void>;
 

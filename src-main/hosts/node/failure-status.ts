@@ -14,6 +14,7 @@ export const failureStatus: Readonly<Record<FailureCode, number>> = {
   'already-exists': 409,
   'precondition-failed': 409,
   'results-pending': 409,
+  'task-failed': 409,
   'needs-answer': 409,
   'port-in-use': 409,
   'unsupported-version': 409,

@@ -19,6 +19,8 @@ export interface Grant {
   readonly token: number;
   readonly leaseMs: number;
   readonly mark: string | undefined;
+  /** What the writes under the lock carry. */
+  readonly fences: readonly string[];
   /** Resolves with the reason as soon as the lock can no longer be relied on. */
   readonly lost: Promise<string>;
   /** Resolves when the node has released the lock, or has been given enough time. */
@@ -44,8 +46,8 @@ export function acquireLock(reconnector: Reconnector, asked: LockRequest, option
     for (let next = await events.next(); next.done !== true; next = await events.next()) {
       if (next.value.type === 'waiting') options.onWaiting?.(next.value.position);
       if (next.value.type !== 'granted' || call.signal.aborted) continue;
-      const { token, leaseMs, mark } = next.value;
-      return { client, token, leaseMs, mark, ...attend(events, call) };
+      const { token, leaseMs, mark, fences = [] } = next.value;
+      return { client, token, leaseMs, mark, fences, ...attend(events, call) };
     }
     return undefined;
   });

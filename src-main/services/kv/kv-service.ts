@@ -1,11 +1,10 @@
-import type { SkeinServices } from '../../api/service-interfaces.ts';
-import { unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
+import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { fencingToken, kvKey, lockName, slot, type NodeId, type SessionId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { KvCompare, KvOperation } from '../../core/kv/commands.ts';
 import type { KvEntry } from '../../core/kv/records.ts';
 import { prefixRange, type KeyRange } from '../../core/kv/sorted-keys.ts';
-import { isTokenAheadOfLog } from '../../core/locks/local-handoff.ts';
 import { kvBytesMax, kvKeysMax } from '../../core/machine/limits.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -21,6 +20,8 @@ import { nodeRef } from '../common/name-resolution.ts';
 import { provenanceOf, type Provenance } from '../common/provenance.ts';
 import { readBarrier } from '../replica/read-barrier.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { waitForLockInLog } from '../locks/wait-for-lock-in-log.ts';
+import { proposeFenced } from '../replica/propose-fenced.ts';
 
 type Kv = SkeinServices['kv'];
 type Outcome = Extract<CommandResult, { type: 'kv-transacted' }>;
@@ -28,8 +29,6 @@ type TransactInput = Parameters<Kv['transact']>[0];
 type RangeInput = Pick<Parameters<Kv['range']>[0], 'prefix' | 'from' | 'to'>;
 
 const writeWaitMs = 30_000;
-/** A lock that was passed on reaches the log within one round. For a token that is not in use, the wait times out. */
-const lockInLogTimeoutMs = 1_000;
 /** A page of a range ends once its values exceed this many UTF-16 units. */
 const pageCharsMax = 1_024 * 1_024;
 
@@ -61,8 +60,8 @@ export function createKvService(holder: PeerHolder<KvDependencies>, changes: Cha
       const entries = page.map((entry) => entryView(namesOf(peer), keysOnly ? { ...entry, value: '' } : entry));
       return { entries, total: kv.count(range), next, provenance };
     },
-    put: async ({ key, value, withSession }, { signal }) => {
-      const outcome = await transact(requirePeer(holder), signal, {
+    put: async ({ key, value, withSession }, call) => {
+      const outcome = await transact(requirePeer(holder), call, {
         compares: [],
         thenOperations: [{ type: 'put', key, value, withSession }],
         elseOperations: [],
@@ -71,9 +70,9 @@ export function createKvService(holder: PeerHolder<KvDependencies>, changes: Cha
       if (answer?.type !== 'put') throw unexpected(outcome);
       return { revision: outcome.revision, previous: answer.previous, version: answer.version };
     },
-    compareAndSet: async ({ key, value, revision, expected, withSession }, { signal }) => {
+    compareAndSet: async ({ key, value, revision, expected, withSession }, call) => {
       const compare = expectation(key, revision, expected);
-      const outcome = await transact(requirePeer(holder), signal, {
+      const outcome = await transact(requirePeer(holder), call, {
         compares: [compare],
         thenOperations: [{ type: 'put', key, value, withSession }],
         elseOperations: [{ type: 'get', key }],
@@ -86,8 +85,8 @@ export function createKvService(holder: PeerHolder<KvDependencies>, changes: Cha
       if (answer?.type !== 'put') throw unexpected(outcome);
       return { revision: outcome.revision, version: answer.version };
     },
-    delete: async ({ key, revision }, { signal }) => {
-      const outcome = await transact(requirePeer(holder), signal, {
+    delete: async ({ key, revision }, call) => {
+      const outcome = await transact(requirePeer(holder), call, {
         compares: revision === undefined ? [] : [{ type: 'revision', key, relation: 'equal', revision }],
         thenOperations: [{ type: 'delete', key }],
         elseOperations: [{ type: 'get', key }],
@@ -97,9 +96,9 @@ export function createKvService(holder: PeerHolder<KvDependencies>, changes: Cha
       if (answer?.type !== 'deleted') throw unexpected(outcome);
       return { deleted: answer.previous > 0, revision: outcome.revision };
     },
-    transact: async (input, { signal }) => {
+    transact: async (input, call) => {
       const peer = requirePeer(holder);
-      const { succeeded, revision, answers } = await transact(peer, signal, input);
+      const { succeeded, revision, answers } = await transact(peer, call, input);
       return { succeeded, revision, answers: answers.map((answer) => answerView(namesOf(peer), answer)) };
     },
     watch: ({ key, fromRevision, ...where }, { signal }) => {
@@ -159,42 +158,26 @@ function replicaProvenance(peer: KvDependencies): Provenance {
   };
 }
 
-async function transact(peer: KvDependencies, signal: AbortSignal, input: TransactInput): Promise<Outcome> {
+async function transact(peer: KvDependencies, call: Call, input: TransactInput): Promise<Outcome> {
+  const { signal } = call;
   if ([...input.thenOperations, ...input.elseOperations].some((each) => each.type === 'put' && each.withSession))
     await peer.sessionManager.waitUntilHeld(signal);
   await peer.exclusiveLocks.caughtUp(signal);
-  for (const compare of input.compares) if (compare.type === 'lock') await waitForLockInLog(peer, compare);
-  const outcome = unwrapResult(
-    await peer.replica.propose(
-      {
-        type: 'kv-transacted',
-        by: peer.self,
-        compares: input.compares.map(compareOf),
-        thenOperations: input.thenOperations.map((operation) => operationOf(peer, operation)),
-        elseOperations: input.elseOperations.map((operation) => operationOf(peer, operation)),
-      },
-      { signal, timeoutMs: writeWaitMs, isWithdrawable: true },
-    ),
+  for (const compare of input.compares) if (compare.type === 'lock') await waitForLockInLog(peer.replica, compare);
+  const outcome = await proposeFenced(
+    peer.replica,
+    {
+      type: 'kv-transacted',
+      by: peer.self,
+      compares: input.compares.map(compareOf),
+      thenOperations: input.thenOperations.map((operation) => operationOf(peer, operation)),
+      elseOperations: input.elseOperations.map((operation) => operationOf(peer, operation)),
+    },
+    call,
+    { timeoutMs: writeWaitMs },
   );
   if (outcome.type !== 'kv-transacted') throw unexpected(outcome);
   return outcome;
-}
-
-/** Another machine may just have passed the lock on. Until the log records that, it would refuse the new holder's token. */
-async function waitForLockInLog(
-  { replica }: KvDependencies,
-  { name, token }: { name: string; token: number },
-): Promise<void> {
-  const isAhead = (): boolean => isTokenAheadOfLog(replica.state().locks.get(lockName(name)), fencingToken(token));
-  if (!isAhead()) return;
-  const waited = Promise.withResolvers<void>();
-  const timer = setTimeout(waited.resolve, lockInLogTimeoutMs);
-  const stop = replica.onEvent(() => {
-    if (!isAhead()) waited.resolve();
-  });
-  await waited.promise;
-  stop();
-  clearTimeout(timer);
 }
 
 function compareOf(compare: TransactInput['compares'][number]): KvCompare {

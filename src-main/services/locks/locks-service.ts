@@ -32,11 +32,12 @@ import {
   type HeldLock,
   type LockAcquireRequest,
 } from './acquire-lock.ts';
+import { formatFence } from '../../../shared/domain/fence.ts';
 
 type LocksFrame = Awaited<ReturnType<SkeinServices['locks']['list']>>;
 type HoldEvent =
   | { type: 'waiting'; position: number }
-  | { type: 'granted'; token: number; leaseMs: number; mark: string }
+  | { type: 'granted'; token: number; leaseMs: number; mark: string; fences: string[] }
   | { type: 'lost'; reason: Text };
 type HoldInput = Parameters<SkeinServices['locks']['hold']>[0];
 
@@ -183,7 +184,9 @@ async function* hold(
     const mark = guarded.open(name, held.token);
     holds.set(`${held.token} ${name}`, held.claim);
     const leaseMs = peer.replica.state().sessions.get(session)?.ttlMs ?? 0;
-    yield { type: 'granted', token: held.token, leaseMs, mark };
+    const { token } = held;
+    const fences = requestedLockNames(request).map((each) => formatFence({ name: each, token, session }));
+    yield { type: 'granted', token, leaseMs, mark, fences };
     const reason = await waitForLoss(peer, held, signal);
     if (reason === null) return;
     // Stop the process before notifying the holder, so that no work continues if the notification is late.

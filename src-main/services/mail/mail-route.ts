@@ -119,7 +119,7 @@ export class MailRoute {
 
   async #sendBatch(outgoing: readonly OutboxMessage[], stopping: AbortSignal): Promise<MailAcks | 'late' | 'aborted'> {
     const { self, incoming, rpc, logger } = this.#context;
-    const letters = outgoing.map(({ key, box, body }) => ({ key, box, body }));
+    const letters = outgoing.map(({ key, box, body, isLine }) => ({ key, box, body, isLine }));
     if (this.#to === self) return incoming.receive(self, letters);
     const sent = await toResult(() => rpc.ask(requests.deliverMail, this.#to, { letters }, stopping));
     if (sent.ok) return sent.value.answers.length === letters.length ? sent.value.answers : 'aborted';

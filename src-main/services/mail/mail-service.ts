@@ -52,10 +52,10 @@ export function createMailService(
   return {
     list: view,
     watch: ({ signal }) => changes.watch(view, signal),
-    send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
+    send: ({ to, box, body, isLine, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
       const machine = unwrapResult(resolveMember(membership, to));
-      return mail.outgoing.send(machine, { key, box, body }, { waitsIndefinitely: wait, signal });
+      return mail.outgoing.send(machine, { key, box, body, isLine }, { waitsIndefinitely: wait, signal });
     },
     withdraw: async ({ id }) => {
       const { peer } = await ready();
@@ -123,10 +123,11 @@ function messagesOf(
   return { messages: ordered.slice(0, limit).map((letter) => messageOf(context, letter)) };
 }
 
-const messageOf = (context: MailContext, { id, from, at, body }: InboxMessage): MailMessage => ({
+const messageOf = (context: MailContext, { id, from, at, body, isLine }: InboxMessage): MailMessage => ({
   id,
   at,
   body,
+  ...(isLine === true && { isLine }),
   from: machineOf(context, from),
 });
 

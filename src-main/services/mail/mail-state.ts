@@ -12,6 +12,8 @@ export interface InboxMessage {
   readonly from: NodeId;
   readonly box: string;
   readonly body: string;
+  /** A command reads the body with a newline at its end. */
+  readonly isLine?: boolean | undefined;
   readonly at: WallTime;
 }
 
@@ -220,6 +222,6 @@ const formatAmount = ({ messages, bytes }: Amount): Text =>
 const limitFailure = (what: Text): Failure =>
   makeFailure('limit-reached', msg('messaging.noSpace', { what }), msg('messaging.resendAfterReading'));
 
-export type MailPayload = Pick<InboxMessage, 'key' | 'box' | 'body'>;
+export type MailPayload = Pick<InboxMessage, 'key' | 'box' | 'body' | 'isLine'>;
 /** For each message: null if it is on the receiver's disk, otherwise why not. */
 export type MailAcks = readonly (Failure | null)[];

@@ -4,8 +4,8 @@ import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '.
 import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { SkeinServices } from '../../api/service-interfaces.ts';
-import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
+import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
+import type { MessageOutcome, NewMessage } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
 import type { QueueMessage, QueueDelivery } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
@@ -24,6 +24,8 @@ import type { MessageDeliveries } from './message-deliveries.ts';
 import type { FullMessageBody, LargeMessageBodies } from './large-bodies.ts';
 import { takeMessages } from './take-messages.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
+import { proposeFenced, type FencedCommand } from '../replica/propose-fenced.ts';
+import { lineMark } from '../../core/state-machine/queue-schema.ts';
 
 export interface QueuesDependencies {
   readonly self: NodeId;
@@ -69,15 +71,20 @@ export function createQueuesService(
       };
       return watchIfChanged(changes, build, signal);
     },
-    put: async ({ queue, messages: inputs }, { signal }) => {
+    put: async ({ queue, messages: inputs }, call) => {
       const peer = requirePeer(holder);
       using hold = peer.store.hold();
-      const bodies = await peer.largeBodies.store(inputs, hold, signal);
-      const messages = inputs.map(({ file: _file, ...message }, at): NewMessage => ({ ...message, ...bodies[at] }));
+      const bodies = await peer.largeBodies.store(inputs, hold, call.signal);
+      const line = lineMark(peer.replica.state().levels.level);
+      const messages = inputs.map(({ file, isLine, ...message }, at): NewMessage => ({
+        ...message,
+        ...bodies[at],
+        ...(isLine === true && file === undefined && line),
+      }));
       return await proposeAndCount(
         peer,
         { type: 'messages-put', queue: queueName(queue), by: peer.self, messages },
-        signal,
+        call,
       );
     },
     take: ({ queue: name, callsBegin }, { signal }) => {
@@ -89,13 +96,23 @@ export function createQueuesService(
         try {
           for await (const taken of takeMessages({ replica, sessionManager, queue, owner, askers }, until)) {
             const { message: id, token, content } = taken;
-            const { tries, by, at, large } = content;
+            const { tries, by, at, large, isLine } = content;
             const hold = store.hold();
             try {
               const whole = await fetchFullBody(peer, taken, hold, until);
               if (whole === null) continue;
               const mark = subscription.deliver(taken);
-              yield { id, token, ...whole, tries, by: nodeRef(membership, by), at, mark, alone: isSuspect(content) };
+              yield {
+                id,
+                token,
+                ...whole,
+                isLine,
+                tries,
+                by: nodeRef(membership, by),
+                at,
+                mark,
+                alone: isSuspect(content),
+              };
             } finally {
               hold.release();
               if (large !== undefined) await expireSoon(store, [large.hash]);
@@ -128,16 +145,16 @@ export function createQueuesService(
       await settled;
       return {};
     },
-    purge: ({ queue, failedOnly }, { signal }) => {
+    purge: ({ queue, failedOnly }, call) => {
       const peer = requirePeer(holder);
       const by = nodeRef(peer.membership, peer.self).name;
-      return proposeAndCount(peer, { type: 'queue-purged', queue: queueName(queue), failedOnly, by }, signal);
+      return proposeAndCount(peer, { type: 'queue-purged', queue: queueName(queue), failedOnly, by }, call);
     },
-    retry: ({ queue, ids }, { signal }) =>
+    retry: ({ queue, ids }, call) =>
       proposeAndCount(
         requirePeer(holder),
         { type: 'messages-retried', queue: queueName(queue), messages: ids ?? null },
-        signal,
+        call,
       ),
   };
 }
@@ -183,10 +200,10 @@ async function fetchFullBody(
 
 async function proposeAndCount(
   peer: QueuesDependencies,
-  command: QueueCommand,
-  signal: AbortSignal,
+  command: FencedCommand,
+  call: Call,
 ): Promise<{ count: number }> {
-  const result = unwrapResult(await peer.replica.propose(command, { signal, isWithdrawable: true }));
+  const result = await proposeFenced(peer.replica, command, call);
   return { count: result.type === 'messages-changed' ? result.count : 0 };
 }
 

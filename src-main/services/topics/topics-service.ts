@@ -35,8 +35,8 @@ export function createTopicsService(
   };
   return {
     ...listAndWatch(holder, changes, view),
-    publish: async ({ topic, body, order }, { signal }) => ({
-      number: await requirePeer(holder).topics.publish(topic, body, order, signal),
+    publish: async ({ topic, body, order }, call) => ({
+      number: await requirePeer(holder).topics.publish(topic, body, order, call),
     }),
     listeners: async ({ topic }) => {
       const { topics, membership } = requirePeer(holder);

@@ -24,6 +24,7 @@ import type { Subscription } from './subscription.ts';
 import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
 import { TopicTable } from './topic-table.ts';
 import { TotalOrderPosts } from './total-order-posts.ts';
+import type { Call } from '../../api/service-interfaces.ts';
 
 export interface TopicsOptions {
   readonly signer: Signer;
@@ -144,10 +145,10 @@ export class Topics {
   }
 
   /** Returns the post's number. Throws if publication cannot be confirmed. */
-  async publish(name: string, body: string, order: TopicOrder, signal: AbortSignal): Promise<number> {
+  async publish(name: string, body: string, order: TopicOrder, call: Call): Promise<number> {
     const { signer, roleOf } = this.#options;
     if (roleOf(signer.id) === 'observer') throw failureError('not-authorised', msg('messaging.observersMayNotPublish'));
-    if (order === 'total') return this.#totalOrder.publish(name, body, signal);
+    if (order === 'total') return this.#totalOrder.publish(name, body, call);
     return this.#publisher.publish(name, body, order);
   }
 

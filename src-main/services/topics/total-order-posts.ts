@@ -1,10 +1,11 @@
-import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { kvKey, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import { revisionOf, type KvChange, type KvEntry } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { PostItem } from './topic-history.ts';
+import type { Call } from '../../api/service-interfaces.ts';
+import { proposeFenced } from '../replica/propose-fenced.ts';
 
 const keyPrefix = 'skein/topics/';
 
@@ -37,7 +38,7 @@ export class TotalOrderPosts {
   }
 
   /** Returns the post's number, which is the revision of its write. */
-  async publish(topic: string, body: string, signal: AbortSignal): Promise<number> {
+  async publish(topic: string, body: string, call: Call): Promise<number> {
     const { self, replica } = this.#options;
     const put = { type: 'put', key: kvKey(keyPrefix + topic), value: body, session: null } as const;
     const command = {
@@ -47,7 +48,7 @@ export class TotalOrderPosts {
       thenOperations: [put],
       elseOperations: [],
     } as const;
-    const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
+    const answer = await proposeFenced(replica, command, call);
     return answer.type === 'kv-transacted' ? answer.revision : 0;
   }
 

@@ -23,7 +23,7 @@
   $effect(() => app.followHere(app.mail, (client, signal) => client.mail.watch(undefined, { signal })));
 
   async function send(box: string, body: string, key: string): Promise<void> {
-    const { arrived } = await app.client.mail.send({ to, box, body, key });
+    const { arrived } = await app.client.mail.send({ to, box, body, key, isLine: true });
     const name = peers.find(({ id }) => id === to)?.name ?? '';
     if (to === selfId) app.router.go('mail', box);
     else app.notices.good(arrived ? t('mail.arrived', { box, name }) : t('mail.sentLater', { name }));

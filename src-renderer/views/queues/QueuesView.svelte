@@ -15,7 +15,7 @@
   $effect(() => app.followHere(app.queues, (client, signal) => client.queues.watch(undefined, { signal })));
 
   async function send(queue: string, body: string, key: string): Promise<void> {
-    await app.client.queues.put({ queue, messages: [{ body, key }] });
+    await app.client.queues.put({ queue, messages: [{ body, key, isLine: true }] });
     app.router.go('queues', queue);
   }
 </script>

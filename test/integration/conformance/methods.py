@@ -1,6 +1,10 @@
 """Calls each method of the Python client. The argument is the port of a server that echoes the method and `Authorization`."""
 
+import concurrent.futures
+import json
+import pathlib
 import pickle
+import subprocess
 import sys
 import threading
 import unittest
@@ -31,6 +35,73 @@ class Methods(unittest.TestCase):
         self.assertEqual([(next(changes).value, next(latest)) for _ in range(3)], [("1", "1"), ("", ""), (None, None)])
         with self.assertWarnsRegex(UserWarning, "comment"):
             pickle.loads(pickle.dumps(skein)).ask("kv/put", key="w", value="", comment="")
+
+    def test_writes_carry_their_locks(self):
+        with concurrent.futures.ThreadPoolExecutor(1) as pool, skein.lock("outer"):
+            pool.submit(skein.put, "fenced", "pool").result()
+            with self.assertRaisesRegex(SkeinError, "inner was lost"), skein.lock("inner", mode="shared") as lock:
+                skein.put("fenced", "held")
+                skein.ask("locks/forceRelease", name="inner", token=lock.token, reason="test")
+                refusals = []
+
+                def write():
+                    try:
+                        Skein().put("fenced", "thread")
+                    except SkeinError as error:
+                        refusals.append(error.code)
+
+                thread = threading.Thread(target=write)
+                thread.start()
+                thread.join()
+                self.assertEqual(refusals, ["precondition-failed"])
+                self.fails("precondition-failed", pool.submit(skein.delete, "fenced").result)
+                self.fails("precondition-failed", skein.compare_and_set, "fenced", "held", "stale")
+                self.fails("precondition-failed", skein.enqueue, "fenced", "stale")
+                self.fails("precondition-failed", skein.send, "ada", "fenced", "stale")
+            self.assertTrue(pool.submit(skein.compare_and_set, "fenced", "held", "after").result())
+
+    def test_a_body_is_whole_or_raises(self):
+        def take(content, read):
+            stop, seen = threading.Event(), []
+
+            def handle(message):
+                stop.set()
+                try:
+                    seen.append(read(message))
+                except SkeinError as error:
+                    seen.append(error.code)
+
+            pathlib.Path("message").write_bytes(content)
+            skein.enqueue("bodies", "", file=pathlib.Path("message").resolve())
+            skein.take("bodies", handle, stop=stop)
+            return seen[0]
+
+        text = "ü,100\r\n" * 150_000
+        self.assertTrue(take(text.encode(), lambda m: [m["body"], m.get("body"), {**m}["body"], json.loads(json.dumps(m))["body"]] == [text] * 4))
+        self.assertEqual(take(b"M\xfcller", lambda message: message["body"]), "bad-input")
+        self.assertEqual(take(b"M\xfcller", lambda message: pathlib.Path(message["file"]).read_bytes()), b"M\xfcller")
+        self.fails("bad-input", skein.enqueue, "bodies", "M\udcfcller")
+
+    def test_a_missing_program_uses_no_try(self):
+        skein.enqueue("lacking", "a", retries=0)
+        self.assertRaises(FileNotFoundError, skein.take, "lacking", lambda _: subprocess.run(["not-installed"]))
+        self.assertRaises(subprocess.CalledProcessError, skein.take, "lacking", lambda _: subprocess.run("exit 127", shell=True, check=True))
+        stop, tries = threading.Event(), []
+        skein.take("lacking", lambda message: (tries.append(message["tries"]), stop.set()), stop=stop)
+        self.assertEqual(tries, [1])
+
+    def test_a_failure_is_no_result(self):
+        job = skein.submit(["sh", "-c", "printf 'half\\374'; exit 3"], only_named=True)
+        with self.assertRaisesRegex(SkeinError, "has not succeeded"):
+            job.done()
+        self.assertEqual(skein.job(job.id).done()["state"], "failed")
+        [task] = job.results()
+        self.fails("task-failed", task.text)
+        self.assertEqual([task.exit_code, task.bytes()], [3, b"half\xfc"])
+        self.fails("bad-input", task.text)
+        ignoring = f"import skein; log = open('log', 'w'); log.write(str(len(list(skein.Skein().job({job.id}).results()))))"
+        ended = subprocess.run([sys.executable, "-c", ignoring], capture_output=True, text=True)
+        self.assertEqual([ended.returncode, "has not checked" in ended.stderr, pathlib.Path("log").read_text()], [1, True, "1"])
 
     def test_waits_end(self):
         stop = threading.Event()

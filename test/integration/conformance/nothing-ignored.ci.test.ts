@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -5,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { pythonSingleFile, renderPythonSingleFile } from '../../../scripts/reference/python-single-file.ts';
-import { connect, type Skein } from '../../../src-main/hosts/client/main.ts';
+import { connect, type HeldLock, type Skein, type TakenMessage } from '../../../src-main/hosts/client/main.ts';
 import { household } from '../large-work/household.ts';
 
 const { machine, folder } = household(['ada']);
@@ -67,6 +68,118 @@ it('a message stays in its queue if the handler is a generator', async () => {
   await expect
     .poll(async () => (await skein.api.queues.show({ queue: 'g' })).queue)
     .toMatchObject({ ready: 1, done: 0 });
+});
+
+const refused = { code: 'precondition-failed' };
+
+it('no write gets through once a lock around it is lost', async () => {
+  const { kv, locks, queues, table } = skein.api;
+  const work = async ({ name, token }: HeldLock) => {
+    await skein.put('stock', 'held');
+    await locks.forceRelease({ name, token, reason: 'test' });
+    const writes: (() => Promise<unknown>)[] = [
+      () => skein.put('stock', 'stale'),
+      () => skein.delete('stock'),
+      () => skein.compareAndSet('stock', 'held', 'stale'),
+      () => kv.transact({ elseOperations: [{ type: 'delete', key: 'stock' }] }),
+      () => skein.enqueue('stock', 'stale'),
+      () => queues.purge({ queue: 'stock' }),
+      () => skein.send('ada', 'stock', 'stale', { wait: true }),
+      () => skein.publish('stock', 'stale'),
+      () => table.put({ name: 'stock', value: 'stale' }),
+      () => skein.submit(['true']),
+    ];
+    for (const write of writes) outcomes.push(await skein.lock('inner', write).catch((error: unknown) => error));
+    await kv.put({ key: 'note', value: 'lost', fences: [] });
+  };
+  const outcomes: unknown[] = [];
+  await expect(skein.lock('stock', work, { mode: 'permit', permits: 2 })).rejects.toThrow('was lost');
+  expect(outcomes).toMatchObject(Array.from({ length: 10 }, () => refused));
+  expect([await skein.get('stock'), await skein.get('note')]).toEqual(['held', 'lost']);
+});
+
+it('a release refuses neither a write that nobody has awaited nor a later one', async () => {
+  const released = Promise.withResolvers<void>();
+  const writes = await skein.lock('r', () => [skein.put('r', '1'), released.promise.then(() => skein.put('r', '2'))]);
+  released.resolve();
+  await Promise.all(writes);
+  expect(await skein.get('r')).toBe('2');
+});
+
+it('the processes of skein lock and of a task write only until their lock is lost', async () => {
+  const { sh } = await folder();
+  const write = (fences: string) => sh(`SKEIN_FENCES='${fences}' skein kv put shell 1 2>&1 || echo $?`);
+  const released = await sh(`skein lock a -- skein lock b -- sh -c 'skein kv put shell 0; printenv SKEIN_FENCES'`);
+  expect(await write(released)).toContain('has revision');
+  const lose = 'printenv SKEIN_FENCES; skein lock force c --token $SKEIN_FENCING_TOKEN --reason test; sleep 600';
+  const lost = await sh(`skein lock c -- sh -c '${lose}' || true`);
+  expect(await write(`${released} ${lost}`)).toMatch(/lock c is no longer held.*\n6$/s);
+  expect(await write(await sh('skein run --lock d -- printenv SKEIN_FENCES < /dev/null'))).toContain(
+    'lock d is no longer held',
+  );
+});
+
+it('the body of a message is whole, or reading it throws', async () => {
+  const text = 'ü,100\r\n'.repeat(150_000);
+  const { cwd, sh } = await folder({ large: text });
+  await sh(String.raw`printf 'M\374ller' > latin`);
+  for (const name of ['large', 'latin', 'large']) await skein.enqueue('files', '', { file: join(cwd, name) });
+  expect(await sh('skein queue peek files || echo $?')).toBe('2');
+  const seen: unknown[] = [];
+  const stop = new AbortController();
+  const work = async (message: TakenMessage) => {
+    if (seen.length > 0) stop.abort();
+    seen.push(await Promise.try(() => message.body === text).catch(({ code }) => code), (await message.bytes()).length);
+  };
+  await skein.take('files', work, stop);
+  expect(seen).toEqual([true, Buffer.byteLength(text), 'bad-input', 6]);
+  expect(JSON.parse(await sh('skein queue take files --json')).body === text).toBe(true);
+  await expect(skein.put('k', 'M\udcfcller')).rejects.toMatchObject({ code: 'bad-input' });
+});
+
+it.each([
+  ['queue put q', 'queue take q --until-empty -- cat'],
+  ['mail send ada m', 'mail read m -- cat'],
+])('after %s, a line arrives as a line and a stream as it is', async (add, read) => {
+  const { sh } = await folder();
+  await sh(`echo a | skein ${add} --each-line; skein ${add} b; printf c | skein ${add}; echo d | skein ${add}`);
+  expect(await sh(`skein ${read}`)).toBe('a\nb\ncd');
+});
+
+it('the task of a message reads a line, however long, and uses no try if it lacks a program', async () => {
+  const { sh } = await folder();
+  for (const body of ['a', 'b'.repeat(20_000)]) await skein.enqueue('tasks', body, { retries: 0, isLine: true });
+  await sh(`skein submit --each-message tasks --wait -- sh -c 'exit 127' || true`);
+  const job = await skein.submit(['wc', '-l'], {
+    each: { type: 'messages', queue: 'tasks' },
+    cwd: (await folder()).cwd,
+  });
+  expect(await Array.fromAsync(job.results(), async (task) => Number(await task.text()))).toEqual([1, 1]);
+});
+
+it('a consumer that lacks its program stops, and uses no try', async () => {
+  const { sh } = await folder();
+  await skein.enqueue('lacks', 'a', { retries: 0 });
+  await skein.send('ada', 'lacks', 'a');
+  expect(await sh('skein queue take lacks --jobs 2 -- not-installed 2>&1 || echo $?')).toMatch(
+    /not-installed.*\n127$/s,
+  );
+  expect(await sh(`skein queue take lacks --until-empty -- sh -c /dev/null || echo $?`)).toBe('126');
+  expect(await sh('skein mail read lacks --follow -- sh -c not-installed || echo $?')).toBe('127');
+  await expect(skein.take('lacks', () => execFileSync('not-installed'))).rejects.toMatchObject({ code: 'ENOENT' });
+  expect(await sh('skein queue take lacks --until-empty -- printenv SKEIN_TRY')).toBe('1');
+});
+
+it('the output of a failed task is only given to a program that knows of the failure', async () => {
+  const { cwd, sh } = await folder();
+  const job = await skein.submit(['sh', '-c', 'echo half; exit 3'], { cwd });
+  const [task] = await Array.fromAsync(job.results());
+  await expect(task?.text()).rejects.toMatchObject({ code: 'task-failed' });
+  await expect(task?.bytes()).rejects.toMatchObject({ code: 'task-failed' });
+  expect([task?.state, await task?.text()]).toEqual(['failed', 'half\n']);
+  const library = new URL('../../../src-main/hosts/client/main.ts', import.meta.url).href;
+  const done = `(await (await (await import("${library}")).connect()).job(${job.id}).done())`;
+  expect(await sh(`node -e '${done}' 2>&1 || echo $?; node -e '${done}.state'`)).toMatch(/not checked its state.\n1$/);
 });
 
 it('a subscription gets what is published once it is active', async () => {

@@ -53,11 +53,13 @@ describe.each([
     expect(await sh(`LEVEL=9 ${program.replace('use.', 'zip.')}`)).toBe('needs-answer 2 project\na.txt.gz b.txt.gz');
   });
 
-  it('reports tasks that changed one file, but not a command that failed', async () => {
+  it('reports tasks that changed one file, and a command that failed only at its exit', async () => {
     const { sh } = await folder({ ...files, 'a.txt': 'a', 'b.txt': 'b', 'zip.sh': 'echo "# $1" > zip.sh' });
     const zip = program.replace('use.', 'zip.');
     expect(await sh(zip)).toContain('\nprecondition-failed\n');
-    expect(await sh(`echo 'exit 3' > zip.sh; ${zip}`)).not.toContain('precondition-failed');
+    const unchecked = await sh(`echo 'exit 3' > zip.sh; ${zip} 2>&1 || echo $?`);
+    expect(unchecked).not.toContain('precondition-failed');
+    expect(unchecked).toMatch(/has not checked.*\n1$/s);
   });
 
   it('reports results that cannot be written', async () => {

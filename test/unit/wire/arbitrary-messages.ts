@@ -136,7 +136,12 @@ const locksRequest = {
 
 const plainMessage = { body: text(300), priority: count, key: name, retries: count, delayMs: count };
 const large = fc.record({ hash, bytes: count, ticket: name, at: few(node).map((nodes) => nodes.slice(0, 3)) });
-const newMessage = fc.oneof(fc.record(plainMessage), fc.record({ ...plainMessage, large }));
+const fence = fc.record({ name, token: count, session });
+const newMessage = fc.oneof(
+  fc.record(plainMessage),
+  fc.record({ ...plainMessage, large }),
+  fc.record({ ...plainMessage, isLine: fc.boolean() }),
+);
 const wake = { cards: few(fc.record({ address: name, network: name })), slots: count, members: few(node), hours: name };
 const factsFields = {
   os: name,
@@ -181,6 +186,9 @@ const command = fc.oneof(
     elseOperations: few(operation),
   }),
   variant('messages-put', { queue: name, by: node, messages: few(newMessage) }),
+  variant('messages-put', { queue: name, by: node, messages: few(newMessage), fences: few(fence) }),
+  variant('queue-purged', { queue: name, failedOnly: fc.boolean(), by: name, fences: few(fence) }),
+  variant('messages-retried', { queue: name, messages: or(few(count)), fences: few(fence) }),
   variant('message-wanted', { queue: name, session, owner: name }),
   variant('messages-claimed', { queue: name, session, owner: name, most: count }),
   variant('message-unwanted', { queue: name, session, owner: name }),

@@ -33,6 +33,8 @@ export const coordination = {
   'coordination.forLabel': 'for “{label}”',
   'coordination.lockHeldBy': 'The lock {name} is held by {machine}{purpose}.',
   'coordination.waitOrRetry': 'Wait for it, or try again later.',
+  'coordination.badFence': '“{fence}” is not a fence.',
+  'coordination.passFencesOn': 'Pass the “fences” of a granted lock on unchanged.',
   'coordination.notHeldHere': 'The lock {name} is not held here with token {token}.',
   'coordination.acquireFirst': 'Acquire the lock first; stop the program now.',
   'coordination.unknownLock': 'The lock {name} has not been used recently.',

@@ -78,6 +78,8 @@ export const stored = {
   'stored.tooManyQueues': 'this swarm has {max} queues',
   'stored.purgeQueue': 'Purge one that nobody needs: an empty queue goes.',
   'stored.tooManyConsumers': '{max} programs wait for messages of {name}',
+  'stored.fenceLost': 'nothing was changed, because the lock {name} is no longer held with token {token}',
+  'stored.lockAndReadAgain': 'Another holder may have made changes since. Take the lock again, and read anew.',
   'stored.staleDelivery': 'message {message} of {name} has been given to somebody else since, or is gone',
   'stored.mayBeProcessedTwice': 'What this program did with it may be done a second time.',
   'stored.noSuchQueue': 'there is no queue {name}',

@@ -38,6 +38,8 @@ export const coordination: Record<keyof typeof english, string> = {
   'coordination.forLabel': 'für „{label}“',
   'coordination.lockHeldBy': 'Die Sperre {name} hält gerade {machine}<t>{purpose}</t>.',
   'coordination.waitOrRetry': 'Warte darauf, oder versuch es später noch einmal.',
+  'coordination.badFence': '„{fence}“ ist kein Nachweis einer Sperre.',
+  'coordination.passFencesOn': 'Gib die „fences“ einer erteilten Sperre unverändert weiter.',
   'coordination.notHeldHere': 'Die Sperre {name} wird hier nicht mit Token {token} gehalten.',
   'coordination.acquireFirst': 'Nimm zuerst die Sperre; beende das Programm jetzt.',
   'coordination.unknownLock': 'Die Sperre {name} hat in letzter Zeit niemand benutzt.',

@@ -78,6 +78,9 @@ export const stored: Record<keyof typeof english, string> = {
   'stored.tooManyQueues': 'dieser Schwarm hat {max} Warteschlangen',
   'stored.purgeQueue': 'Leere eine, die niemand braucht: Eine leere Warteschlange verschwindet.',
   'stored.tooManyConsumers': '{max} Programme warten auf Nachrichten von {name}',
+  'stored.fenceLost': 'nichts wurde geändert, weil die Sperre {name} nicht mehr mit Token {token} gehalten wird',
+  'stored.lockAndReadAgain':
+    'Inzwischen kann jemand anders etwas geändert haben. Nimm die Sperre erneut und lies noch einmal.',
   'stored.staleDelivery': 'die Nachricht {message} von {name} hat inzwischen jemand anders, oder sie ist weg',
   'stored.mayBeProcessedTwice': 'Was dieses Programm damit gemacht hat, wird vielleicht ein zweites Mal gemacht.',
   'stored.noSuchQueue': 'es gibt keine Warteschlange {name}',

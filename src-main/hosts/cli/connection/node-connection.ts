@@ -1,6 +1,6 @@
 import type { ClientContext, ClientLink } from '@orpc/client';
 import { createSkeinClient, failureOf, type SkeinClient } from '../../../../shared/contract/client.ts';
-import { isWrite } from '../../../../shared/contract/writes.ts';
+import { isWrite, withFences } from '../../../../shared/contract/writes.ts';
 import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { OutputLocation } from '../task-streams/bulk-output.ts';
 import { openNodeChannel } from './node-channel.ts';
@@ -25,6 +25,7 @@ export async function connectToNode(
   onWarning?: (warning: string) => void,
   signal?: AbortSignal,
   onWrite?: () => void,
+  fences: readonly string[] = [],
 ): Promise<NodeConnection> {
   const channel = await openNodeChannel(home, { endTimeoutMs: 0, onWarning, signal });
   const lost = new AbortController();
@@ -32,7 +33,7 @@ export async function connectToNode(
   const link: ClientLink<ClientContext> = {
     call(path, input, options) {
       if (isWrite(path, input)) onWrite?.();
-      return channel.link.call(path, input, options);
+      return channel.link.call(path, withFences(path, input, fences), options);
     },
   };
   return {

@@ -5,6 +5,9 @@ import { exitCodes } from '../exit-codes.ts';
 import { startGroup, type ProcessGroup } from '../child-processes/process-group.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { hasTerminal } from '../task-streams/terminal-sharing.ts';
+import { createFenceMarker } from './fence-marker.ts';
+import { fencesIn, fencesVariable, withMarker } from '../../../../shared/domain/fence.ts';
+import { removeFileSync } from '../../../os/single-files.ts';
 
 /** How long a process group gets to exit by itself after its lock is lost. */
 const stopGraceMs = 2_000;
@@ -80,10 +83,19 @@ async function runCommand(
   const isHeld = mark === undefined || (await succeeds(client.locks.guard({ name, token }, { signal: interrupted })));
   interrupted.throwIfAborted();
   if (!isHeld) return null;
-  const env = { ...world.env, SKEIN_LOCK: name, SKEIN_FENCING_TOKEN: String(token) };
+  const marker = createFenceMarker(context.home);
+  const ownFences = held.fences.map((fence) => (marker === null ? fence : withMarker(fence, marker)));
+  const env = {
+    ...world.env,
+    SKEIN_LOCK: name,
+    SKEIN_FENCING_TOKEN: String(token),
+    [fencesVariable]: [...fencesIn(world.env), ...ownFences].join(' '),
+  };
   const group = startGroup({ argv, cwd: world.cwd, env, mark });
   const unhook = world.onInterrupt((signal) => group.interrupt(signal));
-  return awaitOutcome(context, held, group, interrupted).finally(unhook);
+  const outcome = await awaitOutcome(context, held, group, interrupted).finally(unhook);
+  if (marker !== null && 'code' in outcome) removeFileSync(marker);
+  return outcome;
 }
 
 async function awaitOutcome(

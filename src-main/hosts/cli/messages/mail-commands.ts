@@ -5,14 +5,13 @@ import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
-import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../terminal/confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { sendLines, withEachLineHint, type InputLine } from '../arguments/input-lines.ts';
-import { runForMessage } from '../child-processes/message-handler-process.ts';
+import { runForMessage, type HandlerOutcome } from '../child-processes/message-handler-process.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { readStdin } from '../task-streams/standard-input.ts';
 import { untilInterrupted } from '../terminal/until-interrupted.ts';
@@ -87,9 +86,9 @@ interface SendFlags {
 async function send(context: CliContext, flags: SendFlags, to: string, box: string, input: string): Promise<number> {
   if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, input);
   const read = () => readStdin(context, 'the message', inputBytesMax);
-  const body = input === '-' ? await withEachLineHint(context, read) : input;
+  const text = input === '-' ? { body: await withEachLineHint(context, read) } : { body: input, isLine: true };
   const { wait } = flags;
-  const message = { to, box, body, key: randomUUID() };
+  const message = { to, box, ...text, key: randomUUID() };
   let code: number = exitCodes.interrupted;
   await untilInterrupted(context, async (signal) => {
     const { client } = await context.node();
@@ -121,7 +120,7 @@ async function sendEachLine(
   const sendLine = async ({ mail }: SkeinClient, line: InputLine) => {
     const key = keys.get(line) ?? randomUUID();
     keys.set(line, key);
-    const message = { ...address, body: line.text, key };
+    const message = { ...address, body: line.text, isLine: true, key };
     const receipt = await mail.send(message);
     if (!receipt.arrived && !isDelayed)
       context.note(`${receipt.reason} The message stays in the outbox and is sent automatically.`);
@@ -159,18 +158,19 @@ function read(context: CliContext, { follow }: { readonly follow?: boolean }, bo
     if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
     const { signal } = output;
     return reconnectorOf(context).run<number>(signal, async ({ client }) => {
-      while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
+      for (;;) {
+        const code = await readMessages(context, client, state, signal);
+        if (code !== exitCodes.error) return code;
         // Read the message again after the delay, since it may have been removed meanwhile.
         await pause(backoffMs(handlerRetry, ++state.failures), undefined, { signal });
       }
-      return undefined;
     });
   });
 }
 
 /**
  * Returns `exitCodes.error` if the command failed on a message (which stays in the box), `exitCodes.done` if the box is
- * empty, and undefined if reading was stopped.
+ * empty, 126 or 127 if a program is missing, and undefined if reading was stopped.
  */
 async function readMessages(
   context: CliContext,
@@ -189,9 +189,9 @@ async function readMessages(
     if (next.id !== state.handled) {
       const outcome = await handle(context, state, next);
       if (outcome.type === 'back') return undefined;
-      if (outcome.type === 'failed') {
+      if (outcome.type !== 'done') {
         context.note(`Message ${next.id} from ${next.from.name}: ${outcome.reason}. It stays first in “${box}”.`);
-        return exitCodes.error;
+        return outcome.type === 'failed' ? exitCodes.error : outcome.exitCode;
       }
       state.handled = next.id;
     }
@@ -205,7 +205,7 @@ async function handle(
   context: CliContext,
   { box, output }: ReaderState,
   message: MailMessage,
-): Promise<MessageOutcome> {
+): Promise<HandlerOutcome> {
   const { id, from, at, body } = message;
   const { signal } = output;
   if (signal.aborted) return { type: 'back' };

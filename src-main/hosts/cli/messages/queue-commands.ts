@@ -33,7 +33,9 @@ interface PutFlags {
 }
 
 const takeHelp = `
-The command gets each message on standard input. Exit code 0 means success.
+The command gets each message on standard input, and a line with its newline.
+Exit code 0 means success. At 126 or 127, which report a missing program, the
+message goes back to the queue and “take” exits.
 `;
 
 /** Adds `skein queue`, for work queues whose messages are retained until a consumer has processed them. */
@@ -115,7 +117,9 @@ async function put(context: CliContext, flags: PutFlags, name: string, input: st
     throw usage('--file cannot be used with a text or --each-line', 'The file is the whole message.');
   const { client } = await context.node();
   const more = { priority, retries, delayMs, key: flags.key ?? '' };
-  const putOne = async (message: { readonly file: string } | { readonly body: string }): Promise<number> => {
+  const putOne = async (
+    message: { readonly file: string } | { readonly body: string; readonly isLine?: true },
+  ): Promise<number> => {
     const { count } = await client.queues.put({ queue: name, messages: [{ ...message, ...more }] });
     return reportAdded(context, name, count, 1);
   };
@@ -126,14 +130,17 @@ async function put(context: CliContext, flags: PutFlags, name: string, input: st
     await sendLines(context, input, lineLimits, {
       send({ queues }, lines) {
         // A batch is added whole or not at all.
-        const added = queues.put({ queue: name, messages: lines.map(({ text }) => ({ body: text, ...more })) });
+        const added = queues.put({
+          queue: name,
+          messages: lines.map(({ text }) => ({ body: text, isLine: true, ...more })),
+        });
         return lines.map(() => added);
       },
       accepted: () => (count += 1),
     });
     return reportAdded(context, name, count, count);
   }
-  if (input !== '-') return putOne({ body: input });
+  if (input !== '-') return putOne({ body: input, isLine: true });
   return withEachLineHint(context, (ended) =>
     withStdinFile(context, async ({ path, bytes }) => {
       ended();
@@ -203,8 +210,14 @@ async function peek(context: CliContext, _flags: object, name: string): Promise<
     context.note(`No message of “${name}” is ready.`);
     return exitCodes.notFound;
   }
-  if (!context.outJson('QueueMessage', next))
-    context.outRaw(next.bytes === undefined ? next.body : await previewBody(next));
+  if (context.outJson('QueueMessage', next)) return exitCodes.done;
+  // A script would take the preview for the message.
+  if (next.bytes !== undefined && context.world.stdout.isTTY !== true)
+    throw usage(
+      `message ${next.id} is binary or too large to peek at`,
+      `To get it and remove it: skein queue take ${name} > FILE`,
+    );
+  context.outRaw(next.bytes === undefined ? next.body : await previewBody(next));
   return exitCodes.done;
 }
 

@@ -9,13 +9,15 @@ import { takeMessages, type Delivery } from '../../operations/take-messages.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../terminal/confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { runForMessage } from '../child-processes/message-handler-process.ts';
+import { runForMessage, type HandlerOutcome } from '../child-processes/message-handler-process.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { ReadWriteLock } from '../submit/read-write-lock.ts';
 import { withWaitNotice } from '../terminal/wait-notice.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import { listedMessagesMax } from '../../../../shared/domain/queue-limits.ts';
 import { formatCountOf } from '../terminal/format.ts';
+import { endedWithNewline } from '../../../../shared/domain/message-text.ts';
+import { readMessageText } from '../../operations/message-file.ts';
 
 const jobsMax = 64;
 
@@ -66,9 +68,15 @@ async function printOne(consumer: Consumer): Promise<number | undefined> {
 }
 
 async function print({ context, queue, output }: Consumer, { id, body, file }: TakenMessage): Promise<boolean> {
-  if (file === undefined || context.format === 'json')
-    return output.print('QueueMessage', { id, body, ...(file === undefined ? {} : { file }) }, body);
-  if (context.world.stdout.isTTY === true)
+  const isTerminal = context.world.stdout.isTTY === true;
+  if (context.format === 'json') {
+    const text = file === undefined ? body : readMessageText(file);
+    if (text === null) throw usage(`message ${id} is binary or too large for JSON`, `skein queue take ${queue} > FILE`);
+    return output.print('QueueMessage', { id, body: text }, text);
+  }
+  if (file === undefined)
+    return isTerminal ? output.print('QueueMessage', {}, body) : output.write(endedWithNewline(body));
+  if (isTerminal)
     throw usage(`message ${id} is binary or too large for a terminal`, `skein queue take ${queue} > FILE`);
   for await (const part of createReadStream(file)) if (!(await output.write(part as Buffer))) return false;
   return true;
@@ -87,17 +95,31 @@ async function runAll(
   const onFailure = (id: number): void => {
     if (endsWhenEmpty) failedIds.add(id);
   };
-  const work = async (isFirst: boolean): Promise<undefined> => {
-    for await (const delivery of receiveMessages(consumer, isFirst))
-      await gate.run(delivery.message.alone === true, () => runOne(consumer, delivery, timeoutMs, onFailure));
+  // Once a program is missing, no further message is begun. The commands that already run may finish.
+  const taking = new AbortController();
+  let exitCode: number | undefined;
+  const work = async (isFirst: boolean): Promise<void> => {
+    const signal = AbortSignal.any([consumer.signal, taking.signal]);
+    for await (const delivery of receiveMessages({ ...consumer, signal }, isFirst))
+      await gate.run(delivery.message.alone === true, async () => {
+        const outcome = taking.signal.aborted ? null : await runOne(consumer, delivery, timeoutMs, onFailure);
+        if (outcome?.type !== 'missing-program' || taking.signal.aborted) return;
+        taking.abort();
+        exitCode = outcome.exitCode;
+        consumer.context.note(`skein: ${outcome.reason}`);
+        consumer.context.note(
+          `  The message is back in “${consumer.queue}”, and has used no try. Install the program, and start again.`,
+        );
+      });
   };
-  const parts: Promise<number | undefined>[] = Array.from({ length: jobs }, (_, at) => work(at === 0));
+  const workers = Array.from({ length: jobs }, (_, at) => work(at === 0));
+  const parts: Promise<number | undefined>[] = [Promise.all(workers).then(() => undefined)];
   if (endsWhenEmpty) parts.push(untilEmpty(consumer, failedIds));
   try {
-    return await Promise.race(parts);
+    return await Promise.race(parts).then((code) => exitCode ?? code);
   } finally {
     ending.abort();
-    await Promise.allSettled(parts);
+    await Promise.allSettled([...workers, ...parts]);
   }
 }
 
@@ -106,12 +128,12 @@ async function runOne(
   delivery: Delivery,
   timeoutMs: number | undefined,
   onFailure: (id: number) => void,
-): Promise<void> {
+): Promise<HandlerOutcome | null> {
   const { context, queue, output } = consumer;
   const { message } = delivery;
   const { id, tries, mark } = message;
   const signal = AbortSignal.any([consumer.signal, delivery.lost]);
-  if (signal.aborted || !(await delivery.begin({ guard: true }))) return;
+  if (signal.aborted || !(await delivery.begin({ guard: true }))) return null;
   const outcome = await runForMessage(context, {
     message,
     output,
@@ -121,9 +143,10 @@ async function runOne(
     guard: mark === undefined ? undefined : { mark, watch: (pid) => delivery.begin({ pid }) },
   });
   if (outcome.type === 'failed') onFailure(id);
-  const loss = await delivery.settle(outcome);
+  const loss = await delivery.settle(outcome.type === 'missing-program' ? { type: 'back' } : outcome);
   if (loss !== null) context.note(english(loss.message));
   else if (outcome.type === 'failed') context.note(`Message ${id} of “${queue}”: ${outcome.reason}`);
+  return outcome;
 }
 
 function receiveMessages({ context, queue, signal }: Consumer, showsWaitNotice: boolean): AsyncGenerator<Delivery> {

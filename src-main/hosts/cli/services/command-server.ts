@@ -94,7 +94,9 @@ async function handleRequest(
   };
 
   if (!response.headersSent) {
-    response.writeHead(code === 0 ? 200 : 500, result);
+    // A command that could not start has done nothing, so 503 passes the call to another instance.
+    const failureStatus = problem === '' ? 500 : 503;
+    response.writeHead(code === 0 ? 200 : failureStatus, result);
     response.end(Buffer.concat(held));
   } else if (code === 0 || isFromNode(request)) {
     response.addTrailers(result);

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -185,9 +186,7 @@ async function transact(context: CliContext, _flags: object, file: string | unde
   const text =
     file === undefined || file === '-'
       ? await readStdin(context, 'the transaction', transactionBytesMax)
-      : await readFile(resolve(context.world.cwd, file), 'utf8').catch((error: unknown) => {
-          throw usage(`${file} cannot be read: ${String(error)}`, 'Name a file with the transaction as JSON.');
-        });
+      : await readTransactionFile(context, file);
   const { client } = await context.node();
   const done = await client.kv.transact(parseTransaction(text));
   if (!context.outJson('KvTransaction', done)) {
@@ -201,6 +200,14 @@ async function transact(context: CliContext, _flags: object, file: string | unde
     );
   }
   return done.succeeded ? exitCodes.done : exitCodes.preconditionFailed;
+}
+
+async function readTransactionFile(context: CliContext, file: string): Promise<string> {
+  const bytes = await readFile(resolve(context.world.cwd, file)).catch((error: unknown) => {
+    throw usage(`${file} cannot be read: ${String(error)}`, 'Name a file with the transaction as JSON.');
+  });
+  if (!isUtf8(bytes)) throw usage(`${file} is not UTF-8 text`, 'Convert it first, such as with iconv.');
+  return bytes.toString('utf8');
 }
 
 function parseTransaction(text: string): KvTransactionInput {

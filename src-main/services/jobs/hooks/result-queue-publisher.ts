@@ -19,6 +19,7 @@ import { JobResults, type JobResultsDependencies } from '../../files/results/rec
 import { exitCodeOf } from '../views/jobs-view.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
+import { lineMark } from '../../../core/state-machine/queue-schema.ts';
 
 /** How often to check for results that are still being delivered to their folder. */
 const pollMs = 250;
@@ -201,8 +202,9 @@ export class ResultQueuePublisher {
     return unpublished.length > ready.length;
   }
 
-  async #put(queue: QueueName, messages: readonly NewMessage[]): Promise<void> {
+  async #put(queue: QueueName, reports: readonly NewMessage[]): Promise<void> {
     const { replica, self } = this.#options;
+    const messages = reports.map((report) => ({ ...report, ...lineMark(replica.state().levels.level) }));
     unwrapResult(
       await replica.propose({ type: 'messages-put', queue, by: self, messages }, { timeoutMs: putTimeoutMs }),
     );

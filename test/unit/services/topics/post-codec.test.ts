@@ -104,7 +104,7 @@ describe('among machines', () => {
     'an observer cannot publish with the order %s',
     async (order) => {
       const topics = await machine(guest);
-      await expect(failingInEnglish(topics.publish('news', 'psst', order, never))).rejects.toMatchObject({
+      await expect(failingInEnglish(topics.publish('news', 'psst', order, { signal: never }))).rejects.toMatchObject({
         failure: { code: 'not-authorised', message: 'Observers can read topics but cannot publish.' },
       });
       expect(receivedBodies(topics)).toEqual([]);
@@ -114,8 +114,8 @@ describe('among machines', () => {
   test('an unordered post reaches the present subscribers at once, and is not replayed to later ones', async () => {
     const speaker = await machine(ada);
     const hearer = await machine(ben, { connected: () => [ada.id] });
-    await speaker.publish('news', '21.5 °C', 'none', never);
-    await speaker.publish('news', 'tea at four', 'sender', never);
+    await speaker.publish('news', '21.5 °C', 'none', { signal: never });
+    await speaker.publish('news', 'tea at four', 'sender', { signal: never });
     await waitFor(() => expect(receivedBodies(hearer)).toHaveLength(2));
     expect([receivedBodies(speaker), receivedBodies(hearer)]).toEqual([
       ['21.5 °C', 'tea at four'],
@@ -132,7 +132,7 @@ describe('among machines', () => {
     hearers.push(heard);
     const bodies = Array.from({ length: 300 }, (_, at) => String(at + 1));
     expect(
-      (await Promise.all(bodies.map((body) => speaker.publish('news', body, 'causal', never)))).map(String),
+      (await Promise.all(bodies.map((body) => speaker.publish('news', body, 'causal', { signal: never })))).map(String),
     ).toEqual(bodies);
     expect(heard).toHaveBeenCalledTimes(3);
     await waitFor(() => expect(receivedBodies(hearer)).toEqual(bodies));
@@ -142,11 +142,11 @@ describe('among machines', () => {
 
   test('the last post is recovered even when its broadcast was lost', async () => {
     const speaker = await machine(ada);
-    await speaker.publish('news', 'tea at four', 'sender', never);
+    await speaker.publish('news', 'tea at four', 'sender', { signal: never });
     const hearer = await machine(ben, { connected: () => [ada.id] });
     await waitFor(() => expect(receivedBodies(hearer)).toEqual(['tea at four']));
     hearers = [];
-    await speaker.publish('news', 'tea at five', 'sender', never);
+    await speaker.publish('news', 'tea at five', 'sender', { signal: never });
     expect(receivedBodies(hearer)).toEqual(['tea at four']);
     await waitFor(async () => {
       await clock.advance(5_000);
@@ -158,8 +158,8 @@ describe('among machines', () => {
     const trusting: Partial<TopicsOptions> = { roleOf: () => 'worker' };
     const strict = await machine(ada, { connected: () => [ben.id] });
     const sessionManager = await machine(ben, { ...trusting, connected: () => [ada.id] });
-    await (await machine(guest, trusting)).publish('news', 'psst', 'sender', never);
-    await sessionManager.publish('news', 'tea at four', 'sender', never);
+    await (await machine(guest, trusting)).publish('news', 'psst', 'sender', { signal: never });
+    await sessionManager.publish('news', 'tea at four', 'sender', { signal: never });
     await waitFor(() => expect(receivedBodies(sessionManager).toSorted()).toEqual(['psst', 'tea at four']));
     expect(receivedBodies(strict)).toEqual(['tea at four']);
     const late = await machine(createSigner(), { connected: () => [ben.id] });

@@ -53,7 +53,7 @@ class Machine {
   }
 
   publish(body: string, topic = 'news', order: TopicOrder = 'sender'): Promise<number> {
-    return this.topics.publish(topic, body, order, ending.signal);
+    return this.topics.publish(topic, body, order, { signal: ending.signal });
   }
 
   /** Returns an array that gets the body of each post, and the number of those that were missed. */

@@ -5,6 +5,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import type { VariableValues } from '../../../../formats/job-variables.ts';
+import { fencesVariable, formatFence } from '../../../../../shared/domain/fence.ts';
 
 const windowsVariables = [
   ...['ProgramData', 'ALLUSERSPROFILE', 'PUBLIC', 'DriverData', 'PSModulePath'],
@@ -100,4 +101,13 @@ export function taskEnvironment(
     ...(cores === undefined ? {} : { SKEIN_CORES: String(cores) }),
     ...(memoryBytes === undefined ? {} : { SKEIN_MEMORY: String(memoryBytes) }),
   });
+}
+
+/** Makes the writes of a task's processes carry its job's lock. */
+export function fenceVariable(
+  { spec, session }: AttemptWork,
+  lock: { readonly token: FencingToken } | null,
+): Readonly<Record<string, string>> {
+  if (spec.lock === null || lock === null) return {};
+  return { [fencesVariable]: formatFence({ name: spec.lock, token: lock.token, session }) };
 }

@@ -32,7 +32,7 @@ import { broken, notStarted } from '../attempt/attempt-outcomes.ts';
 import { Cancellation } from '../attempt/cancellation.ts';
 import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
 import { taskCommand } from '../attempt/task-command.ts';
-import { taskEnvironment } from '../attempt/task-environment.ts';
+import { fenceVariable, taskEnvironment } from '../attempt/task-environment.ts';
 import { watchForEvidence, type EvidenceWatch } from '../evidence/watch-evidence.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
@@ -97,7 +97,11 @@ export async function runProcess(
   const baseRequest: ProcessRequest = {
     argv: taskCommand(spec.argv, item),
     cwd: context.folder.work,
-    env: { ...taskEnvironment(work, task, context.self, fencingToken, context.folder), ...variables },
+    env: {
+      ...taskEnvironment(work, task, context.self, fencingToken, context.folder),
+      ...variables,
+      ...fenceVariable(work, lock),
+    },
     stdoutPath: context.folder.stdout,
     stderrPath: context.folder.stderr,
     outputBytesMax: spec.stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,

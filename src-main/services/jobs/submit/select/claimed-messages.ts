@@ -18,6 +18,7 @@ import { asStdinFile } from '../../inputs/task-stdin.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { SessionManager } from '../../../replica/session-manager.ts';
 import type { LargeMessageBodies } from '../../../queues/large-bodies.ts';
+import { asStandardInput } from '../../../../../shared/domain/message-text.ts';
 
 /** Small messages are packed into blobs of about this size. */
 const packedBlobBytes = 1_024 * 1_024;
@@ -125,23 +126,28 @@ async function storeAsStdin(
   hold: BlobPin,
   signal: AbortSignal,
 ): Promise<readonly TaskMessage[]> {
-  const small = await packSmallMessages(
-    peer,
-    messages.filter(({ large }) => large === undefined),
-    hold,
-  );
   const limiter = new ConcurrencyLimiter(fetchConcurrency);
-  return Promise.all(
-    messages.map(async (message) => {
+  const fetched = await Promise.all(
+    messages.map(async (message): Promise<QueueMessage> => {
       const { large, body } = message;
-      const stored = large === undefined ? small.get(message) : { ...large, at: large.from ?? 0 };
-      const fullMessage =
-        large === undefined ? message : await limiter.run(() => peer.largeBodies.fetch(large, body, hold, signal));
+      if (large === undefined) return message;
+      const whole = await limiter.run(() => peer.largeBodies.fetch(large, body, hold, signal));
+      // The blob of a line lacks the newline, so the line is stored anew.
+      if (!('file' in whole) && message.isLine === true) return { ...message, body: whole.body, large: undefined };
       // For a large message packed with others, the log holds only the start of its first line.
-      const line = firstLine(large?.from === undefined ? message : fullMessage);
-      return { line, input: stored === undefined ? null : asStdinFile(stored) };
+      return large.from === undefined ? message : { ...message, body: firstLine(whole) };
     }),
   );
+  const small = await packSmallMessages(
+    peer,
+    fetched.filter(({ large }) => large === undefined),
+    hold,
+  );
+  return fetched.map((message) => {
+    const { large } = message;
+    const stored = large === undefined ? small.get(message) : { ...large, at: large.from ?? 0 };
+    return { line: firstLine(message), input: stored === undefined ? null : asStdinFile(stored) };
+  });
 }
 
 async function packSmallMessages(
@@ -158,7 +164,7 @@ async function packSmallMessages(
       const message = messages[next];
       if (message === undefined) break;
       next++;
-      const text = Buffer.from(message.body);
+      const text = Buffer.from(asStandardInput(message));
       parts.push({ message, at: bytes, text });
       bytes += text.length;
     }

@@ -9,6 +9,8 @@ export const diskUsageSchema = z.object({
   limitBytes: z.number(),
   /** Why files are retained although the quota is reached: “1.1 GiB are needed by 2 unfinished jobs.” Normally empty. */
   stays: z.array(textSchema),
+  /** Which jobs have lost their copies for undo early, and why. Normally absent. */
+  lostCopies: z.optional(z.array(textSchema)),
 });
 
 export type DiskUsage = z.infer<typeof diskUsageSchema>;
@@ -29,7 +31,7 @@ const diskUsageDetailSchema = z.extend(diskUsageSchema, {
   workspaces: z.optional(z.array(workspaceUsageSchema)),
   /** How much `free` would remove. `stays` explains why the rest is retained. */
   freeableBytes: z.number(),
-  /** The copies of files that jobs replaced or removed. */
+  /** The copies of files that jobs replaced or removed. `bytes` includes them only if the user has set the quota. */
   undoBytes: z.optional(z.number()),
 });
 export type DiskUsageDetail = z.infer<typeof diskUsageDetailSchema>;

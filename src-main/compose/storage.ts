@@ -88,10 +88,14 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
     store,
     clock: systemClock,
     logger,
-    limitBytes: () => blobQuota.limitBytes,
+    limitBytes: () => policy.current.keepBytes ?? Infinity,
     makeRoom: (bytes) => {
       void blobQuota.ensureSpaceFor(0);
       return disk.canKeep(bytes);
+    },
+    onEvicted: (notice) => {
+      lifecycle().current?.activity.record('refused', notice);
+      changes.changed();
     },
   });
   const blobQuota: BlobQuota = new BlobQuota({
@@ -113,9 +117,9 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
     changed: () => changes.changed(),
     clean: async (bytes) => {
       const freed = await copies.freeSpace(bytes, (rest) => retention.freeSpace(rest));
-      const cached = freed + (await workspaces.evict(bytes - freed));
-      return cached + (await undo.evict(bytes - cached));
+      return freed + (await workspaces.evict(bytes - freed));
     },
+    cleanLastResort: (bytes) => undo.freeSpace(bytes),
     evictBlobs: (bytes) =>
       bytes > store.bytes ? Promise.resolve(0) : copies.freeSpace(bytes, (rest) => retention.evictBlobs(rest)),
     restart: (suspect) => lifecycle().restart(suspect),

@@ -82,6 +82,14 @@ export const leftReasons = [
 ] as const;
 export type LeftReason = (typeof leftReasons)[number];
 
+/** Why copies are deleted before their time: the disk is full, or they exceed the limit that the user has set. */
+const evictionCauseSchema = z.enum(['disk-full', 'limit']);
+export type EvictionCause = z.infer<typeof evictionCauseSchema>;
+
+/** The jobs whose copies were deleted early, each with the time at which they would have expired. */
+export const lostCopiesSchema = validElements(z.object({ job: count, cause: evictionCauseSchema, dueAt: z.number() }));
+export type LostCopies = z.infer<typeof lostCopiesSchema>;
+
 /** Paths are relative to the folder. A line is written before the change that it describes, which may then not have happened. */
 export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({
@@ -180,7 +188,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('undone'), path: z.string(), from: orNothing }),
   /** For a job that has left the job log. */
   z.object({ kind: z.literal('succeeded') }),
-  z.object({ kind: z.literal('expired') }),
+  /** The job's copies have been deleted; early, if there is a `cause`. */
+  z.object({ kind: z.literal('expired'), cause: z.optional(evictionCauseSchema) }),
 ]);
 export type ChangeLine = z.infer<typeof changeLineSchema>;
 export type LineOf<Kind extends ChangeLine['kind']> = Extract<ChangeLine, { kind: Kind }>;

@@ -33,7 +33,7 @@ import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
 import { restoreMessages } from './texts.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
 import { folderAnswersSchema } from '../../shared/contract/questions.ts';
-import { parkedFilesSchema } from './change-log.ts';
+import { lostCopiesSchema, parkedFilesSchema } from './change-log.ts';
 
 const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
 
@@ -100,6 +100,14 @@ export const machineRecords = {
     '.skein-change-order.json',
     'a counter that orders the changes to your folders, for undo',
   ),
+  lostCopies: defineRecord({
+    file: '.skein-lost-copies.json',
+    about: 'the jobs whose copies for undo were deleted early, and why',
+    format: json(lostCopiesSchema),
+    bytesMax: MiB,
+    ifDamaged: 'ignore',
+    isHint: true,
+  }),
   savedJobs: defineRecord({
     file: '.skein-saved-jobs.json',
     about: 'the jobs saved from here that have secrets, which other members do not get',

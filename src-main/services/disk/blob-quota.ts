@@ -28,7 +28,7 @@ export interface BlobQuotaOptions {
   readonly keepBytes: () => number | null;
   readonly store: ContentStore;
   readonly workspaces: Workspaces;
-  readonly undo: Pick<UndoStore, 'bytes' | 'tidy'>;
+  readonly undo: Pick<UndoStore, 'bytes' | 'tidy' | 'lostCopies'>;
   readonly copies: Pick<CopyStore, 'all'>;
   readonly reasons: () => Promise<RetentionReasons>;
   readonly space: () => Promise<Result<DiskSpace>>;
@@ -65,7 +65,14 @@ export class BlobQuota {
   /** Usage and quota, for this machine's status. */
   get summary(): Unrendered<DiskUsage> {
     const { folder } = this.#options;
-    return { folder, bytes: this.#bytes, limitBytes: this.limitBytes, stays: [...this.#overQuotaReasons] };
+    const { lostCopies } = this.#options.undo;
+    return {
+      folder,
+      bytes: this.#bytes,
+      limitBytes: this.limitBytes,
+      stays: [...this.#overQuotaReasons],
+      ...(lostCopies.length > 0 && { lostCopies }),
+    };
   }
 
   start(): void {
@@ -105,7 +112,7 @@ export class BlobQuota {
       ...this.summary,
       workspaces: workspaces.list(),
       undoBytes: this.#options.undo.bytes,
-      ...(await this.#measureUsage()),
+      ...(await this.#measureUsage(this.#options.undo.bytes)),
     };
   }
 
@@ -140,7 +147,9 @@ export class BlobQuota {
   }
 
   /** Adds up the stored bytes by the reason they are retained, if any. */
-  async #measureUsage(): Promise<Pick<Unrendered<DiskUsageDetail>, 'freeableBytes' | 'stays'>> {
+  async #measureUsage(
+    undoBytes = this.#countedUndoBytes,
+  ): Promise<Pick<Unrendered<DiskUsageDetail>, 'freeableBytes' | 'stays'>> {
     const { store, reasons } = this.#options;
     const { unfinished, results, again, lists } = await reasons();
     const messages = new Set(this.#options.copies.all().flatMap(({ set }) => (set.kind === 'message' ? set.hash : [])));
@@ -162,13 +171,18 @@ export class BlobQuota {
       messagesBytes: bytes.messages,
       again: { bytes: bytes.again, jobs: again.jobs },
       inUseBytes: bytes.inUse,
-      undoBytes: this.#options.undo.bytes,
+      undoBytes,
     });
     return { freeableBytes: bytes.freeable, stays };
   }
 
   get #bytes(): number {
-    return this.#options.store.bytes + this.#options.workspaces.bytes + this.#options.undo.bytes;
+    return this.#options.store.bytes + this.#options.workspaces.bytes + this.#countedUndoBytes;
+  }
+
+  /** The copies for undo are no cache, so only a quota that the owner has set applies to them. */
+  get #countedUndoBytes(): number {
+    return this.#options.keepBytes() === null ? 0 : this.#options.undo.bytes;
   }
 
   #excessBytes(incomingBytes: number): number {

@@ -20,6 +20,8 @@ const firstReserveDelayMs = 10_000;
 const restartRetry = { firstMs: 250, longestMs: 300_000 };
 /** The free space that a machine without a reserve needs to continue. */
 const neededBytesMin = 1_024 * 1_024;
+/** A task that has filled the disk fails, and its folder is deleted within this time. */
+const briefShortageMs = 30_000;
 /** Some file systems refuse writes while they still report a little free space. */
 const fullBytes = 256 * 1_024;
 
@@ -39,6 +41,8 @@ export interface DiskMonitorOptions {
   readonly changed: () => void;
   /** Deletes dispensable data until `bytes` have been freed. Returns the bytes freed. */
   readonly clean: (bytes: number) => Promise<number>;
+  /** Like `clean`, for data that may be all that is left of a user's files. Called only if the disk is really full. */
+  readonly cleanLastResort: (bytes: number) => Promise<number>;
   /** Like `clean`, but makes space for new blobs and therefore evicts only old blobs. */
   readonly evictBlobs: (bytes: number) => Promise<number>;
   /**
@@ -56,6 +60,7 @@ export class DiskMonitor {
   readonly #options: DiskMonitorOptions;
   readonly #listeners = new Set<(state: DiskState) => void>();
   #state: DiskState = 'ready';
+  #stateSince = Number.NEGATIVE_INFINITY;
   #failure: Failure | null = null;
   #suspect: Failure | null = null;
   #suspectAt: number | null = null;
@@ -252,11 +257,20 @@ export class DiskMonitor {
     return this.#freeBytes >= this.#neededBytes;
   }
 
+  /** A disk that is merely short of space is not full: a write must have failed, and the space must not have come back. */
+  get #isFull(): boolean {
+    const staysLow = this.#state === 'low' && this.#options.clock.now() >= this.#stateSince + briefShortageMs;
+    return (staysLow || this.#state === 'full') && !this.#hasEnoughSpace;
+  }
+
   /** Returns whether space was freed. After finding nothing to delete, does not try again for `pauseMs`. */
   async #clean(pauseMs: number): Promise<boolean> {
-    const { clock, clean } = this.#options;
+    const { clock, clean, cleanLastResort } = this.#options;
     if (clock.now() < this.#cleanFailedAt + pauseMs) return false;
-    const freed = await this.#runCleanup(() => clean(this.#neededBytes - this.#freeBytes));
+    const missingBytes = (): number => this.#neededBytes - this.#freeBytes;
+    const freed =
+      (await this.#runCleanup(() => clean(missingBytes()))) ||
+      (this.#isFull && (await this.#runCleanup(() => cleanLastResort(missingBytes()))));
     if (!freed) this.#cleanFailedAt = clock.now();
     return freed;
   }
@@ -342,6 +356,7 @@ export class DiskMonitor {
   #setState(state: DiskState): void {
     if (this.#state === state) return;
     this.#state = state;
+    this.#stateSince = this.#options.clock.now();
     this.#options.logger.warn('the state of the disk changed', { state, ...this.#spaceFields() });
     for (const listener of this.#listeners) listener(state);
     this.#options.changed();

@@ -95,6 +95,7 @@
             {#each kept.stays as sentence (sentence)}<li>{sentence}</li>{/each}
           </ul>
         {/if}
+        {#each kept.lostCopies ?? [] as sentence (sentence)}<p class="text-warn">{sentence}</p>{/each}
         <p class="hint path">{t('settings.in')} <code>{kept.folder}</code></p>
       </div>
       {#each Map.groupBy(kept.workspaces ?? [], ({ packages }) => packages !== undefined) as [arePrograms, workspaces] (arePrograms)}

@@ -32,6 +32,7 @@ beforeEach(async () => {
     logger: silent,
     changed: () => undefined,
     clean: () => Promise.resolve(0),
+    cleanLastResort: () => Promise.resolve(0),
     evictBlobs: () => Promise.resolve(0),
     restart: () => Promise.resolve(ok(null)),
   });

@@ -155,6 +155,8 @@ export const results = {
     'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
   'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
   'changes.becauseExpired': 'Its copy has expired, after {days} days or for lack of room.',
+  'changes.becauseDiskWasFull': 'Its copy was deleted early, because the disk was full.',
+  'changes.becauseOverLimit': 'Its copy was deleted early, because of the disk limit that is set for Skein.',
   'changes.becauseUnwritable':
     'It could not be read or written: the disk may be full, or may not allow the name or the change.',
   'changes.runThere': 'Run this there.',
@@ -168,6 +170,10 @@ export const results = {
   'changes.wholeJobsOnly': '{selector} is one task, but changes are applied and undone for a whole job.',
   'changes.nameTheJob': 'Name the job: {job}',
   'changes.copiesStay': '{size} are copies of files that jobs replaced or removed; they stay for {days} days.',
+  'changes.copiesLostToFullDisk':
+    'The disk was full, so copies for undo were deleted early. What these jobs replaced or removed cannot be restored: {jobs}',
+  'changes.copiesLostToLimit':
+    'Copies for undo exceeded the disk limit, and were deleted early. What these jobs replaced or removed cannot be restored: {jobs}',
   'results.noRoomToLog': 'Skein cannot record the job’s changes: the disk with its own files may be full.',
   'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
   'results.redated':

@@ -160,6 +160,8 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseNotKept':
     'Es gibt keine Kopie: Sie war ein früheres Ergebnis desselben Befehls, oder es war kein Platz.',
   'changes.becauseExpired': 'Ihre Kopie ist abgelaufen, nach {days} Tagen oder aus Platzmangel.',
+  'changes.becauseDiskWasFull': 'Ihre Kopie wurde vorzeitig gelöscht, weil der Datenträger voll war.',
+  'changes.becauseOverLimit': 'Ihre Kopie wurde wegen der für Skein eingestellten Speichergrenze vorzeitig gelöscht.',
   'changes.becauseUnwritable':
     'Sie ließ sich nicht lesen oder schreiben: Vielleicht ist der Datenträger voll, oder er erlaubt den Namen oder die Änderung nicht.',
   'changes.runThere': 'Versuche es dort.',
@@ -175,6 +177,10 @@ export const results: Record<keyof typeof english, string> = {
   'changes.nameTheJob': 'Nenne den Auftrag: {job}',
   'changes.copiesStay':
     '{size} sind Kopien von Dateien, die Aufträge ersetzt oder entfernt haben; sie bleiben {days} Tage.',
+  'changes.copiesLostToFullDisk':
+    'Der Datenträger war voll, deshalb wurden Kopien vorzeitig gelöscht. Was diese Aufträge ersetzt oder entfernt haben, lässt sich nicht wiederherstellen: {jobs}',
+  'changes.copiesLostToLimit':
+    'Kopien überschritten die Speichergrenze und wurden vorzeitig gelöscht. Was diese Aufträge ersetzt oder entfernt haben, lässt sich nicht wiederherstellen: {jobs}',
   'results.noRoomToLog':
     'Skein kann die Änderungen nicht festhalten: Die Festplatte mit seinen eigenen Dateien ist vielleicht voll.',
   'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',

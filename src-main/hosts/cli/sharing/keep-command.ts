@@ -14,7 +14,7 @@ export function addKeepCommand(program: Command, run: ActionFactory): void {
     .argument('[size...]', 'disk limit, such as 20G, 500 MB or 1.5 GiB, or “auto”')
     .option('--free', 'delete unused cached files, project copies and packages now')
     .description(
-      'show or limit the disk space for cached files. A lower limit deletes cached files and, if that is not enough, the oldest backups for skein undo',
+      'show or limit the disk space for cached files. A limit that you set also applies to the copies for skein undo: cached files are deleted first and, if that is not enough, the oldest copies',
     )
     .summary('show or limit the disk space for cached files')
     .addHelpText('after', help)
@@ -37,14 +37,10 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
     );
   const keepBytes = size === '' ? undefined : size === 'auto' ? null : parseSizeArgument(size);
   const { client } = await context.node();
-  const { undoBytes = 0 } = typeof keepBytes === 'number' ? await client.disk.kept() : {};
   if (keepBytes !== undefined) await client.policy.set({ keepBytes });
-  if (undoBytes > (keepBytes ?? Infinity))
-    context.note(
-      context.paint('warn', `The copies for skein undo take ${formatIecSize(undoBytes)}, so the oldest are deleted.`),
-    );
   const freed = flags.free === true ? await client.disk.free() : null;
   const kept = freed ?? (await client.disk.kept());
+  for (const sentence of kept.lostCopies ?? []) context.note(context.paint('warn', sentence));
   if (context.outJson('Kept', kept)) return exitCodes.done;
   if (freed !== null) context.note(`${formatIecSize(freed.freedBytes)} freed.`);
   context.out(`${formatIecSize(kept.bytes)} of at most ${formatIecSize(kept.limitBytes)} in ${kept.folder}`);

@@ -120,6 +120,7 @@ export async function statusLines(context: CliContext, view: Overview): Promise<
   if (view.message !== '') lines.push(context.paint('warn', view.message));
   if (kept !== null && kept.stays.length > 0)
     lines.push(context.paint('warn', `Cached files exceed the disk limit: ${kept.stays.join(' ')}`));
+  for (const sentence of kept?.lostCopies ?? []) lines.push(context.paint('warn', sentence));
   for (const { id, name, reason } of view.stuckPlans ?? [])
     lines.push(
       context.paint('warn', `Plan ${id}${name === '' ? '' : ` (${name})`} cannot run: ${reason}`),

@@ -1,5 +1,5 @@
 /** Replays a job's change log into the state that `apply`, `undo` and the job's summary work from: above all, each path's versions. */
-import type { AddedText, ChangeLine, LineOf, Version } from '../../../formats/change-log.ts';
+import type { AddedText, ChangeLine, EvictionCause, LineOf, Version } from '../../../formats/change-log.ts';
 import type { ChangeLog } from './change-log.ts';
 import { isSameVersion } from './versions.ts';
 
@@ -49,6 +49,8 @@ export class FolderHistory {
   lastChange: number | undefined;
   undo: 'none' | LineOf<'undo'>['state'] = 'none';
   hasSucceeded = false;
+  /** Why the job's copies were deleted early, if they were. */
+  evictionCause: EvictionCause | undefined;
 
   get isEmpty(): boolean {
     return this.paths.size + this.edits.size + this.deletions.size + this.held.size === 0;
@@ -119,8 +121,10 @@ export class FolderHistory {
       case 'succeeded':
         this.hasSucceeded = true;
         return;
-      case 'skipped':
       case 'expired':
+        this.evictionCause = line.cause;
+        return;
+      case 'skipped':
         return;
     }
   }

@@ -8,6 +8,8 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../shared/language/message.ts';
+import type { EvictionCause, LostCopies } from '../../../formats/change-log.ts';
 import { lineLogs, records } from '../../../formats/records.ts';
 import { listOwn, removeTree } from '../../../os/own-folders.ts';
 import { removeFile } from '../../../os/single-files.ts';
@@ -20,10 +22,13 @@ import { listKeys, StoredRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { runIdOf } from '../ledger/runs.ts';
 import { ChangeLog } from './change-log.ts';
+import { describeLostCopies, LostCopiesList } from './lost-copies.ts';
 
 export const undoDays = 7;
 const retentionMs = undoDays * 24 * 3_600_000;
 const sweepIntervalMs = 3_600_000;
+/** The most free space that a job's copies have to leave; see `#reserve`. */
+const headroomBytesMax = 4 * 1_024 ** 3;
 const copiesSuffix = '.copies';
 /** A log is named `<job number>-<run id>`. Its copies are in a folder of that name plus `copiesSuffix`. */
 const isLogName = (name: string): boolean => /^\d+-[0-9a-f]+$/.test(name);
@@ -46,10 +51,12 @@ export interface StoredLog {
 export interface UndoStoreOptions {
   readonly home: string;
   readonly store: ContentStore;
-  /** The disk space that Skein may use for retained data, which the user sets with `skein keep`. */
+  /** The limit that the user has set with `skein keep`. Without one it is infinite, and only the disk limits the copies. */
   readonly limitBytes: () => number;
   /** Evicts caches that exceed the limit. Returns whether the disk has space for `bytes`, without waiting for any. */
   readonly makeRoom: (bytes: number) => Promise<boolean>;
+  /** Called with a sentence for the user when copies have been deleted early. */
+  readonly onEvicted?: (notice: Text) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -58,6 +65,7 @@ export class UndoStore {
   readonly #options: UndoStoreOptions;
   readonly #folder: string;
   readonly #ordinals: Ordinals;
+  readonly #lost: LostCopiesList;
   /** The size of each log's copies, by the log's name. Complete only after `#measureOnce`. */
   readonly #copyBytesByLog = new Map<string, number>();
   #bytes = 0;
@@ -69,10 +77,16 @@ export class UndoStore {
     this.#folder = dirname(join(options.home, lineLogs.changes.file));
     const { home, logger, clock } = options;
     this.#ordinals = new Ordinals(new StoredRecord(records.changeOrder, home, { logger }), clock);
+    this.#lost = new LostCopiesList(new StoredRecord(records.lostCopies, home, { logger }), clock);
   }
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Says which jobs have lost their copies early and why, for as long as those would have lasted. */
+  get lostCopies(): Text[] {
+    return describeLostCopies(this.#lost.current);
   }
 
   /** The log of a job whose results go to the real path `folder`. Its file is created with the first line. */
@@ -104,13 +118,13 @@ export class UndoStore {
   }
 
   /**
-   * Deletes the oldest copies while the copies alone exceed the limit, which can happen when the limit has shrunk. At most
+   * Deletes the oldest copies while the copies alone exceed the limit, which happens when the user lowers it. At most
    * once an hour, it also deletes copies that are a week old, and week-old logs that have no copies.
    */
   async tidy(): Promise<void> {
     const { clock, limitBytes } = this.#options;
     await this.#measureOnce();
-    await this.evict(this.#bytes - limitBytes());
+    await this.#evict(this.#bytes - limitBytes(), 'limit');
 
     if (Math.abs(clock.wall() - this.#sweptAt) < sweepIntervalMs) return;
     this.#sweptAt = clock.wall();
@@ -124,15 +138,29 @@ export class UndoStore {
   }
 
   /**
-   * Deletes the copies of whole jobs, oldest first, until `bytes` are freed. Returns the bytes freed. Besides `tidy`, the
-   * clean-up of a full disk calls this, as its last resort.
+   * The last resort of a full disk. Returns the bytes freed. No copy is given up if even all of them would leave the disk
+   * full.
    */
-  async evict(bytes: number): Promise<number> {
+  async freeSpace(bytes: number): Promise<number> {
+    await this.#measureOnce();
+    return bytes > this.#bytes ? 0 : this.#evict(bytes, 'disk-full');
+  }
+
+  /** Deletes the copies of whole jobs, oldest first, until `bytes` are freed. Returns the bytes freed. */
+  async #evict(bytes: number, cause: EvictionCause): Promise<number> {
     if (bytes <= 0) return 0;
     const before = this.#bytes;
     const freed = (): number => before - this.#bytes;
-    for (const { name } of await this.#byLastChange(await this.#oldestFirst([...this.#copyBytesByLog.keys()])))
-      if (freed() < bytes) await this.#expireCopies(name);
+    const logs = await this.#byLastChange(await this.#oldestFirst([...this.#copyBytesByLog.keys()]));
+    const lost: LostCopies = [];
+    for (const { name, modifiedAt } of logs) {
+      if (freed() >= bytes || !this.#copyBytesByLog.get(name)) continue;
+      await this.#expireCopies(name, cause);
+      const dueAt = Math.min(modifiedAt, this.#options.clock.wall()) + retentionMs;
+      lost.push({ job: Number.parseInt(name), cause, dueAt });
+    }
+    await this.#lost.add(lost);
+    for (const notice of describeLostCopies(lost)) this.#options.onEvicted?.(notice);
     return freed();
   }
 
@@ -157,14 +185,18 @@ export class UndoStore {
    * Counts `bytes` of new copies against the limit, and creates their folder. Only `newDiskBytes` of them need free disk
    * space, because a copy that is a hard link to the old file needs none. Returns false if there is no room: new copies
    * never evict older ones, because an older copy may be all that is left of a file.
+   *
+   * Copies that take space must leave as much free as the job's copies take. Otherwise those from a larger disk would fill
+   * this one, and then be deleted because it is full.
    */
   async #reserve(name: string, bytes: number, newDiskBytes: number): Promise<boolean> {
     const { limitBytes, makeRoom } = this.#options;
     await this.#measureOnce();
     if (this.#bytes + bytes > limitBytes()) return false;
     this.#addBytes(name, bytes);
+    const headroom = newDiskBytes === 0 ? 0 : Math.min(this.#copyBytesByLog.get(name) ?? 0, headroomBytesMax);
     const hasRoom =
-      (await makeRoom(newDiskBytes).catch(() => false)) &&
+      (await makeRoom(newDiskBytes + headroom).catch(() => false)) &&
       (await succeeds(mkdir(join(this.#folder, name + copiesSuffix), { recursive: true, mode: 0o700 })));
     if (!hasRoom) this.#addBytes(name, -bytes);
     return hasRoom;
@@ -181,11 +213,11 @@ export class UndoStore {
    *
    * A copy that cannot be deleted, such as a locked one, must not hold up the later jobs. It is counted and tried again after a restart.
    */
-  async #expireCopies(name: string): Promise<void> {
+  async #expireCopies(name: string, cause?: EvictionCause): Promise<void> {
     const { logger } = this.#options;
     const copies = join(this.#folder, name + copiesSuffix);
     await removeTree(copies).then(
-      () => logger.info('deleted the copies of the files that a job replaced', { log: name }),
+      () => logger.info('deleted the copies of the files that a job replaced', { log: name, cause: cause ?? 'age' }),
       (error: unknown) => logger.warn('could not delete a copy for undo', { log: name, reason: String(error) }),
     );
     this.#bytes -= this.#copyBytesByLog.get(name) ?? 0;
@@ -193,12 +225,13 @@ export class UndoStore {
 
     const lines = new LineLog(lineLogs.changes, this.#folder, name);
     const syncToDisk = false;
-    await succeeds(lines.append(JSON.stringify({ kind: 'expired' }), syncToDisk));
+    await succeeds(lines.append(JSON.stringify({ kind: 'expired', cause }), syncToDisk));
   }
 
-  /** Adds up the sizes of the copies on disk. Does so only on the first call. */
+  /** Adds up the sizes of the copies on disk, and reads which are lost. Does so only on the first call. */
   #measureOnce(): Promise<void> {
     const measure = async (): Promise<void> => {
+      await this.#lost.load();
       for (const name of await listOwn(this.#folder)) {
         if (!name.endsWith(copiesSuffix)) continue;
         const { entryStats } = await this.#options.store.statReader.list(

@@ -6,7 +6,7 @@ import { flagsForAll, formatNameList } from '../../../../shared/domain/format-na
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { sentences, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { ChangeNotice, LeftReason, Settlement, Unfinished } from '../../../formats/change-log.ts';
+import type { ChangeNotice, EvictionCause, LeftReason, Settlement, Unfinished } from '../../../formats/change-log.ts';
 import { undoDays } from '../history/undo-store.ts';
 
 const reasonMessages = {
@@ -33,6 +33,11 @@ const reasonMessages = {
   large: 'changes.becauseLarge',
   blocked: 'changes.becauseBlocked',
   'link-outside': 'changes.becauseLinkOutside',
+} as const;
+
+const evictionMessages = {
+  'disk-full': 'changes.becauseDiskWasFull',
+  limit: 'changes.becauseOverLimit',
 } as const;
 
 const noticeMessages = {
@@ -69,8 +74,15 @@ const namesForOneLine = (names: readonly string[]): readonly string[] =>
   names.filter((_, index) => index === 0 || names.slice(0, index + 1).join(', ').length <= lineLengthMax);
 
 /** Says why `apply` or `undo` left a file as it is. `causes` are the files that the reason is about. */
-export const describeLeft = (job: JobId, reason: LeftReason, causes: readonly string[] = []): Text =>
-  msg(reasonMessages[reason], { job, causes: formatNameList(causes), days: undoDays });
+export function describeLeft(
+  job: JobId,
+  reason: LeftReason,
+  causes: readonly string[] = [],
+  evictionCause?: EvictionCause,
+): Text {
+  if (reason === 'expired' && evictionCause !== undefined) return msg(evictionMessages[evictionCause]);
+  return msg(reasonMessages[reason], { job, causes: formatNameList(causes), days: undoDays });
+}
 
 export const describeNotice = (
   job: JobId,

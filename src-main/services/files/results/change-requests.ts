@@ -80,7 +80,7 @@ export const notOnRecord = (job: JobId): FailureError =>
   failureError('not-found', msg('changes.notOnRecord', { job }), msg('changes.keptFor', { days: undoDays }));
 
 export function formatReport(id: JobId, outcome: ChangeOutcome | null): Unrendered<ChangeReportView> {
-  const { folder = '', done = [], left = [] } = outcome ?? {};
+  const { folder = '', done = [], left = [], evictionCause } = outcome ?? {};
   return {
     job: id,
     folder,
@@ -92,7 +92,11 @@ export function formatReport(id: JobId, outcome: ChangeOutcome | null): Unrender
     fileCount: done.length,
     left: left
       .slice(0, reportedFilesMax)
-      .map(({ name, reason, causes }) => ({ path: readableName(name), reason, why: describeLeft(id, reason, causes) })),
+      .map(({ name, reason, causes }) => ({
+        path: readableName(name),
+        reason,
+        why: describeLeft(id, reason, causes, evictionCause),
+      })),
     leftCount: left.length,
   };
 }

@@ -16,7 +16,7 @@ import { undoDays, type UndoStore } from '../history/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { FolderWriter } from '../writer/folder-writer.ts';
 import { formatReport, notOnRecord, selectedJob, type ChangeRequestInput } from './change-requests.ts';
-import type { ChangeAction } from './folder-changes.ts';
+import { type ChangeAction, outcomeOf } from './folder-changes.ts';
 
 export class ChangesWithoutSwarm {
   readonly #undo: UndoStore;
@@ -56,7 +56,7 @@ export class ChangesWithoutSwarm {
         isForced: force,
         hasJobSucceeded: ({ hasSucceeded }) => Promise.resolve(hasSucceeded),
       });
-    return formatReport(id, { done: run.report.done, left: run.report.left, folder: run.log.folder });
+    return formatReport(id, outcomeOf(run));
   }
 
   /** There is no list of jobs, so `last` is the job that has last changed any folder. */

@@ -14,7 +14,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import type { ChangeNotice, Settlement, Unfinished } from '../../../formats/change-log.ts';
+import type { ChangeNotice, EvictionCause, Settlement, Unfinished } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -69,7 +69,15 @@ export interface ChangeRequest {
 
 export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
   readonly folder: string;
+  readonly evictionCause?: EvictionCause | undefined;
 }
+
+export const outcomeOf = ({ report: { done, left }, log, history }: ChangeRun): ChangeOutcome => ({
+  done,
+  left,
+  folder: log.folder,
+  evictionCause: history.evictionCause,
+});
 
 type Placer = Pick<ResultPlacer, 'locks' | 'forget' | 'interruptedAppends' | 'policyOf'>;
 
@@ -211,7 +219,7 @@ export class FolderChanges {
         await recordSettled({ notices: this.#summarize(id, changeRun), unfinished: open, applied });
         if (record?.isStrict === true) this.#reportConflicts(id, changeRun);
       }
-      return { done: changeRun.report.done, left: changeRun.report.left, folder: changeRun.log.folder };
+      return outcomeOf(changeRun);
     });
   }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ok, unwrapResult } from '../../../../shared/domain/failure.ts';
-import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { type ContentHash, jobId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { openContentStore } from '../../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../../src-main/adapters/system/system-clock.ts';
@@ -20,6 +20,7 @@ describe('the blobs on a disk', () => {
   let store: ContentStore;
   let clock: ManualClock;
   let kept: BlobQuota;
+  let undo: ReturnType<typeof undoStoreIn>;
   let freeBytes: number;
   let needed: ContentHash[];
   let keepBytes: number | null;
@@ -32,8 +33,9 @@ describe('the blobs on a disk', () => {
     keepBytes = null;
     store = unwrapResult(await openContentStore(root, (_bytes, contentBytes) => kept.ensureSpaceFor(contentBytes)));
     const group = () => ({ jobs: 0, contents: new Set<ContentHash>() });
+    undo = undoStoreIn(root, store);
     kept = new BlobQuota({
-      undo: undoStoreIn(root, store),
+      undo,
       workspaces: new Workspaces('unused', store, systemClock, silentLogger, () => 2),
       copies: { all: () => [] },
       folder: root,
@@ -69,6 +71,19 @@ describe('the blobs on a disk', () => {
     await kept.enforce();
     expect(store.bytes).toBeLessThanOrEqual(2 * contentBytes);
     expect(store.bytes).toBeGreaterThan(0);
+  });
+
+  it('share their quota with the copies for undo only if the user has set it', async () => {
+    await put('a');
+    freeBytes = 8 * contentBytes;
+    await undo.logOf(jobId(1), await put('b'), root).copies.reserve(100 * contentBytes, 0);
+    kept.start();
+    await clock.advance(0);
+    await kept.enforce();
+    expect([store.bytes, kept.summary.stays]).toEqual([2 * contentBytes, []]);
+    keepBytes = 100 * contentBytes;
+    await kept.enforce();
+    expect(store.bytes).toBe(0);
   });
 
   it('are evicted for new blobs unless they are needed', async () => {

@@ -41,12 +41,20 @@ function start() {
     reserve.freeBytes += freed;
     return Promise.resolve(freed);
   };
+  const lastResort = { bytes: 0, asked: [] as number[] };
+  const cleanLastResort = (bytes: number): Promise<number> => {
+    lastResort.asked.push(bytes);
+    const freed = Math.min(bytes, lastResort.bytes);
+    reserve.freeBytes += freed;
+    return Promise.resolve(freed);
+  };
   const care = new DiskMonitor({
     reserve,
     clock,
     logger: silent,
     changed: () => undefined,
     clean,
+    cleanLastResort,
     evictBlobs: clean,
     restart: (suspect) => {
       restarts.push(suspect);
@@ -62,7 +70,7 @@ function start() {
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
-  return { reserve, care, states, restarts, answers, rubbish, pass };
+  return { reserve, care, states, restarts, answers, rubbish, lastResort, pass };
 }
 
 const full: Failure = { code: 'disk-full', message: 'no space left' };
@@ -114,6 +122,33 @@ describe('handling a full disk', () => {
     await pass(5_000);
     expect(restarts).toEqual([null]);
     expect(states).toEqual(['full', 'low', 'ready']);
+  });
+});
+
+describe('the last resort of a disk', () => {
+  it('is not used while space is merely short', async () => {
+    const { reserve, lastResort, pass } = start();
+    reserve.freeBytes = 20 * mebibyte;
+    await pass(120_000);
+    expect(lastResort.asked).toEqual([]);
+  });
+
+  it('is not used if the disk is full only briefly', async () => {
+    const { reserve, care, lastResort, pass } = start();
+    await care.freeSpace();
+    await pass(10_000);
+    reserve.freeBytes = 500 * mebibyte;
+    await pass(120_000);
+    expect([lastResort.asked, care.state]).toEqual([[], 'ready']);
+  });
+
+  it('is used for what other data cannot free, if the disk stays full', async () => {
+    const { care, rubbish, lastResort, pass } = start();
+    rubbish.bytes = 28 * mebibyte;
+    lastResort.bytes = 1_000 * mebibyte;
+    await care.freeSpace();
+    await pass(120_000);
+    expect([lastResort.asked, care.state]).toEqual([[100 * mebibyte], 'ready']);
   });
 });
 

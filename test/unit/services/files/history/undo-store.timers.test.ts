@@ -2,9 +2,13 @@ import { readdir, utimes, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { contentHash, jobId } from '../../../../../shared/domain/ids.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
+import { FolderHistory } from '../../../../../src-main/services/files/history/folder-history.ts';
+import { UndoStore } from '../../../../../src-main/services/files/history/undo-store.ts';
 import { removeTree } from '../../../../../src-main/os/own-folders.ts';
 import { describeText, digestOfText } from '../../../../../src-main/services/files/history/versions.ts';
-import { undoStoreIn } from '../../fakes.ts';
+import { silentLogger, undoStoreIn } from '../../fakes.ts';
 import { temporaryStore } from '../../temporary-store.ts';
 
 vi.mock('../../../../../src-main/os/own-folders.ts', { spy: true });
@@ -74,6 +78,48 @@ describe('the copies for undo', () => {
     expect(await jobsWithCopies()).toEqual([1]);
     await open(0).tidy();
     expect(await jobsWithCopies()).toEqual([]);
+  });
+
+  it('give way to a full disk only if that frees enough', async () => {
+    const { open, keepCopy, jobsWithCopies } = await home();
+    await keepCopy(1, 2);
+    await keepCopy(2, 1);
+    expect([await open().freeSpace(21), await jobsWithCopies()]).toEqual([0, [1, 2]]);
+    expect([await open().freeSpace(5), await jobsWithCopies()]).toEqual([10, [2]]);
+  });
+
+  it('are reported with the cause if they end early, also after a restart, but not if they expire', async () => {
+    const { open, keepCopy } = await home();
+    await keepCopy(1, 8);
+    await keepCopy(2, 3);
+    await keepCopy(3, 2);
+    await open().tidy();
+    await open().freeSpace(5);
+    await open(0).tidy();
+    const undo = open();
+    await undo.tidy();
+    expect(english(undo.lostCopies)).toEqual([
+      expect.stringMatching(/^The disk was full.*: 2$/),
+      expect.stringMatching(/exceeded the disk limit.*: 3$/),
+    ]);
+    const logs = (await undo.list()).toSorted((one, other) => one.job - other.job);
+    const histories = await Promise.all(logs.map(({ log }) => FolderHistory.read(log)));
+    expect(histories.map(({ evictionCause }) => evictionCause)).toEqual([undefined, 'disk-full', 'limit']);
+  });
+
+  it('do not fill the disk if they need space, whereas hard links always fit', async () => {
+    const { root, store } = await temporaryStore();
+    let freeBytes = 100;
+    const { copies } = new UndoStore({
+      home: root,
+      store,
+      limitBytes: () => Infinity,
+      makeRoom: (bytes) => Promise.resolve(bytes <= freeBytes),
+      clock: systemClock,
+      logger: silentLogger,
+    }).logOf(jobId(1), contentHash('7'.repeat(64)), root);
+    while (await copies.reserve(10, 10)) freeBytes -= 10;
+    expect([freeBytes, await copies.reserve(1_000, 0)]).toEqual([50, true]);
   });
 
   it('are outlived by their log for a week', async () => {

@@ -54,6 +54,10 @@ const moveSchema = z.object({
 });
 export type Move = z.infer<typeof moveSchema>;
 
+/** An input that has become a folder, or was one. What takes its place waits under the name `interim` until the input is gone. */
+const retypedSchema = z.object({ path: z.string(), interim: z.string(), isFolderNow: z.boolean() });
+export type Retyped = z.infer<typeof retypedSchema>;
+
 /** Why `apply` or `undo` leaves a path as it is. */
 export const leftReasons = [
   'changed',
@@ -162,6 +166,7 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     /** These results of the `attempt` have not been written. */
     moves: z.optional(z.array(moveSchema)),
     attempt: z.optional(z.string()),
+    retyped: z.optional(z.array(retypedSchema)),
     /** A result without a version was appended. */
     results: z.array(z.object({ path: z.string(), version: z.optional(versionSchema) })),
     withheld: z.array(z.string()),
@@ -228,6 +233,7 @@ export const changeNoticeSchema = z.object({
     'superseded',
     'twins',
     'header',
+    'waiting',
   ]),
   names: z.array(z.string()),
   count,

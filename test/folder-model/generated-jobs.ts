@@ -148,6 +148,17 @@ export class JobGenerator {
       },
       () => [this.#write(`photos/n${this.#count++}.txt`), seal('photos')],
       () => [this.#write('Case.txt'), this.#write('case.txt')],
+      () => {
+        const name = file();
+        const aside = fresh();
+        const fill = this.#chance(0.5) ? rename(aside, `${name}/main`) : this.#write(`${name}/deep/main`);
+        return [this.#chance(0.7) ? rename(name, aside) : remove(name), fill];
+      },
+      () => {
+        const name = this.#pick(['docs', 'photos', 'docs/old']);
+        const vacate = this.#chance(0.5) ? rename(name, `folder${this.#count++}`) : remove(name);
+        return [vacate, this.#chance(0.5) ? link(name) : this.#write(name)];
+      },
     ];
     const ignored = filesIn(folder).filter((name) => !files.includes(name));
     const leftover = () => [this.#leaveOver(this.#pick([...ignored, 'cache.txt']))];
@@ -244,7 +255,7 @@ const seal = (name: string): Operation => ({
   },
 });
 
-const link = (name: string): Operation => ({
+export const link = (name: string): Operation => ({
   text: `link ${name}`,
   run: (tree) => put(tree, name, { type: 'link', text: 'target', mode: 0o777, modifiedMs: longAgo }),
 });
@@ -256,7 +267,7 @@ export const remove = (name: string): Operation => ({
   },
 });
 
-const rename = (from: string, to: string): Operation => ({
+export const rename = (from: string, to: string): Operation => ({
   text: `rename ${from} ${to}`,
   run(tree) {
     const moved = [...tree].filter(([name]) => name === from || isBelow(name, from));

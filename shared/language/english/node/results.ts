@@ -95,6 +95,7 @@ export const results = {
   'changes.deleted': 'Deleted here too: {names}.',
   'changes.renamed': 'Renamed here too ({count}): {names}.',
   'changes.replaced': 'Replaced here ({count}): {names}.',
+  'changes.waiting': 'These results keep an interim name until what they replace is gone: {names}',
   'changes.toUndo': 'To take the job back: skein undo {job}',
   'changes.notWritten': 'Some changes could not be made here: {names}. {why} To finish: skein apply {job}',
   'changes.becauseTwins':

@@ -100,6 +100,7 @@ export const results: Record<keyof typeof english, string> = {
   'changes.deleted': 'Auch hier gelöscht: {names}.',
   'changes.renamed': 'Auch hier umbenannt ({count}): {names}.',
   'changes.replaced': 'Hier ersetzt ({count}): {names}.',
+  'changes.waiting': 'Diese Ergebnisse behalten einen vorläufigen Namen, bis entfernt ist, was sie ersetzen: {names}',
   'changes.toUndo': 'Das lässt sich rückgängig machen.',
   'changes.notWritten': 'Einige Änderungen waren hier nicht möglich: {names}. <t>{why}</t> „Übernehmen“ holt sie nach.',
   'changes.becauseTwins':

@@ -11,8 +11,9 @@ import type { ChangeRun } from './change-run.ts';
 import { finishFolders, restoreFolderTimes } from './change-steps.ts';
 import { recordLandmarks } from './recognise-folder.ts';
 import { redoChanges } from './redo-changes.ts';
+import { applyRetyped, retypedIn } from './retyped-paths.ts';
 import type { Version } from '../../../formats/change-log.ts';
-import { parentsOf } from '../paths/relative-paths.ts';
+import { parentsOf, topAmong } from '../paths/relative-paths.ts';
 
 export interface ApplyOptions {
   /** True for `skein apply`, which unlike `--apply` also redoes undone changes and carries out doubtful deletions. */
@@ -39,7 +40,10 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
     const edits = [...(await applyEdits(run, [...editedNames], { isRequested, isForced }))];
     const edited = new Set(edits.flatMap(({ path, beside }) => [path, beside]));
     const moveTargets = new Set(movesIn(run.history).map(({ to }) => to));
-    const redone = await redo((name) => !edited.has(name) && !moveTargets.has(name));
+    const retyped = retypedIn(run.history);
+    const redone = await redo(
+      (name) => !edited.has(name) && !moveTargets.has(name) && topAmong(retyped, name) === undefined,
+    );
 
     // A file that has changed is not what the task renamed, so it is never moved.
     await applyMoves(run, { ...(await deletionPolicy()), isForced: false });
@@ -57,6 +61,8 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
     await removeBesideFiles(run, edits);
     await recordLandmarks(run);
     await applyDeletions(run, await deletionPolicy());
+    const cleared = await applyRetyped(run);
+    await finishFolders(run, await redo((name) => topAmong(cleared, name) !== undefined));
     await restoreFolderTimes(run, filledFolders(run));
   });
 }

@@ -10,12 +10,15 @@ import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
+import { findTaken } from './retyped-paths.ts';
+import { topAmong } from '../paths/relative-paths.ts';
 import { respellAll } from './spellings.ts';
 import { type RemovedFolder, removeSystemFiles } from './remove-system-files.ts';
 import type { PathState } from '../history/read-paths.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
-  const vacated = await vacatedFiles(run, ({ files }) => files);
+  const taken = await findTaken(run);
+  const vacated = await vacatedFiles(run, ({ files }) => files.filter(({ path }) => topAmong(taken, path) === undefined));
   const sorted = [...vacated.values()].sort((one, other) => compareText(one.file.path, other.file.path));
   for (const level of byDepth(sorted, ({ file }) => file.path)) {
     await run.read(

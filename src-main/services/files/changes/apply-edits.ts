@@ -96,7 +96,8 @@ async function editedVersion(run: ChangeRun, first: Edit, edits: readonly Edit[]
 
 /** The versions that show that a file's edits have been applied. A merged version is known only once it has been logged. */
 function editedVersions(history: PathHistory | undefined, edits: readonly Edit[]): readonly (Version | null)[] {
-  if (history?.isApplied === true) return history.results;
+  // A result that has been moved on leaves its path free, but so does undo.
+  if (history?.isApplied === true) return history.results.filter((version) => version !== null || !history.isUndone);
   return edits.length === 1 ? edits.map(({ after }) => after) : [];
 }
 

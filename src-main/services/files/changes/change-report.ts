@@ -19,7 +19,7 @@ const causesMax = 5;
 
 /** The changes that a run of `apply` or `undo` has made, and the paths that it has left unchanged, each with the reason. */
 export class ChangeReport {
-  readonly done: DoneChange[] = [];
+  done: DoneChange[] = [];
   readonly left: LeftPath[] = [];
 
   addDone(step: Step): void {
@@ -43,6 +43,15 @@ export class ChangeReport {
   /** Records that a path is left unchanged. */
   leave(name: string, reason: LeftReason, causes?: readonly string[]): void {
     this.left.push({ name, reason, ...(causes && { causes: causes.slice(0, causesMax) }) });
+  }
+
+  /** Lists each change under the name that `nameFor` returns, or drops it if that is null. */
+  rename(nameFor: (name: string) => string | null): void {
+    this.done = this.done.flatMap((change) => {
+      const name = nameFor(change.name);
+      if (name === change.name) return change;
+      return name === null ? [] : { ...change, name };
+    });
   }
 
   /** Removes these paths from `left`. */

@@ -26,6 +26,8 @@ const passesMax = 4;
 /** Matches a name that leads out of the job's folder: it begins with `..` or with a drive letter. */
 const outsideFolderPattern = /^(\.\.(\/|$)|\w:)/;
 
+const free: PathState = { stat: null, version: null };
+
 export interface ChangeRunOptions {
   readonly store: ContentStore;
   /** Locks paths, so that delivery does not write them at the same time. */
@@ -99,7 +101,7 @@ export class ChangeRun {
     };
     const found = await readPaths(this.store.userFiles, direct.map(this.log.pathOf), knownHash);
     for (const [index, name] of direct.entries()) this.#found.set(name, found[index] ?? unreadable);
-    for (const name of behindLinks) this.#found.set(name, unreadable);
+    for (const [name, parent] of behindLinks) this.#found.set(name, this.#isPreviewedAway(parent) ? free : unreadable);
   }
 
   /** What the latest `read` found at a path. A path that has not been read, or lies behind a link, counts as unreadable. */
@@ -129,7 +131,8 @@ export class ChangeRun {
 
   /** The names in a folder, without those that a preview has deleted. Null if it cannot be read. */
   async entriesOf(name: string): Promise<readonly string[] | null> {
-    const entries = await readdir(toFsPath(this.log.pathOf(name))).catch(() => null);
+    const isOnlyPreviewed = this.#previewed.get(name)?.type === 'folder';
+    const entries = await readdir(toFsPath(this.log.pathOf(name))).catch(() => (isOnlyPreviewed ? [] : null));
     return entries?.filter((entry) => this.#previewed.get(`${name}/${entry}`) !== null) ?? null;
   }
 
@@ -140,6 +143,13 @@ export class ChangeRun {
     await this.#restoreParents(steps);
     const outcomes = await this.#withLocks(steps.flatMap(namesOf), () => this.writer.run(steps));
     return this.#recordOutcomes(outcomes);
+  }
+
+  /** Does `work`, and leaves the changes that it makes out of the report. */
+  async unreported(work: () => Promise<void>): Promise<void> {
+    const count = this.report.done.length;
+    await work();
+    this.report.done.length = count;
   }
 
   /** Renames files that take each other's names. See `FolderWriter.rotate`. */
@@ -165,13 +175,21 @@ export class ChangeRun {
     return isSame && version?.type === 'file' ? version.hash : undefined;
   }
 
-  /** The names with a parent that is not a real folder. A link there could lead out of the job's folder. */
-  async #namesBehindLinks(names: readonly string[]): Promise<ReadonlySet<string>> {
+  /** Whether a preview has removed the file or link at a path, so that nothing is behind it. */
+  #isPreviewedAway(name: string): boolean {
+    const version = this.#previewed.get(name);
+    return version === null || version?.type === 'folder';
+  }
+
+  /** The names with a parent that is not a real folder, each with that parent. A link there could lead out of the job's folder. */
+  async #namesBehindLinks(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const parents = [...parentsOf(names)];
     const stats = await this.store.userFiles.inspect(parents.map(this.log.pathOf));
     const blocked = new Set(parents.filter((_, index) => stats[index] !== null && stats[index]?.type !== 'folder'));
-    if (blocked.size === 0) return blocked;
-    return new Set(names.filter((name) => [...parentsOf([name])].some((parent) => blocked.has(parent))));
+    const behind = new Map<string, string>();
+    if (blocked.size === 0) return behind;
+    for (const name of names) for (const parent of parentsOf([name])) if (blocked.has(parent)) behind.set(name, parent);
+    return behind;
   }
 
   /**

@@ -34,6 +34,14 @@ export function stepTo(
   return { type: 'replace', name, expected, to, content, lines };
 }
 
+/** Returns a function that lists all versions which the history knows of a path. */
+export const loggedVersions =
+  ({ history }: ChangeRun) =>
+  (name: string): readonly (Version | null)[] => {
+    const { original = null, results = [] } = history.paths.get(name) ?? {};
+    return [original, ...results];
+  };
+
 /** Groups items by the depth of their paths, deepest first, so that a folder is emptied before it is deleted. */
 export const byDepth = <Item>(items: readonly Item[], nameOf: (item: Item) => string): readonly (readonly Item[])[] =>
   [...Map.groupBy(items, (item) => nameOf(item).split('/').length)]

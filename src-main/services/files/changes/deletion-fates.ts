@@ -7,8 +7,9 @@ import type { LineOf, Version } from '../../../formats/change-log.ts';
 import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { describeText } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
-import { parentsOf } from '../paths/relative-paths.ts';
+import { parentsOf, renamedPath } from '../paths/relative-paths.ts';
 import type { ChangeRun } from './change-run.ts';
+import { interimNamesOf } from './retyped-paths.ts';
 import { Spellings } from './spellings.ts';
 import { hasOnlySystemFiles } from './remove-system-files.ts';
 
@@ -46,8 +47,11 @@ export async function vacatedFiles(
   const vacated = new Map<string, VacatedFile>();
   for (const deletion of deletions) {
     const missingResults = [...deletion.withheld];
+    const interimNames = interimNamesOf(deletion.retyped);
     for (const { path, version } of deletion.results) {
-      if (isArriving(deletion, path)) continue;
+      const interim = renamedPath(interimNames, path);
+      const isWaiting = interim !== path && version !== undefined && run.hasVersion(interim, version);
+      if (isWaiting || isArriving(deletion, path)) continue;
       if (!(await isResultPresent(run, path, version, mergedFileChecks))) missingResults.push(path);
     }
 
@@ -108,8 +112,10 @@ export async function fatesOfVacated(
 async function readResults(run: ChangeRun, deletions: readonly Deletion[]): Promise<void> {
   const versions = new Map<string, Version | null>();
   const moved = new Set<string>();
-  for (const { results, moves = [] } of deletions) {
-    for (const { path, version = null } of results) versions.set(path, version);
+  for (const { results, moves = [], retyped } of deletions) {
+    const interimNames = interimNamesOf(retyped);
+    for (const { path, version = null } of results)
+      versions.set(path, version).set(renamedPath(interimNames, path), version);
     for (const { to } of moves) moved.add(to);
   }
   const likely = (name: string) => [versions.get(name) ?? null];

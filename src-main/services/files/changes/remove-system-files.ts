@@ -4,7 +4,7 @@
  */
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 import type { ChangeRun } from './change-run.ts';
-import { type LineMaker, stepTo } from './change-steps.ts';
+import { byDepth, type LineMaker, stepTo } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 
 /** A folder that is about to be deleted. With `renamedTo`, its content has moved to that folder. */
@@ -16,6 +16,16 @@ export interface RemovedFolder {
 
 export async function hasOnlySystemFiles(run: ChangeRun, folder: string): Promise<boolean> {
   return (await run.entriesOf(folder))?.every(isSystemFile) === true;
+}
+
+/** Deletes those of the folders that are empty, apart from system files. They must have been read. */
+export async function removeEmptyFolders(run: ChangeRun, folders: readonly RemovedFolder[]): Promise<void> {
+  for (const level of byDepth(folders, ({ name }) => name)) {
+    const empty: RemovedFolder[] = [];
+    for (const folder of level) if (await hasOnlySystemFiles(run, folder.name)) empty.push(folder);
+    await removeSystemFiles(run, empty);
+    await run.takeSteps(empty.map(({ name, line }) => stepTo(name, run.found(name), null, line)));
+  }
 }
 
 /** Moves or deletes the system files in these folders. */

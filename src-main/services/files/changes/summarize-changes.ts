@@ -5,6 +5,7 @@ import { isInGitFolder } from '../paths/relative-paths.ts';
 import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { isSameVersion } from '../history/versions.ts';
 import { movesIn } from './apply-moves.ts';
+import { retypedIn } from './retyped-paths.ts';
 import type { ChangeRun } from './change-run.ts';
 import type { LeftPath } from './change-report.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
@@ -33,9 +34,15 @@ export function summarize(
 
   const vacated = [...history.deletions.values()].flatMap(({ files }) => files);
   const deletions = new Map(vacated.map((file) => [file.path, file]));
+  const retyped = retypedIn(history);
+  const waiting = retyped
+    .values()
+    .map(({ interim }) => interim)
+    .filter((name) => isPreview || history.paths.get(name)?.results.at(-1) !== null);
   const deleted = report.done.filter(({ name, action }) => {
     const file = deletions.get(name);
-    return file !== undefined && (isPreview || (action === 'delete' && file.renamedTo === undefined));
+    const isGone = action === 'delete' && file?.renamedTo === undefined && !retyped.has(name);
+    return file !== undefined && (isPreview || isGone);
   });
   const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
@@ -73,6 +80,7 @@ export function summarize(
     ...noticesOf('renamed', [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()]),
     ...noticesOf(isPreview ? 'to-delete' : 'deleted', namesOf(deleted)),
     ...leftNotices,
+    ...noticesOf('waiting', waiting),
     ...noticesOf('header', pathsWhere(hasRepeatedHeader)),
     ...ignoredNotices(history),
     ...noticesOf('unnamed', history.withheld.unnamed),

@@ -9,14 +9,15 @@ import type { PathHistory } from '../history/folder-history.ts';
 import { describeText, hasSameMetadata, isLeftUnlocked, isSameVersion } from '../history/versions.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
-import { byDepth, finishFolders, stepTo, undoLine } from './change-steps.ts';
+import { finishFolders, loggedVersions, stepTo, undoLine } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 import { safeRemovals } from './only-copies.ts';
 import { withSourceTimes } from './source-times.ts';
 import { respellAll } from './spellings.ts';
 import { areSameFiles } from '../history/same-files.ts';
 import { foldName } from '../manifests/portable-paths.ts';
-import { hasOnlySystemFiles, removeSystemFiles } from './remove-system-files.ts';
+import { removeEmptyFolders } from './remove-system-files.ts';
+import { setSuccessorsAside } from './retyped-paths.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 export async function undoChanges(run: ChangeRun): Promise<void> {
@@ -31,10 +32,11 @@ export async function undoChanges(run: ChangeRun): Promise<void> {
 }
 
 async function undoOnce(run: ChangeRun): Promise<void> {
+  const { formerNames, isSettled } = await setSuccessorsAside(run);
   const merged = await mergedSpellings(run);
   const mergedNames = new Set(merged.flatMap(({ from, to }) => [from, to]));
   const paths = [...run.history.paths]
-    .filter(([name]) => !mergedNames.has(name))
+    .filter(([name]) => !mergedNames.has(name) && !isSettled(name))
     .sort(([one], [other]) => compareText(one, other));
 
   // Folders are restored first, since files may have to go back into them.
@@ -59,20 +61,10 @@ async function undoOnce(run: ChangeRun): Promise<void> {
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
   const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
   await run.takeSteps(await safeRemovals(run, removedFiles));
-  await removeEmptyFolders(run, removedFolders);
+  await removeEmptyFolders(run, removedFolders.map(({ name }) => ({ name, line: undoLine })));
   await finishFolders(run, restoredFolders);
+  run.report.rename((name) => formerNames.get(name) ?? name);
   for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
-}
-
-/** Takes those of the steps whose folders are empty, apart from system files. */
-async function removeEmptyFolders(run: ChangeRun, removals: readonly Step[]): Promise<void> {
-  for (const level of byDepth(removals, ({ name }) => name)) {
-    const areEmpty = await Promise.all(level.map(({ name }) => hasOnlySystemFiles(run, name)));
-    const steps = level.filter((_, index) => areEmpty[index]);
-    const folders = steps.map(({ name }) => ({ name, line: undoLine }));
-    await removeSystemFiles(run, folders);
-    await run.takeSteps(steps);
-  }
 }
 
 /**
@@ -101,14 +93,6 @@ async function mergedSpellings(run: ChangeRun): Promise<readonly { from: string;
 }
 
 type PathEntries = readonly (readonly [string, PathHistory])[];
-
-/** Returns a function that lists all versions which the history knows of a path. */
-const loggedVersions =
-  ({ history }: ChangeRun) =>
-  (name: string): readonly (Version | null)[] => {
-    const { original = null, results = [] } = history.paths.get(name) ?? {};
-    return [original, ...results];
-  };
 
 /** The steps that restore the originals of these paths. A path that has changed since the job is reported instead. */
 async function restoringSteps(run: ChangeRun, paths: PathEntries): Promise<readonly Step[]> {
@@ -206,9 +190,11 @@ export async function isJobsVersion(
   name: string,
   { original, results, appends }: PathHistory,
 ): Promise<boolean> {
+  const current = run.found(name).version;
+  // The successor of a retyped input is still in place only if `setSuccessorsAside` has had to leave it.
+  if (current !== null && original !== null && (current.type === 'folder') !== (original.type === 'folder')) return false;
   if (results.some((version) => run.hasVersion(name, version))) return true;
   const path = run.log.pathOf(name);
-  const current = run.found(name).version;
   const base = results.at(-1) ?? original;
   const [start] = appends.keys();
   if (current?.type !== 'file' || start === undefined) return false;

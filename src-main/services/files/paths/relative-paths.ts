@@ -18,3 +18,13 @@ export const isInGitFolder = (path: string): boolean => /(^|\/)\.git(\/|$)/i.tes
 
 /** Whether a path is in Python's bytecode cache, which Python writes beside every imported module and recreates when needed. */
 export const isBytecode = (path: string): boolean => /(^|\/)__pycache__(\/|$)/.test(path);
+
+/** The path itself or the folder above it that is among `tops`; undefined if none is. */
+export const topAmong = (tops: ReadonlyMap<string, unknown>, path: string): string | undefined =>
+  tops.size === 0 ? undefined : [path, ...parentsOf([path])].find((name) => tops.has(name));
+
+/** Where a path is once the files and folders in `newNames` have been renamed. */
+export function renamedPath(newNames: ReadonlyMap<string, string>, path: string): string {
+  const top = topAmong(newNames, path);
+  return top === undefined ? path : `${newNames.get(top)}${path.slice(top.length)}`;
+}

@@ -57,6 +57,7 @@ const noticeMessages = {
   superseded: 'changes.superseded',
   twins: 'changes.twins',
   header: 'changes.header',
+  waiting: 'changes.waiting',
 } as const;
 
 const unfinishedMessages = {

@@ -150,7 +150,7 @@ async function findingsOf(
   const sibling = changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
 
-  const rule = appendRuleOf(entry, appends);
+  const rule = result.isInterim ? null : appendRuleOf(entry, appends);
   const mayBeAppend =
     rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
   const added = mayBeAppend ? await addedText(entry, task) : null;

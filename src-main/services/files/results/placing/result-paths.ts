@@ -13,6 +13,7 @@ import { conflictName } from '../../paths/name-suffix.ts';
 import { pathWithin } from '../../paths/path-matching.ts';
 import { access, constants, lstat, type Stats } from '../../paths/read-only-fs.ts';
 import { realPath } from '../../paths/real-path.ts';
+import { renamedPath } from '../../paths/relative-paths.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
 import type { PlacingSteps } from './placing-steps.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -23,6 +24,13 @@ import { creationMode } from './result-modes.ts';
 export const homeSettingsName = /^(\.|(AppData|Library)$)/i;
 /** Version control folders, which contain hooks that get executed. */
 export const repositoryFolderName = /^\.(git|hg)$/i;
+
+const isHomeSetting = (path: string, home: string | null): boolean =>
+  dirname(path) === home && homeSettingsName.test(basename(path));
+
+/** Whether a path is among the settings in the user's `home`, or is a repository's own folder. */
+export const isProtectedPath = (path: string, home: string | null): boolean =>
+  isHomeSetting(path, home) || repositoryFolderName.test(basename(path));
 
 export interface PathRules {
   readonly store: ContentStore;
@@ -38,6 +46,8 @@ export interface PathRules {
   readonly policy: Pick<DeliveryPolicy, 'returnsCreatedFiles'>;
   /** For each folder that the task has renamed, the version of the user's original, by the new name. */
   readonly renamedFolders?: ReadonlyMap<string, Version> | undefined;
+  /** See `TaskDifference.interimNames`. */
+  readonly interimNames?: ReadonlyMap<string, string> | undefined;
 }
 
 /** A result, and where it would go if nothing were in the way. */
@@ -51,6 +61,8 @@ export interface LocatedResult {
   readonly isHomeSetting: boolean;
   /** Whether one of its folders could not be used, so that `path` is in a folder beside that one. */
   readonly isDiverted: boolean;
+  /** Whether it waits under an interim name, from which it is moved as a whole. */
+  readonly isInterim: boolean;
   /** Where it would be otherwise. */
   readonly ownPath: string;
   /** The permission bits that the default ACL of the result's folder allows; undefined if it has none. */
@@ -91,7 +103,7 @@ export class ResultPaths {
 
   /** Returns the local path of a folder among the results, and creates the folder if it is missing. */
   async folderFor(path: string): Promise<string> {
-    const name = this.#sanitize(path);
+    const name = this.#sanitize(this.#interimPathOf(path));
     const wanted = join(await this.#ensureFolder(posix.dirname(name)), posix.basename(name));
     // A read-only folder diverts only the files that would go into it.
     const found = await lstat(toFsPath(wanted)).catch(() => null);
@@ -107,7 +119,7 @@ export class ResultPaths {
     }
     const entry =
       returned.type === 'link' ? { ...returned, target: sanitizePath(returned.target, platform) } : returned;
-    const localName = this.#sanitize(entry.path);
+    const localName = this.#sanitize(this.#interimPathOf(entry.path));
     const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
     const isNameTaken = !this.#claimName(localName, entry.path);
     const defaultAclBits = await this.defaultAclBitsFor(path);
@@ -118,15 +130,16 @@ export class ResultPaths {
       path,
       isNameTaken,
       isDiverted: path !== ownPath,
+      isInterim: this.#interimPathOf(entry.path) !== entry.path,
       ownPath,
-      isHomeSetting: this.#isHomeSetting(path),
+      isHomeSetting: isHomeSetting(path, this.#home),
       defaultAclBits,
     };
   }
 
   /** The path of a result if nothing is in its way. */
   ownPathOf({ path }: { readonly path: string }): string {
-    return join(this.#root, sanitizePath(path, this.#rules.platform));
+    return join(this.#root, sanitizePath(this.#interimPathOf(path), this.#rules.platform));
   }
 
   /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
@@ -145,8 +158,9 @@ export class ResultPaths {
     return [link.path, ...withinLinkedFolders].every((path) => linkStaysInside({ ...link, path }, platform));
   }
 
-  #isHomeSetting(path: string): boolean {
-    return dirname(path) === this.#home && homeSettingsName.test(basename(path));
+  #interimPathOf(path: string): string {
+    const { interimNames } = this.#rules;
+    return interimNames === undefined ? path : renamedPath(interimNames, path);
   }
 
   /** Returns the path sanitised for this platform, with a remark if it changed. */
@@ -185,7 +199,7 @@ export class ResultPaths {
     const parent = dirname(folder);
     const isRepository =
       repositoryFolderName.test(basename(folder)) && (parent === this.#root || !this.created.has(parent));
-    return this.#rules.policy.returnsCreatedFiles && (isRepository || this.#isHomeSetting(folder));
+    return this.#rules.policy.returnsCreatedFiles && (isRepository || isHomeSetting(folder, this.#home));
   }
 
   async #useFolderBeside(wanted: string, name: string, isProtected: boolean): Promise<string> {

@@ -46,12 +46,13 @@ function changesOf({ records }: PlacingContext, results: TaskResults): PlacingSt
 }
 
 function differenceOf(context: PlacingContext, results: TaskResults, changes: PlacingSteps): Promise<TaskDifference> {
-  const { job, task, policy, run, subfolder, given, entries, absent } = results;
+  const { job, task, policy, run, subfolder, given, entries, absent, changeLog } = results;
   return TaskDifference.of({
     store: context.store,
     job,
     task,
     policy,
+    changeLog,
     folder: run.folder,
     subfolder,
     given,
@@ -89,6 +90,7 @@ async function folderOf(
     hasSubfolder,
     namedOutputs,
     inheritedModes: difference.inheritedModes,
+    interimNames: difference.interimNames,
     renamedFolders: await difference.renamedFolders(),
     // A retry would add the lines of a failed task again.
     appends: task.failed && hasSubfolder ? undefined : appendsOf(context, results),

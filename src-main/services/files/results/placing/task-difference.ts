@@ -2,9 +2,10 @@
  * Works out which of its inputs one task has deleted or renamed, and which files it withheld. Delivery only writes this
  * to the change log: files are moved and deleted when the job has ended, or by `skein apply`.
  */
+import { homedir } from 'node:os';
 import { join, posix } from 'node:path';
 import type { AbsentEntry, StagedEntry } from '../../../../../shared/domain/task.ts';
-import type { FileVersion, LineOf, Move, Version } from '../../../../formats/change-log.ts';
+import type { FileVersion, LineOf, Move, Retyped, Version } from '../../../../formats/change-log.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { readPaths } from '../../history/read-paths.ts';
@@ -13,6 +14,11 @@ import { entryVersion, isSameVersion } from '../../history/versions.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
 import { findRenames, type Renames } from './find-moves.ts';
+import { findRetyped } from './find-retyped.ts';
+import type { JobChangeLog } from './job-change-log.ts';
+import { isProtectedPath } from './result-paths.ts';
+import { interimNamesOf } from '../../changes/retyped-paths.ts';
+import { realPath } from '../../paths/real-path.ts';
 import type { GivenFiles } from './given-files.ts';
 import { givenVersions } from './given-versions.ts';
 import type { SubmissionHistory } from '../records/submission-history.ts';
@@ -23,6 +29,7 @@ interface DifferenceOptions {
   readonly store: ContentStore;
   readonly job: { readonly taskCount: number; readonly record: SubmissionHistory };
   readonly policy: DeliveryPolicy;
+  readonly changeLog: JobChangeLog;
   readonly task: {
     readonly index: number;
     readonly name: string;
@@ -46,11 +53,42 @@ interface DifferenceOptions {
 
 const noRenames: Renames = { moves: [], origins: new Map(), folders: new Map(), inheritedModes: new Set() };
 
+/** Whether the input was read, as a whole file, from its own path in the results folder. */
+const isInputFromHere = ({ job, given, folder }: DifferenceOptions, name: string): boolean =>
+  job.record.splits === undefined && given.sourceOf(name) === join(folder, name);
+
+const deletedPathsOf = ({ absent }: DifferenceOptions): readonly string[] =>
+  absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
+
+/** The worker creates the parent folders of an input, so the task can delete them although they are not inputs. */
+const emptiedFoldersOf = (options: DifferenceOptions): ReadonlySet<string> =>
+  parentsOf(
+    deletedPathsOf(options).filter((path) => options.given.get(path) !== undefined && isInputFromHere(options, path)),
+  );
+
+/** A failed task deletes nothing, and so retypes nothing. */
+async function retypedBy(options: DifferenceOptions): Promise<readonly Retyped[]> {
+  const { store, changeLog, policy, task, folder, subfolder, given, entries } = options;
+  if (task.failed || subfolder !== null) return [];
+  const emptied = emptiedFoldersOf(options);
+  const inputTypeAt = (name: string) => {
+    const type = given.get(name)?.type ?? (emptied.has(name) ? 'folder' : undefined);
+    return type !== undefined && isInputFromHere(options, name) ? type : undefined;
+  };
+  const retyped = await findRetyped(entries, { files: store.userFiles, changeLog, inputTypeAt });
+  if (retyped.length === 0 || !policy.returnsCreatedFiles) return retyped;
+  const home = await realPath(homedir());
+  return retyped.filter(({ path }) => !isProtectedPath(join(folder, path), home));
+}
+
 export class TaskDifference {
   /**
    * The inputs that the task has deleted. The list comes from the worker, so paths that were not inputs are ignored.
    */
   readonly deleted: readonly StagedEntry[];
+  /** The names under which the successors of retyped inputs are written, by their own. */
+  readonly interimNames: ReadonlyMap<string, string>;
+  readonly #retyped: readonly Retyped[];
   readonly #options: DifferenceOptions;
   #versions: ReadonlyMap<string, Version> = new Map();
   #renames = noRenames;
@@ -63,13 +101,14 @@ export class TaskDifference {
   /** The inputs that the task has left as they were, and that have the content of one that it has deleted. */
   #survivingTwins: LineOf<'deleted'>['results'] = [];
 
-  private constructor(options: DifferenceOptions) {
-    const { absent, given } = options;
+  private constructor(options: DifferenceOptions, retyped: readonly Retyped[]) {
+    const { given } = options;
     this.#options = options;
-    const paths = absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
+    this.#retyped = retyped;
+    this.interimNames = interimNamesOf(retyped);
+    const paths = [...deletedPathsOf(options), ...this.interimNames.keys()];
     const inputs = paths.flatMap((path) => given.get(path) ?? []);
-    // The worker creates the parent folders of an input, so the task can delete them although they are not inputs.
-    const parents = parentsOf(inputs.map(({ path }) => path).filter((path) => this.#isFromHere(path)));
+    const parents = emptiedFoldersOf(options);
     const folders = paths.filter((path) => parents.has(path) && given.get(path) === undefined);
     this.deleted = [
       ...inputs,
@@ -79,7 +118,7 @@ export class TaskDifference {
 
   static async of(options: DifferenceOptions): Promise<TaskDifference> {
     const { store, job, folder, subfolder, given, entries } = options;
-    const difference = new TaskDifference(options);
+    const difference = new TaskDifference(options, await retypedBy(options));
     const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
     const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
     difference.#versions = await givenVersions([...new Set([...difference.deleted, ...returned, ...aliases])], {
@@ -94,13 +133,15 @@ export class TaskDifference {
     return difference;
   }
 
-  /** The input that the task had at this path. */
+  /** The input that the task had at this path. The successor of a retyped input counts as new. */
   given(name: string): StagedEntry | undefined {
+    if (this.interimNames.has(name)) return undefined;
     return this.#options.given.get(name) ?? this.#respelled.get(name);
   }
 
   /** The version of an input that the task has deleted or returned. */
   givenVersion(name: string): Version | undefined {
+    if (this.interimNames.has(name)) return undefined;
     return this.#versions.get(this.#respelled.get(name)?.path ?? name);
   }
 
@@ -183,6 +224,7 @@ export class TaskDifference {
       withheld: policy.isStrict ? outputs : withheld,
       hasFailed: task.failed,
       ...(moves.length > 0 && { moves, attempt: task.name }),
+      ...(this.#retyped.length > 0 && { retyped: [...this.#retyped] }),
     });
     return lines;
   }
@@ -317,10 +359,8 @@ export class TaskDifference {
     });
   }
 
-  /** Whether the input was read, as a whole file, from its own path in the results folder. */
   #isFromHere(name: string): boolean {
-    const { job, given, folder } = this.#options;
-    return job.record.splits === undefined && given.sourceOf(name) === join(folder, name);
+    return isInputFromHere(this.#options, name);
   }
 
   #isShared(name: string): boolean {

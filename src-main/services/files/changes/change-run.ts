@@ -1,7 +1,10 @@
 /**
  * The state that the phases of one `apply` or `undo` share. A phase reads paths, decides on steps and hands them to this class, which
  * passes them to the `FolderWriter` and keeps the report and the history up to date. In a preview the steps are only simulated.
+ *
+ * A job may have changed very many files, so paths are read, locked and written in batches.
  */
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import { hasChangeTime, hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -16,7 +19,7 @@ import { type PathState, hasVersion, likelyHash, readPaths, unreadable } from '.
 import { foldName } from '../manifests/portable-paths.ts';
 import { readdir } from '../paths/read-only-fs.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
-import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
+import { batchSteps, FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
 import type { Outcome, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
 import { ChangeReport } from './change-report.ts';
 
@@ -68,7 +71,7 @@ export class ChangeRun {
 
   /** Cleans up after a crash, and runs `pass`. Repeats it if a path changed in the meantime, so that the path's fate is decided anew. */
   async untilSettled(pass: () => Promise<void>): Promise<void> {
-    if (!this.isPreview) await this.#withLocks([...this.history.paths.keys()], (names) => this.writer.recover(names));
+    if (!this.isPreview) await this.#recover();
     for (let passes = 0; passes < passesMax; passes++) {
       this.#needsAnotherPass = false;
       this.report.left.length = 0;
@@ -87,7 +90,11 @@ export class ChangeRun {
     likely: LikelyVersions = () => [],
     { mayAssumeLargeFiles = false } = {},
   ): Promise<void> {
-    const wanted = [...new Set(names)].filter((name) => !this.#previewed.has(name));
+    const wanted = new Set(names).values().filter((name) => !this.#previewed.has(name));
+    for (const batch of inBatches(wanted, batchSteps)) await this.#readBatch(batch, likely, mayAssumeLargeFiles);
+  }
+
+  async #readBatch(wanted: readonly string[], likely: LikelyVersions, mayAssumeLargeFiles: boolean): Promise<void> {
     const behindLinks = await this.#namesBehindLinks(wanted);
     const direct = wanted.filter((name) => !behindLinks.has(name));
     const knownHash = (stat: PathStat, index: number): ContentHash | undefined => {
@@ -122,11 +129,13 @@ export class ChangeRun {
 
   /** The names at which nothing exists. Unlike `read`, this hashes no files. */
   async missingAmong(names: readonly string[]): Promise<readonly string[]> {
-    const stats = await this.store.userFiles.inspect(names.map(this.log.pathOf));
-    return names.filter((name, index) => {
-      const current = this.#previewed.has(name) ? this.#previewed.get(name) : stats[index];
-      return current === null;
-    });
+    const missing: string[] = [];
+    for (const batch of inBatches(names, batchSteps)) {
+      const stats = await this.store.userFiles.inspect(batch.map(this.log.pathOf));
+      for (const [index, name] of batch.entries())
+        if ((this.#previewed.has(name) ? this.#previewed.get(name) : stats[index]) === null) missing.push(name);
+    }
+    return missing;
   }
 
   /** The names in a folder, without those that a preview has deleted. Null if it cannot be read. */
@@ -138,11 +147,16 @@ export class ChangeRun {
 
   /** Takes the steps in order, and creates the folders that they need. Returns the steps that succeeded. */
   async takeSteps(steps: readonly Step[]): Promise<ReadonlySet<Step>> {
-    if (steps.length === 0) return new Set();
-    if (this.isPreview) return this.#recordOutcomes(await this.writer.preview(steps));
+    const taken = new Set<Step>();
+    for (const batch of inBatches(steps, batchSteps))
+      for (const step of this.#recordOutcomes(await this.#takeBatch(batch))) taken.add(step);
+    return taken;
+  }
+
+  async #takeBatch(steps: readonly Step[]): Promise<Outcomes> {
+    if (this.isPreview) return this.writer.preview(steps);
     await this.#restoreParents(steps);
-    const outcomes = await this.#withLocks(steps.flatMap(namesOf), () => this.writer.run(steps));
-    return this.#recordOutcomes(outcomes);
+    return this.#withLocks(steps.flatMap(namesOf), () => this.writer.run(steps));
   }
 
   /** Does `work`, and leaves the changes that it makes out of the report. */
@@ -163,9 +177,15 @@ export class ChangeRun {
     for (const step of taken) if (step.type === 'rename') this.#recordArrival(step, step.lines.slice(1));
   }
 
-  #withLocks<Value>(names: readonly string[], work: (names: readonly string[]) => Promise<Value>): Promise<Value> {
+  async #recover(): Promise<void> {
+    await this.writer.recover([]);
+    for (const names of inBatches(this.history.paths.keys(), batchSteps))
+      await this.#withLocks(names, () => this.writer.recover(names));
+  }
+
+  #withLocks<Value>(names: readonly string[], work: () => Promise<Value>): Promise<Value> {
     const keys = names.map((name) => this.log.pathOf(name).toLowerCase());
-    return this.#mutex.runAll(keys, () => work(names));
+    return this.#mutex.runAll(keys, work);
   }
 
   /** The hash from an earlier `read`, if the file cannot have changed since. */

@@ -2,7 +2,9 @@
  * Renames a set of files for `apply` and `undo`. One move's target may be another's source, so they are first sorted
  * into chains and cycles.
  */
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import type { Version } from '../../../formats/change-log.ts';
+import { batchSteps } from '../writer/folder-writer.ts';
 import type { RenameStep, Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 import { type LineMaker, stepTo } from './change-steps.ts';
@@ -57,14 +59,14 @@ export function orderMoves(run: ChangeRun, moves: readonly FileMove[]): MoveOrde
 /** Carries out the moves. The caller must have read their sources and targets with `run.read`. */
 export async function moveFiles(run: ChangeRun, { chained, cycles }: MoveOrder): Promise<void> {
   const vacated = new Set(chained.map(({ from }) => from));
-  const steps = chained.flatMap((move): Step[] => {
+  const stepsOf = (move: FileMove): Step[] => {
     const isOccupied = !vacated.has(move.to) && !run.hasVersion(move.to, null);
     const rename = renameStep(run, move);
     return isOccupied ? [stepTo(move.to, run.found(move.to), null, move.line), rename] : [rename];
-  });
-  const rotations = cycles.map((cycle) => cycle.map((move) => renameStep(run, move)));
-  await run.takeSteps(steps);
-  await run.rotate(rotations);
+  };
+  for (const batch of inBatches(chained, batchSteps)) await run.takeSteps(batch.flatMap(stepsOf));
+  for (const batch of inBatches(cycles, batchSteps, ({ length }) => length))
+    await run.rotate(batch.map((cycle) => cycle.map((move) => renameStep(run, move))));
 }
 
 function renameStep(run: ChangeRun, { from, to, metadata, line }: FileMove): RenameStep {

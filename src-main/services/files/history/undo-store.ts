@@ -152,7 +152,7 @@ export class UndoStore {
     const before = this.#bytes;
     const freed = (): number => before - this.#bytes;
     const logs = await this.#byLastChange(await this.#oldestFirst([...this.#copyBytesByLog.keys()]));
-    const lost: LostCopies = [];
+    const lost: LostCopies[number][] = [];
     for (const { name, modifiedAt } of logs) {
       if (freed() >= bytes || !this.#copyBytesByLog.get(name)) continue;
       await this.#expireCopies(name, cause);

@@ -29,7 +29,7 @@ import type { Outcome, RenameStep, Step } from './steps.ts';
 import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 
 /** A batch needs space for all its new files beside the old ones, so it ends at this many steps or bytes. */
-const batchSteps = 2_048;
+export const batchSteps = 2_048;
 const batchBytes = 64 * 1_024 ** 2;
 
 export type Outcomes = ReadonlyMap<Step, Outcome>;

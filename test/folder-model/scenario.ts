@@ -341,7 +341,10 @@ export class Scenario {
   /** On Windows, the program that has a file open may save it, and close it, while Skein waits. */
   #whileLocked({ paths }: Moment): void {
     if (disk.hasCrashed || chance(this.#random, 0.5)) return;
-    if (chance(this.#random, 0.7)) this.#user.act(paths);
+    if (chance(this.#random, 0.7)) {
+      this.#disturbances++;
+      this.#user.act(paths);
+    }
     disk.lockedPath = null;
   }
 }

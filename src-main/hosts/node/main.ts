@@ -1,5 +1,6 @@
 import { existsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { english } from '../../../shared/language/message.ts';
 import { createSkein, openJsonLogger } from '../../compose/compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
@@ -32,6 +33,9 @@ import { takenNames } from '../../compose/stopped-home.ts';
 
 /** A shutdown that takes longer than this is cut short. Nothing is lost, because all acknowledged data is on disk. */
 const stopWithinMs = 10_000 + 2 * saveStateMs;
+
+/** By default V8 lets the heap grow to four times its live data between collections, which is a gigabyte for a job with 50,000 files. */
+setFlagsFromString('--heap-growing-percent=50');
 
 const installed = new InstalledVersion(import.meta.filename);
 /** The command that starts the node reads what it has added to the log if it fails, so nothing is trimmed before. */

@@ -83,10 +83,13 @@ export class ChangeLog {
     this.#isNameSynced ||= sync;
   }
 
-  /** Yields the lines in order. Invalid ones, such as a line that a crash has cut short, are skipped. */
-  async *read(): AsyncGenerator<ChangeLine, undefined> {
+  /**
+   * Yields the lines in order, or only those of one `kind`, which saves parsing the others. Invalid ones, such as a line that a crash
+   * has cut short, are skipped.
+   */
+  async *read(kind?: ChangeLine['kind']): AsyncGenerator<ChangeLine, undefined> {
     for await (const { line } of this.#options.lines.lines()) {
-      if (line.length === 0) continue;
+      if (line.length === 0 || (kind !== undefined && !line.includes(`"kind":"${kind}"`))) continue;
       const { data } = changeLineSchema.safeParse(parseJson(line.toString('utf8')));
       if (data !== undefined) yield data;
     }
@@ -95,7 +98,7 @@ export class ChangeLog {
   /** The ordinal of the job's last change to its folder. Undefined if it has made none, and in the logs of release 0.7. */
   async lastChange(): Promise<number | undefined> {
     let ordinal: number | undefined;
-    for await (const line of this.read()) if (line.kind === 'time') ordinal = line.at;
+    for await (const line of this.read('time')) if (line.kind === 'time') ordinal = line.at;
     return ordinal;
   }
 

@@ -1,6 +1,7 @@
 /** Replays a job's change log into the state that `apply`, `undo` and the job's summary work from: above all, each path's versions. */
 import type { AddedText, ChangeLine, EvictionCause, LineOf, Version } from '../../../formats/change-log.ts';
 import type { ChangeLog } from './change-log.ts';
+import { VersionPool } from './version-pool.ts';
 import { isSameVersion } from './versions.ts';
 
 export interface PathHistory {
@@ -12,9 +13,9 @@ export interface PathHistory {
   /** Where the job has moved the original. */
   movedTo?: string | undefined;
   /** The versions that the job has put there, oldest first. The log is written ahead, so after a crash the last may never have arrived. */
-  readonly results: (Version | null)[];
+  results: readonly (Version | null)[];
   /** The texts that the job has appended to the latest version, by offset. */
-  readonly appends: Map<number, AddedText>;
+  appends: ReadonlyMap<number, AddedText>;
   /** `original` contains lines that this job appended before it replaced the file, so undo cannot fully restore the path. */
   hasEarlierLines?: boolean;
   isUndone: boolean;
@@ -22,6 +23,9 @@ export interface PathHistory {
   /** `apply` has carried out a postponed edit, move or deletion of the path. */
   isApplied: boolean;
 }
+
+/** Few paths have appends, and an empty map for each of the others would take more memory than the rest of its history. */
+const noAppends: PathHistory['appends'] = new Map();
 
 export class FolderHistory {
   readonly paths = new Map<string, PathHistory>();
@@ -58,7 +62,10 @@ export class FolderHistory {
 
   static async read(log: ChangeLog): Promise<FolderHistory> {
     const history = new FolderHistory();
-    for (const line of await effectiveLines(log)) history.add(line);
+    const skipped = await skippedPositions(log);
+    const versions = new VersionPool();
+    let position = 0;
+    for await (const line of log.read()) if (!skipped.has(position++)) history.add(versions.share(line));
     return history;
   }
 
@@ -142,8 +149,8 @@ export class FolderHistory {
     const path = continues ? earlier : this.#startPath(line, line.before, line.note);
     if (!continues && earlier !== undefined && earlier.appends.size > 0) path.hasEarlierLines = true;
     if (isSameVersion(line.before, path.original)) path.movedTo = line.movedTo;
-    path.results.push(line.after);
-    path.appends.clear();
+    path.results = withLast(path.results, line.after);
+    path.appends = noAppends;
     path.isUndone = false;
     path.isApplied ||= line.note === 'applied';
     path.isRedone ||= line.note === 'redone';
@@ -157,7 +164,8 @@ export class FolderHistory {
 
   #addAppended(line: LineOf<'appended'>): void {
     const path = this.paths.get(line.path) ?? this.#startPath(line, line.before ?? null);
-    path.appends.set(line.offset, line.text);
+    const appends = path.appends === noAppends ? new Map() : (path.appends as Map<number, AddedText>);
+    path.appends = appends.set(line.offset, line.text);
     path.isUndone = false;
     this.undo = 'none';
   }
@@ -167,8 +175,8 @@ export class FolderHistory {
     if (this.undo === 'none') this.undo = 'ended';
     const path = this.paths.get(line.path);
     if (path === undefined) return;
-    if (line.from !== null) path.results.push(line.from);
-    path.appends.clear();
+    if (line.from !== null) path.results = withLast(path.results, line.from);
+    path.appends = noAppends;
     path.isUndone = true;
   }
 
@@ -178,7 +186,7 @@ export class FolderHistory {
       original,
       note,
       results: [],
-      appends: new Map(),
+      appends: noAppends,
       isUndone: false,
       isRedone: false,
       isApplied: false,
@@ -188,25 +196,28 @@ export class FolderHistory {
   }
 }
 
+/** A repeated undo and apply adds the same versions again and again, of which only the last mention is kept. */
+const withLast = (versions: PathHistory['results'], last: Version | null): PathHistory['results'] =>
+  versions.filter((version) => version !== last).concat([last]);
+
 /** Whether a line announces a step of the writer, and so can be cancelled by a later `skipped` line. */
 export const describesStep = (line: ChangeLine): line is LineOf<'placed' | 'appended' | 'undone'> =>
   line.kind === 'placed' || line.kind === 'appended' || line.kind === 'undone';
 
-/** The log without the lines of steps that were skipped. */
-async function effectiveLines(log: ChangeLog): Promise<readonly ChangeLine[]> {
-  const lines: (ChangeLine | null)[] = [];
-  const indexesByPath = new Map<string, number[]>();
+/** The positions in the log of the lines whose steps were skipped. */
+async function skippedPositions(log: ChangeLog): Promise<ReadonlySet<number>> {
+  const positionsByPath = new Map<string, number[]>();
+  for await (const line of log.read('skipped')) if (line.kind === 'skipped') positionsByPath.set(line.path, []);
+  const skipped = new Set<number>();
+  if (positionsByPath.size === 0) return skipped;
+  let position = 0;
   for await (const line of log.read()) {
+    if (describesStep(line)) positionsByPath.get(line.path)?.push(position);
     if (line.kind === 'skipped') {
       const positionFromEnd = 1 + (line.later ?? 0);
-      const [skippedIndex] = indexesByPath.get(line.path)?.splice(-positionFromEnd, 1) ?? [];
-      if (skippedIndex !== undefined) lines[skippedIndex] = null;
-    } else if (describesStep(line)) {
-      const indexes = indexesByPath.get(line.path) ?? [];
-      indexesByPath.set(line.path, indexes);
-      indexes.push(lines.length);
+      for (const cancelled of positionsByPath.get(line.path)?.splice(-positionFromEnd, 1) ?? []) skipped.add(cancelled);
     }
-    lines.push(line);
+    position++;
   }
-  return lines.filter((line) => line !== null);
+  return skipped;
 }

@@ -18,7 +18,9 @@ import type { PathState } from '../history/read-paths.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
   const taken = await findTaken(run);
-  const vacated = await vacatedFiles(run, ({ files }) => files.filter(({ path }) => topAmong(taken, path) === undefined));
+  const vacated = await vacatedFiles(run, ({ files }) =>
+    files.filter(({ path }) => topAmong(taken, path) === undefined),
+  );
   const sorted = [...vacated.values()].sort((one, other) => compareText(one.file.path, other.file.path));
   for (const level of byDepth(sorted, ({ file }) => file.path)) {
     await run.read(

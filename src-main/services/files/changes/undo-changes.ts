@@ -61,7 +61,10 @@ async function undoOnce(run: ChangeRun): Promise<void> {
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
   const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
   await run.takeSteps(await safeRemovals(run, removedFiles));
-  await removeEmptyFolders(run, removedFolders.map(({ name }) => ({ name, line: undoLine })));
+  await removeEmptyFolders(
+    run,
+    removedFolders.map(({ name }) => ({ name, line: undoLine })),
+  );
   await finishFolders(run, restoredFolders);
   run.report.rename((name) => formerNames.get(name) ?? name);
   for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
@@ -192,7 +195,8 @@ export async function isJobsVersion(
 ): Promise<boolean> {
   const current = run.found(name).version;
   // The successor of a retyped input is still in place only if `setSuccessorsAside` has had to leave it.
-  if (current !== null && original !== null && (current.type === 'folder') !== (original.type === 'folder')) return false;
+  if (current !== null && original !== null && (current.type === 'folder') !== (original.type === 'folder'))
+    return false;
   if (results.some((version) => run.hasVersion(name, version))) return true;
   const path = run.log.pathOf(name);
   const base = results.at(-1) ?? original;

@@ -90,13 +90,11 @@ export function formatReport(id: JobId, outcome: ChangeOutcome | null): Unrender
       ...(newName !== undefined && { to: readableName(newName) }),
     })),
     fileCount: done.length,
-    left: left
-      .slice(0, reportedFilesMax)
-      .map(({ name, reason, causes }) => ({
-        path: readableName(name),
-        reason,
-        why: describeLeft(id, reason, causes, evictionCause),
-      })),
+    left: left.slice(0, reportedFilesMax).map(({ name, reason, causes }) => ({
+      path: readableName(name),
+      reason,
+      why: describeLeft(id, reason, causes, evictionCause),
+    })),
     leftCount: left.length,
   };
 }

@@ -255,9 +255,9 @@ describe('a result', () => {
     expect(files()).toEqual({ [name]: 'mine', [`${'n'.repeat(238)} (from job 1).txt`]: 'result' });
   });
 
-  it('is saved beside a folder that its task has replaced by it', async () => {
+  it('is saved beside a folder that its task was not given', async () => {
     await save({ 'out/a': 'a' });
-    await run([[remove('out'), write('out', 'result')]], { apply: true });
+    await run([[write('out', 'result')]], { sharedInputs: [], apply: true });
     expect(files()).toEqual({ 'out/a': 'a', 'out (from job 1)': 'result' });
   });
 

@@ -3,7 +3,19 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { afterRunning, link, type Operation, remove, rename } from '../../../../folder-model/generated-jobs.ts';
 import { formatTree, readTree, type Tree } from '../../../../folder-model/tree.ts';
-import { change, files, folder, restart, root, run, save, submitter, summaryOf, useFolder, write } from './folder-fixture.ts';
+import {
+  change,
+  files,
+  folder,
+  restart,
+  root,
+  run,
+  save,
+  submitter,
+  summaryOf,
+  useFolder,
+  write,
+} from './folder-fixture.ts';
 
 useFolder();
 
@@ -44,7 +56,11 @@ describe('an input that gets another type', () => {
     expect(await summaryOf(job)).not.toContain('from job');
     expect(await submitter.change(job, 'apply')).toMatchObject({ done: [], left: [] });
 
-    for (const [action, wanted] of [['undo', before], ['apply', local], ['undo', before]] as const) {
+    for (const [action, wanted] of [
+      ['undo', before],
+      ['apply', local],
+      ['undo', before],
+    ] as const) {
       const preview = await submitter.change(job, action, true);
       const outcome = await submitter.change(job, action);
       expect([listing(), outcome?.left]).toEqual([listing(wanted), []]);

@@ -96,7 +96,7 @@ describe('an input that gets another type', () => {
     await saveProject();
     submitter.roomBytes = 0;
     const job = await run([fileToFolder], strict);
-    expect([files().config, (await submitter.summaryOf(job)).isSuccess]).toEqual(['x = 1', false]);
+    expect([files()['config'], (await submitter.summaryOf(job)).isSuccess]).toEqual(['x = 1', false]);
     submitter.roomBytes = Infinity;
     expect([await change(job, 'apply'), files()['config/sub/main']]).toEqual([[], 'x = 1']);
   });

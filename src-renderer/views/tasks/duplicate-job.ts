@@ -29,6 +29,11 @@ function fillFromDetail({ draft }: App, detail: JobDetail, template: JobTemplate
     ...detail,
     ...template,
     each,
+    // The log has a single command with its braces escaped for the worker.
+    argv:
+      each.type === 'once' && template?.matrix === undefined
+        ? detail.argv.map((word) => word.replaceAll('{{index}}', '{index}'))
+        : detail.argv,
     inputs,
     after: undefined,
     cwd: inputs.length === 0 ? draft.cwd : '',

@@ -28,6 +28,12 @@ describe('skein here', () => {
     );
   });
 
+  it('has the hard links of my folder, and adds lines to a linked file once', async () => {
+    const { sh } = await folder({ a: 'one\n' });
+    expect(await sh(`ln a b; skein here -- sh -c 'echo two >> a; xargs < b'`)).toBe('one two');
+    expect(await sh(`skein here --array 1-2 -- sh -c 'echo {} >> a' >&2; sort b | xargs`)).toBe('1 2 one two');
+  });
+
   it('sends what git sees, with deletions and times, and writes only what changed', async () => {
     const { sh } = await folder({
       '.gitignore': 'gen/\n*.log',

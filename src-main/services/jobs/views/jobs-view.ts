@@ -42,6 +42,7 @@ import type { TaskResources } from '../../../core/tasks/task-resources.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
+import { unescapeBraces } from '../../common/placeholders.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
@@ -112,7 +113,10 @@ export function loggedFields(
   return {
     id: job.id,
     name: job.spec.name,
-    command: quoteShellCommand(job.spec.argv),
+    // The braces of a single command are escaped only for its worker.
+    command: quoteShellCommand(
+      job.taskCount === 1 ? job.spec.argv.map((word) => unescapeBraces(word, ['index'])) : job.spec.argv,
+    ),
     taskCount: job.taskCount,
     counts: {
       waiting: counts.waiting + counts.unknown + counts.lost + counts.rejected,

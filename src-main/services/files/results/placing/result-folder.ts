@@ -20,6 +20,7 @@ import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { Step } from '../../writer/steps.ts';
 import { appendRuleFor } from './appended-results.ts';
 import { examine, type Findings, isSavedSince } from './file-facts.ts';
+import { LinkedAppends } from './linked-appends.ts';
 import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
 import { type Placement, type ResultFate, ResultSteps, type StepRules } from './result-steps.ts';
@@ -63,6 +64,7 @@ export class ResultFolder {
   /** The results that are updates of a file that cannot be made again, such as one of the user's own. */
   readonly updatedOnlyCopies = new Set<StagedEntry>();
   readonly #root: string;
+  readonly #linkedAppends = new LinkedAppends();
   readonly #source: ResultSource;
 
   constructor(root: string, source: ResultSource) {
@@ -196,7 +198,7 @@ export class ResultFolder {
         );
         const decisions = examined.map((findings, index) => ({
           findings,
-          fate: pending[index]?.fate ?? fallback ?? fateOf(findings.facts),
+          fate: pending[index]?.fate ?? fallback ?? this.#fateOf(findings),
         }));
         const appendedTo = decisions.flatMap(({ findings, fate }) => (fate.action === 'append' ? findings.path : []));
         // Recovery may shorten a file, which must then be examined again.
@@ -207,6 +209,12 @@ export class ResultFolder {
         );
       }
     });
+  }
+
+  #fateOf(findings: Findings): ResultFate {
+    const fate = fateOf(findings.facts);
+    const isRepeated = fate.action === 'append' && this.#linkedAppends.isAddedUnderOtherName(findings, this.#source);
+    return isRepeated ? { action: 'none' } : fate;
   }
 
   /** Returns the results that need another try. */

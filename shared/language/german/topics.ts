@@ -8,9 +8,9 @@ export const topics: Record<keyof typeof english, string> = {
   'topics.missedFrom': '{count} von {name} kamen nicht durch',
   'topics.missed': '{count} kamen nicht durch',
   'topics.earlier':
-    '{count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
+    '{count, plural, one {# ältere Nachricht fehlt} other {# ältere Nachrichten fehlen}} in dieser Liste.',
   'topics.earlierAtMost':
-    'Bis zu {count, plural, one {# frühere Nachricht fehlt} other {# frühere Nachrichten fehlen}} in dieser Liste.',
+    'Bis zu {count, plural, one {# ältere Nachricht fehlt} other {# ältere Nachrichten fehlen}} in dieser Liste.',
   'topics.noMessages': 'Noch nichts. Was ab jetzt gesagt wird, erscheint hier.',
   'topics.publishPlaceholder': 'Nachricht an alle, die zuhören',
   'topics.publishFailed': 'Die Nachricht wurde nicht veröffentlicht',

@@ -68,6 +68,8 @@ export const submissionRecordSchema = z.object({
   sentFrom: ifValid(z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) })),
   /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
   apply: optionalFlag,
+  /** Whether the user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */
+  keepsOriginals: optionalFlag,
   /** The folder as it was, if the job changes the files that were sent from it. A new folder cannot stand in for it then. */
   identity: ifValid(folderIdentitySchema),
   /** Whether the job fails if one of its changes cannot be carried out. Absent in the records of releases up to 0.8. */

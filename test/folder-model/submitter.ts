@@ -171,6 +171,7 @@ export class Submitter {
       existing: this.#folder,
       perTask: false,
       apply,
+      keepsOriginals: generated.isStrict && !apply,
       isStrict: generated.isStrict,
       overwrite,
       submittedAt: submittedAt + this.clockAheadMs,

@@ -15,11 +15,13 @@ export interface FileFacts {
   readonly isRecent?: boolean;
   /** The task was given the file from this very path. */
   readonly isFromHere?: boolean;
+  /** The task has edited the file from this path, which another job or the user has changed since the task got it. */
+  readonly isStaleEdit?: boolean;
 
   /** The job has no `--no-apply`, or `skein apply` is run. */
   readonly apply?: boolean;
   readonly overwrite?: boolean;
-  /** The job is expected to edit its inputs: it runs in a project, or `--output` or `--state` names them. */
+  /** The job is expected to edit its inputs: it runs in a project without `--no-apply`, or `--output` or `--state` names them. */
   readonly editsInputs?: boolean;
   /** The task returns every file that it created or changed, and not only those that `--output` names. */
   readonly returnsCreatedFiles?: boolean;
@@ -128,6 +130,11 @@ export const resultRules: readonly Rule[] = [
     fate: beside('old-lines'),
   },
   {
+    when: 'the task edited a version that another job or you have changed since, even to the same content',
+    holds: (facts) => facts.isStaleEdit,
+    fate: beside('changed'),
+  },
+  {
     when: 'the name is free, or the file already has this content',
     holds: (facts) => facts.here === 'nothing' || facts.here === 'returned',
     fate: act('write'),
@@ -148,7 +155,7 @@ export const resultRules: readonly Rule[] = [
     fate: beside('sibling'),
   },
   {
-    when: 'your file is the version that the task was given, and the job has no `--no-apply`, is a project, or has `--overwrite` or an `--output` or `--state` that names it',
+    when: 'your file is the version that the task was given, and the job has no `--no-apply`, has `--overwrite`, or is no project and has an `--output`; also if `--state` names the file',
     holds: (facts) => facts.here === 'given' && (facts.apply || facts.overwrite || facts.editsInputs),
     fate: act('replace'),
   },
@@ -165,7 +172,7 @@ export const resultRules: readonly Rule[] = [
     fate: beside('existing'),
   },
   {
-    when: 'the file is an earlier result that nobody has edited and that [can be made again](../your-files.md#what-comes-back), the job has `--overwrite`, or it is a project and `--output` names the file',
+    when: 'the file is an earlier result that nobody has edited and that [can be made again](../your-files.md#what-comes-back), the job has `--overwrite`, or it is a project without `--no-apply` and `--output` names the file',
     holds: ({ producer, replacesEarlierResults, overwrite, isExpectedOutput }) =>
       (producer !== undefined && replacesEarlierResults) || producer === 'this-task' || overwrite || isExpectedOutput,
     fate: act('replace'),

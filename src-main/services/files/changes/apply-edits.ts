@@ -36,7 +36,8 @@ export async function applyEdits(run: ChangeRun, names: readonly string[], reque
     const [first] = fileEdits;
     if (first === undefined) continue;
     const { task, given, beside } = first;
-    if (editedVersions(paths.get(name), fileEdits).some((version) => run.hasVersion(name, version))) {
+    const hasEdit = editedVersions(paths.get(name), fileEdits).some((version) => run.hasVersion(name, version));
+    if (hasEdit && !(await isEditedByOthers(run, first, request))) {
       applied.push(name);
       continue;
     }
@@ -52,6 +53,18 @@ export async function applyEdits(run: ChangeRun, names: readonly string[], reque
   }
   for (const { name } of await run.takeSteps(steps)) applied.push(name);
   return applied.flatMap(editsOf);
+}
+
+/**
+ * Whether an input that has the content of its edit got it from somebody else. Equal edits may have had to add up, as those of a
+ * counter do. A user who has removed the file beside it has put that in its place.
+ */
+async function isEditedByOthers(run: ChangeRun, edit: Edit, { isRequested }: Request): Promise<boolean> {
+  const { path, beside, after, reason } = edit;
+  if (reason !== undefined || run.history.paths.has(path)) return false;
+  if (!isRequested) return true;
+  await run.read([beside], () => [after]);
+  return run.hasVersion(beside, after);
 }
 
 /** Why the `edits` of a file may not be applied now; null if they may. */

@@ -69,6 +69,7 @@ export function deliveryPolicyOf({ record, spec, taskCount }: SubmittedJob, fold
   const returnsCreatedFiles = spec.createdFiles === true;
   const isList = taskCount > 1 || record.isSingle === false;
   const isApartFromInputs = record.splits !== undefined || record.sentFrom?.folder !== folder;
+  const editsProject = sendsFolder && (record.keepsOriginals !== true || isApartFromInputs);
   return {
     apply,
     changesOriginals: isStrict && apply && !isApartFromInputs,
@@ -80,11 +81,11 @@ export function deliveryPolicyOf({ record, spec, taskCount }: SubmittedJob, fold
     followsGit: sendsFolder,
     holdsIgnoredResults: isStrict && sendsFolder && !isApartFromInputs,
     ignoredBytesMax: record.isOnTerminal === true ? largeResultBytes : Infinity,
-    editsInputs: sendsFolder || !returnsCreatedFiles,
+    editsInputs: sendsFolder ? editsProject : !returnsCreatedFiles,
     stateFolder: taskCount === 1 ? spec.state : undefined,
-    replacesNamedOutputs: sendsFolder,
+    replacesNamedOutputs: editsProject,
     replacesEarlierResults: isStrict || record.resultsStayed === true,
-    mergesAddedLines: isList && (apply || sendsFolder),
+    mergesAddedLines: isList && (apply || editsProject),
     mergesSameEdits: record.isSharded === true,
     hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
     holdsInputs: record.heldInputs === true && spec.state === undefined,

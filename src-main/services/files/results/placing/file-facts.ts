@@ -54,6 +54,8 @@ export interface TaskFacts {
   given(name: string): StagedEntry | undefined;
   /** The version of that input, with the hash of its content instead of that of a shared blob. */
   givenVersion(name: string): Version | undefined;
+  /** The path that the input of this name was read from. */
+  sourceOf(name: string): string | null;
   /** Returns the producer of each file that is an unedited earlier result, by path. */
   producersOf(files: ReadonlyMap<string, PathState>): Promise<ReadonlyMap<string, Producer>>;
 }
@@ -146,7 +148,8 @@ async function findingsOf(
   const givenVersion = task.givenVersion(entry.path);
   const isGivenVersion = given !== undefined && (await hasContentOf(path, found, given, givenVersion, task.store));
   const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), task.store);
-  const isRecent = isSavedSince(stat, task.submittedAt) && !changes.isAsJobLeftIt(path, found);
+  const isAsJobLeftIt = changes.isAsJobLeftIt(path, found);
+  const isRecent = isSavedSince(stat, task.submittedAt) && !isAsJobLeftIt;
   const sibling = changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
 
@@ -157,6 +160,8 @@ async function findingsOf(
 
   const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
   const isInStateFolder = policy.stateFolder !== undefined && entry.path.startsWith(`${policy.stateFolder}/`);
+  const hasInputChanged =
+    task.sourceOf(entry.path) === path && stat?.type === 'file' && !isGivenVersion && !isAsJobLeftIt;
   const facts: FileFacts = {
     returned,
     here: kindOfPath(stat, isReturned, isGivenVersion),
@@ -169,6 +174,7 @@ async function findingsOf(
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
+    isStaleEdit: policy.isStrict && returned === 'edited' && hasInputChanged,
     apply: policy.apply && !task.hasFailed,
     overwrite: policy.overwrite,
     editsInputs: policy.editsInputs || isInStateFolder,

@@ -26,8 +26,6 @@ export interface StepRules extends TaskFacts, Omit<PathRules, 'policy'> {
   readonly inheritedModes?: ReadonlySet<string> | undefined;
   /** The user's file that the task has renamed to `name`, if there is one. */
   originOf(name: string): Origin | undefined;
-  /** The path that the input of this name was read from. */
-  sourceOf(name: string): string | null;
 }
 
 /** How one result gets into the folder. */

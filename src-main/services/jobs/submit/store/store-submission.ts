@@ -67,6 +67,7 @@ export async function storeSubmission(
       linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom,
       apply: rules.apply,
+      keepsOriginals: rules.isStrict && submission.apply === false,
       identity: changesInputs ? await identityOf(folder) : undefined,
       isStrict: rules.isStrict,
       isOnTerminal,

@@ -71,6 +71,46 @@ describe('a strict job', () => {
     expect([await outcomeOf(job), files()['out']]).toEqual(['success', 'mine\n']);
   });
 
+  it('keeps the edits, renames and deletions in a project for apply, if it has --no-apply', async () => {
+    const before = { edited: 'old\n', deleted: 'gone\n', renamed: 'moves\n' };
+    await save(before);
+    const changes = [write('edited', 'new\n'), remove('deleted'), remove('renamed'), write('target', 'moves\n')];
+    const job = await run([changes], { isStrict: true, form: 'project' });
+    expect([await outcomeOf(job), files()]).toEqual(['success', expect.objectContaining(before)]);
+    expect([await change(job, 'apply'), files()]).toEqual([[], { edited: 'new\n', target: 'moves\n' }]);
+  });
+
+  it.each([
+    ['files', '101\n'],
+    ['project', '101\n'],
+    ['named', '101\n'],
+    ['named', '102\n'],
+  ] as const)('fails for an edit of a version that another job has changed: %s, %j', async (form, text) => {
+    await run([[write('counter', '100\n')]], { ...strict, form });
+    const first = await submit([[write('counter', '101\n')]], { ...strict, form });
+    const second = await submit([[write('counter', text)]], { ...strict, form });
+    expect(await outcomeOf(await finish(first))).toBe('success');
+    expect(await outcomeOf(await finish(second))).toBe('force counter');
+    expect([await change(second, 'apply'), files()['counter']]).toEqual([['counter changed'], '101\n']);
+    expect([await force(second), await outcomeOf(second), files()]).toEqual([[], 'success', { counter: text }]);
+  });
+
+  it('does not take its own edit for that of another job when it is delivered again', async () => {
+    await save({ counter: '100\n' });
+    const job = await submit([[write('counter', '101\n')]], strict);
+    await submitter.deliver(job, 0);
+    await restart();
+    await submitter.deliver(job, 0, { isRepeated: true });
+    expect([await outcomeOf(await finish(job)), files()]).toEqual(['success', { counter: '101\n' }]);
+  });
+
+  it('applies only one of two equal edits that --no-apply has kept', async () => {
+    await save({ counter: '100\n' });
+    const first = await run([[write('counter', '101\n')]], { isStrict: true });
+    const second = await run([[write('counter', '101\n')]], { isStrict: true });
+    expect([await change(first, 'apply'), await change(second, 'apply')]).toEqual([[], ['counter changed']]);
+  });
+
   it('fails for lines that belong to a file that it was not given, and apply adds them once', async () => {
     await save({ log: 'old\n' });
     const job = await run([[append('log', 'new\n')]], { ...unsent, appendsTo: ['log'] });

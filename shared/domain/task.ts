@@ -304,6 +304,8 @@ export interface JobManifest {
   readonly environment?: EnvironmentDetails | undefined;
   /** The submitter has no copy of the inputs, and reads them when a task needs them. */
   readonly inPlace?: boolean | undefined;
+  /** A task asks the submitter for its files as they are when it has the job's lock. */
+  readonly refreshesInputs?: boolean | undefined;
   /** How to join the results of split files. Only the submitter reads this, if it has lost its own record. */
   readonly splits?: unknown;
   readonly items: readonly TaskItem[];

@@ -59,6 +59,8 @@ import { RememberedAnswers } from '../services/files/projects/remembered-answers
 import { ProjectLogs } from '../services/files/projects/project-logs.ts';
 import { lastDepartureFrom } from '../services/swarm/membership-archive.ts';
 import { JobVariables } from '../services/jobs/variables/job-variables.ts';
+import { LockTurns } from '../services/jobs/inputs/lock-turns.ts';
+import { refreshInputs } from '../services/jobs/submit/refresh-inputs.ts';
 
 /** With the components that only other areas use. */
 export interface AllFileParts extends FileParts, EnvironmentParts {
@@ -68,6 +70,7 @@ export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly inputCopies: InputCopies;
   readonly uploader: ResultUploader;
   readonly unsentFiles: UnsentFiles;
+  readonly lockTurns: LockTurns;
 }
 
 export async function openFileParts(
@@ -276,6 +279,13 @@ export async function openFileParts(
       hasSpaceFor,
     }),
     stdinStreams: new StdinStreams({ ...common, tailsHome: home.tails }),
+    lockTurns: new LockTurns({
+      ...common,
+      delivery,
+      isAway,
+      isConnected: (node) => jobs.view.isConnected(node),
+      refresh: (...task) => refreshInputs(peer(), ...task),
+    }),
     unsentFiles: new UnsentFiles({ ...common, isAway: (job) => jobs.keepsResults(job) }),
   };
   await removeStaleWorkFolders(home.attempts, logger);

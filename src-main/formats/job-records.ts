@@ -47,6 +47,17 @@ export type EndedAppend = z.infer<typeof endedAppendSchema>;
 const folderIdentitySchema = z.object({ inode: z.number(), createdMs: z.number() });
 export type FolderIdentity = z.infer<typeof folderIdentitySchema>;
 
+const sentFromSchema = z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) });
+
+/** The inputs that were read for an attempt when it had its job's lock. `readAt` is by this machine's clock. */
+export const refreshedInputsSchema = z.object({
+  attempt: z.string(),
+  manifest: hashField,
+  readAt: z.number(),
+  sentFrom: ifValid(sentFromSchema),
+});
+export type RefreshedInputs = z.infer<typeof refreshedInputsSchema>;
+
 /**
  * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always
  * deliver, and knows which blobs a job may need before it has learned of the job.
@@ -65,7 +76,15 @@ export const submissionRecordSchema = z.object({
   /** Whether every input file was at its own path in the folder. */
   heldInputs: optionalFlag,
   /** Where the inputs were read: at their paths in `folder`, except for these. Absent in the records of releases up to 0.6. */
-  sentFrom: ifValid(z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) })),
+  sentFrom: ifValid(sentFromSchema),
+  /** For a job whose inputs are refreshed: what travels outside a project, and the jobs whose results it gets or follows. */
+  selection: ifValid(
+    z.object({
+      scope: z.enum(['named', 'declared', 'assumed', 'complete']),
+      gathered: z.array(z.int()),
+      followed: z.array(z.int()),
+    }),
+  ),
   /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
   apply: optionalFlag,
   /** Whether the user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */

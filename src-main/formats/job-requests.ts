@@ -124,6 +124,25 @@ export const jobRequests = {
     timeoutMs: 15_000,
     retry: { firstMs: 100, longestMs: 5_000, triesMax: 30 },
   }),
+  /** For an attempt that has its job's lock: the manifest of its files as they are now. Null if it keeps those that it has. */
+  refreshInputs: defineRequest({
+    service: 'refresh-inputs',
+    who: anyMember,
+    request: message(KiB, z.object({ key: attemptKeyField })),
+    response: message(
+      64 * KiB,
+      z.union([z.object({ manifest: z.nullable(hashField) }), z.object({ failure: z.string() })]),
+    ),
+    keepsAlive: true,
+  }),
+  /** Answered when an attempt has ended, and the submitter has written what it can of its results. */
+  awaitDelivery: defineRequest({
+    service: 'await-delivery',
+    who: anyMember,
+    request: message(KiB, z.object({ key: attemptKeyField })),
+    response: message(256, z.object({})),
+    keepsAlive: true,
+  }),
   /** A range of a task's output. The bytes follow the response. */
   readOutput: defineRequest({
     service: 'logs',

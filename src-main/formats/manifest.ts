@@ -70,6 +70,7 @@ export const manifestSchema = z.object({
   timeZone: z.optional(z.string()),
   variables: z.optional(encryptedVariablesField),
   inPlace: ifValid(z.boolean()),
+  refreshesInputs: ifValid(z.boolean()),
   splits: z.optional(z.unknown()),
   items: z
     .array(

@@ -328,6 +328,7 @@ const command = union('Command', 'type', {
           outcome: required(5, codecOf(attemptOutcome)),
           outputs: nullable(6, outputSummary),
           ranMs: optional(7, uint53()),
+          keepsLock: optional(8, bool),
         }),
         tasksPerCommandMax,
       ),

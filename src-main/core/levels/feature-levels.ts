@@ -25,6 +25,9 @@ export const lineMessagesLevel = 41;
 /** A message whose task lacked its program returns to its queue without using a try. */
 export const missingProgramLevel = 41;
 
+/** An attempt can keep its job's lock beyond its end, until its results are delivered. */
+export const keptLocksLevel = 41;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

@@ -108,6 +108,7 @@ export function finishAttempts(
   const problem = checkCount(results.length);
   if (problem !== null) return refused(problem);
   const ended: EndedAttempt[] = [];
+  const unlocked: EndedAttempt[] = [];
   const stale: StateEvent[] = [];
   const rules = taskRulesOf(context.state);
   const { movesPastMissingExecutable, excludesFaultyWorkers } = rules;
@@ -117,11 +118,12 @@ export function finishAttempts(
     if (over.length === 0) stale.push(...staleEvents(context, session, result));
     else count += 1;
     ended.push(...over);
+    unlocked.push(...over.filter(({ attempt }) => result.keepsLock !== true || attempt.key.token !== result.token));
     // A failed task may now be waiting for an attempt that no machine can make.
     if (movesPastMissingExecutable && (excludesFaultyWorkers || excludingOutcomes.has(result.outcome.type)))
       failIfNoMachineIsLeft(context, result.job);
   }
-  const events = [...endedEvents(ended), ...stale, ...endAttemptLocks(context, ended, 'itself')];
+  const events = [...endedEvents(ended), ...stale, ...endAttemptLocks(context, unlocked, 'itself')];
   if (rules.expectsReturn || context.state.sessions.get(session) !== null)
     return applied({ type: 'tasks-changed', count }, events);
   return { ...refused(sessionNotAlive(session).failure), events };

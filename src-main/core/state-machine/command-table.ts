@@ -2,7 +2,7 @@ import type { JobId, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import { baseLevel, fencedWritesLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
+import { baseLevel, fencedWritesLevel, keptLocksLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
@@ -350,6 +350,10 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
+    requiredLevel: ({ results }) =>
+      results.some(({ keepsLock }) => keepsLock !== undefined)
+        ? { level: keptLocksLevel, what: msg('feature.thisRequest') }
+        : null,
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {

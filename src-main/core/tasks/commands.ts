@@ -34,6 +34,8 @@ export interface AttemptResult extends AttemptKey {
   readonly outputs: OutputSummary | null;
   /** How long the process ran, without transfers and waiting. Only feeds estimates. */
   readonly ranMs?: number | undefined;
+  /** The job's lock does not end with the attempt. The worker releases it when the results are delivered. */
+  readonly keepsLock?: boolean | undefined;
 }
 
 export interface AttemptProgress extends AttemptKey {

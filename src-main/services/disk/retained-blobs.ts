@@ -87,6 +87,8 @@ export async function findRetentionReasons(
     else if (job === null || (!isGone && mayRunAgain(job, clock.wall())))
       addToGroup(again, await inputsOf(parts, manifest, record));
     else if (record !== null) listedInputs.delete(record);
+    if (record !== null && !isGone)
+      for (const hash of await refreshedInputsOf(parts, job, record)) results.contents.add(hash);
     // Without a record the outputs' destination is lost, so they stay in the store for as long as the job is known.
     const waiting: ResultList[] = record === null && job !== null ? [...outputListsOf(tasks(), job)] : [];
     for (const list of record?.listBlobs ?? []) lists.add(list);
@@ -148,6 +150,24 @@ async function inputsOf(
   if (listed === null) return [];
   if (record !== null) listedInputs.set(record, listed);
   return listed.hasParts ? listed.blobs.concat(await records.parts.blobsOf(manifest)) : listed.blobs;
+}
+
+/** The inputs that were read again for the attempts which are running, or whose results are yet to be compared with them. */
+async function refreshedInputsOf(
+  { store, tasks }: RetentionSources,
+  job: Job | null,
+  { refreshed, delivered, waiting, postponed }: SubmissionHistory,
+): Promise<readonly ContentHash[]> {
+  const expectsResults = (name: string): boolean => {
+    const task = job === null ? null : (tasks()?.task(job.id, parseAttemptName(name).index) ?? null);
+    const hasNone = task?.state === 'succeeded' && task.outputs === null && !waiting.has(name);
+    return !delivered.has(name) && !hasNone && !isDiscarded(tasks(), job, name);
+  };
+  const blobs: (readonly ContentHash[])[] = [];
+  for (const [name, { manifest }] of refreshed)
+    if (postponed.has(name) || expectsResults(name))
+      blobs.push([manifest], (await readInputs(store, manifest))?.blobs ?? []);
+  return blobs.flat();
 }
 
 async function readInputs(store: ContentStore, manifest: ContentHash) {

@@ -208,6 +208,10 @@ const command = fc.oneof(
     changes: few(fc.record({ ...key, state: fc.constantFrom('fetching', 'running', 'uploading') })),
   }),
   variant('attempts-finished', { session, results: few(fc.record({ ...key, outcome, outputs: or(outputs) })) }),
+  variant('attempts-finished', {
+    session,
+    results: few(fc.record({ ...key, outcome, outputs: or(outputs), keepsLock: fc.constant(true) })),
+  }),
   variant('tasks-cancelled', { job: count, indices: or(few(count)), by: name, reason }),
   variant('tasks-retried', { job: count, indices: or(few(count)), by: name }),
   variant('results-rejected', {

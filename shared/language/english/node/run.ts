@@ -70,6 +70,7 @@ export const run = {
   'run.sandboxBroken': 'the sandbox that its owner requires does not work: {problem}',
   'run.stdinOffsetMismatch': 'The input continues at byte {bytes}, not at {offset}.',
   'run.soonerElsewhere': 'another machine can finish it sooner',
+  'run.inputsNotRefreshed': 'Its files could not be read when it got the lock: {reason}',
   'run.missedLockTurn': 'it missed its turn at the lock {lock}',
   'run.stoppedByOwner': 'it was stopped by hand',
   'run.lostTurn': 'it is no longer next on this machine',

@@ -17,6 +17,7 @@ export const submit = {
   'submit.outputConflict': '--output and --no-output cannot be used together.',
   'submit.omitOne': 'Leave out one of them.',
   'submit.onlyEarlierResults': 'Only results of earlier runs match: {names}.',
+  'submit.taskFileGone': '{path} has been moved or deleted since the job was submitted.',
   'submit.giveFullName': 'To work on one of them, give its full name.',
   'submit.earlierResultsSkipped': 'Not used as input, because it is left from an earlier run: {names}.',
   'submit.followOneMachine': 'Output can be followed on only one machine.',

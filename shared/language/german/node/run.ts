@@ -74,6 +74,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.sandboxBroken': 'die Abschottung, die sein Besitzer will, funktioniert nicht: <t>{problem}</t>',
   'run.stdinOffsetMismatch': 'Die Eingabe geht bei Byte {bytes} weiter, nicht bei {offset}.',
   'run.soonerElsewhere': 'ein anderer Rechner wird früher damit fertig',
+  'run.inputsNotRefreshed': 'Seine Dateien ließen sich nicht lesen, als er die Sperre bekam: <t>{reason}</t>',
   'run.missedLockTurn': 'er war nicht bereit, als die Sperre {lock} für ihn frei war',
   'run.stoppedByOwner': 'sie wurde von Hand gestoppt',
   'run.lostTurn': 'er ist auf diesem Rechner nicht mehr als Nächstes dran',

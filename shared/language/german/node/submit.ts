@@ -20,6 +20,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.outputConflict': '--output und --no-output gehen nicht zusammen.',
   'submit.omitOne': 'Lass eins davon weg.',
   'submit.onlyEarlierResults': 'Es passen nur Ergebnisse früherer Läufe: {names}.',
+  'submit.taskFileGone': '{path} wurde verschoben oder gelöscht, seit der Auftrag gestartet wurde.',
   'submit.giveFullName': 'Um eines davon zu bearbeiten, gib seinen vollen Namen an.',
   'submit.earlierResultsSkipped': 'Nicht als Eingabe verwendet, weil es von einem früheren Lauf stammt: {names}.',
   'submit.followOneMachine': 'Nur einem Programm kann man folgen.',

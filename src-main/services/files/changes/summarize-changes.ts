@@ -44,6 +44,12 @@ export function summarize(
     const isGone = action === 'delete' && file?.renamedTo === undefined && !retyped.has(name);
     return file !== undefined && (isPreview || isGone);
   });
+  // A job with a lock deletes files between its tasks.
+  const isDeleted = ({ results, movedTo, isUndone }: PathHistory): boolean =>
+    !isPreview && !isUndone && results.at(-1) === null && movedTo === undefined;
+  const deletedEarlier = pathsWhere(isDeleted).filter(
+    (name) => deletions.has(name) && deletions.get(name)?.renamedTo === undefined,
+  );
   const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
 
@@ -78,7 +84,7 @@ export function summarize(
     ...noticesOf('to-edit', namesOf(edited)),
     ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
     ...noticesOf('renamed', [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()]),
-    ...noticesOf(isPreview ? 'to-delete' : 'deleted', namesOf(deleted)),
+    ...noticesOf(isPreview ? 'to-delete' : 'deleted', [...namesOf(deleted), ...deletedEarlier]),
     ...leftNotices,
     ...noticesOf('waiting', waiting),
     ...noticesOf('header', pathsWhere(hasRepeatedHeader)),

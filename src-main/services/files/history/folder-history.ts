@@ -141,6 +141,7 @@ export class FolderHistory {
     const edits = line.note === 'applied' || line.note === 'redone' ? undefined : this.edits.get(line.path);
     if (edits?.delete(line.task) === true && edits.size === 0) this.edits.delete(line.path);
     const earlier = this.paths.get(line.path);
+    if (earlier?.isApplied === true && line.note === undefined) this.#forgetDeletionsOf(line.path, line.task);
     const startsFrom = (version: Version | null): boolean => isSameVersion(version, line.before);
     // If the user has edited the file between two tasks, its history starts anew, so that undo goes back to that edit.
     const continues =
@@ -155,6 +156,16 @@ export class FolderHistory {
     path.isApplied ||= line.note === 'applied';
     path.isRedone ||= line.note === 'redone';
     this.undo = 'none';
+  }
+
+  /** A later task of a job with a lock has written to a path that another had vacated, which must not be vacated again. */
+  #forgetDeletionsOf(name: string, writingTask: number): void {
+    for (const [task, line] of this.deletions) {
+      if (task === writingTask) continue;
+      const files = line.files.filter(({ path }) => path !== name);
+      const moves = line.moves?.filter(({ from, to }) => from !== name && to !== name);
+      this.deletions.set(task, { ...line, files, moves });
+    }
   }
 
   #addEdited(line: LineOf<'edited'>): void {

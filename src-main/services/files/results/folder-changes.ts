@@ -171,6 +171,19 @@ export class FolderChanges {
     });
   }
 
+  /** Carries out the changes of the tasks that are delivered so far. Whatever is left undone fails them when the job is settled. */
+  settleEndedTasks(submitted: ResultsJob): Promise<void> {
+    const { id, record } = submitted;
+    return this.#jobMutex.run(String(id), async () => {
+      const policy = await this.#placer.policyOf(submitted);
+      if (!policy.apply) return;
+      const failNone = (): Promise<void> => Promise.resolve();
+      await succeeds(this.#folderMutex.run(record.folder, () => this.#carryOutChanges(submitted, policy, failNone)));
+      // The placer must read the new lines of the change log.
+      this.#placer.forget(record);
+    });
+  }
+
   /**
    * Carries out `skein apply` or `skein undo`. `job` is null if the job is no longer listed, so that only its change log
    * is left. Returns null if no changes are on record. Throws if the folder is gone, and on disk errors.

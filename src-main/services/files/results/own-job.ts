@@ -29,6 +29,8 @@ export interface OwnJob extends Omit<ResultsJob, 'record'> {
   caughtUpTo?: string;
   /** The job's progress (see `progressOf`) when the current settlement started, so that it does not start twice. */
   settlingAt?: string | undefined;
+  /** How many of the record's `unsettledTasks` have been settled before the job's end. */
+  settledTasks?: number;
   /**
    * The last known priority. A change of priority repeats the job's current hold, and must not count as a hold by the
    * user.

@@ -157,6 +157,25 @@ export class ResultDelivery {
     return this.#unsubscribe === null || (this.stateOf(id)?.pending ?? 0) > 0;
   }
 
+  /** Whether results of a job are being written, or its changes carried out. Results that wait for something do not count. */
+  isWriting(id: JobId): boolean {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return false;
+    const { results } = job.stateMachine;
+    if (results.count('locating', 'queued', 'placing') > 0) return true;
+    return results.count(...pendingStates) === 0 && this.isDelivering(id);
+  }
+
+  /** Carries out the moves and deletions of a job with a lock between its tasks, since the lock's next holder must see them. */
+  async settleEndedTasks(id: JobId): Promise<void> {
+    const job = this.#jobs.get(id);
+    if (job === undefined || !hasRecord(job) || this.#tasks.job(id)?.endedAt !== null) return;
+    const { size } = job.record.unsettledTasks;
+    if (size === (job.settledTasks ?? 0)) return;
+    await this.#io.changes.settleEndedTasks(job);
+    job.settledTasks = size;
+  }
+
   /** The number of tasks whose results are not in their folder yet. */
   undelivered(job: JobId): number {
     const state = this.stateOf(job);

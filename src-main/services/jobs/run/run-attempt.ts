@@ -1,14 +1,14 @@
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import type { AttemptEnd } from './attempt/attempt-context.ts';
+import type { AttemptEnd, TaskLock } from './attempt/attempt-context.ts';
 import { broken } from './attempt/attempt-outcomes.ts';
 import { runProcess, type ExecuteContext } from './execute/run-process.ts';
 import { endAfterError, endSurplusTask, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
 import type { TaskFolder } from './prepare/folder/task-folder.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
-import { prepareTask } from './prepare/prepare-task.ts';
-import { withSlot, withSpaceAndLock, type ResourceContext } from './resources/claim-resources.ts';
+import { prepareTask, refreshTask } from './prepare/prepare-task.ts';
+import { keepingLock, withSlot, withSpaceAndLock, type ResourceContext } from './resources/claim-resources.ts';
 
 export interface PhaseContexts {
   readonly prepare: PrepareContext;
@@ -33,20 +33,28 @@ export async function runAttempt(
   let folder: TaskFolder | undefined;
   let times = { startedAt: 0, startedAtMonotonic: clock.now() };
   try {
-    const task = await prepareTask(work, pin, prepare, signal);
-    if (task === 'surplus') return await endSurplusTask(work, hold, finish, signal);
-    if ('outcome' in task) return task;
+    const prepared = await prepareTask(work, pin, prepare, signal);
+    if (prepared === 'surplus') return await endSurplusTask(work, hold, finish, signal);
+    if ('outcome' in prepared) return prepared;
+    let task = prepared;
     folder = task.folder;
+    const held: { lock: TaskLock | null } = { lock: null };
     const exit = await withSlot(resources, (variables) =>
-      task.complete((launcher) =>
-        withSpaceAndLock(resources, async (lock) => {
+      withSpaceAndLock(resources, async (lock) => {
+        held.lock = lock;
+        const current = await refreshTask(work, prepared, pin, prepare, signal);
+        if ('outcome' in current) return current;
+        task = current;
+        folder = task.folder;
+        return task.complete(async (launcher) => {
           await resources.attempt.confirmStart();
           times = { startedAt: clock.wall(), startedAtMonotonic: clock.now() };
           return runProcess(work, { ...task, launcher, lock, variables, hold }, execute, signal);
-        }),
-      ),
+        });
+      }),
     );
-    return await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
+    const end = await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
+    return held.lock === null ? end : keepingLock(resources, held.lock, end);
   } catch (error) {
     if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);
     return await endAfterError(work, error, times.startedAtMonotonic, finish);

@@ -89,6 +89,7 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly outsideResults: FinishContext['outsideResults'];
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
+  readonly lockTurns: PrepareContext['lockTurns'] & ResourceContext['lockTurns'];
   readonly unsentFiles: Pick<UnsentFiles, 'check'>;
   readonly logger: Logger;
   /** How long a process gets to exit after it is asked to, before it is killed. */
@@ -117,6 +118,7 @@ export class TaskExecutor {
   readonly #folderRetention: AttemptFolderRetention;
   readonly #folders: WorkFolders;
   readonly #diskSpace: TaskDiskSpace;
+  readonly #stopping = new AbortController();
   readonly #jobsWithProgram = new WeakSet<JobSpec>();
   /** How many tasks of each job have succeeded here. The log's count lags behind. */
   readonly #succeeded = new WeakMap<JobSpec, number>();
@@ -198,6 +200,7 @@ export class TaskExecutor {
 
   /** Stops every attempt and kills its process tree before it resolves. */
   async stop(): Promise<void> {
+    this.#stopping.abort();
     await this.#supervisor.stop();
     this.#options.tailSender.flush();
     this.#options.faultBreaker.stop();
@@ -333,6 +336,7 @@ export class TaskExecutor {
       workspaces,
       environments,
       programs,
+      lockTurns: this.#options.lockTurns,
       fetcher: new InputFetcher(this.#options, attempt, () => this.#unstarted.isAwaited(attempt)),
       variablesOf: async (manifest, signal) =>
         this.#admission.allowedVariables(work, await this.#options.jobVariables.forAttempt(work, manifest, signal)),
@@ -376,7 +380,7 @@ export class TaskExecutor {
   }
 
   #resourceContext(common: AttemptContext, attempt: SupervisedAttempt, memory: AttemptMemory): ResourceContext {
-    const { replica, gpus, services, disk, lockDelayReleaser } = this.#options;
+    const { replica, gpus, services, disk, lockDelayReleaser, lockTurns } = this.#options;
     return {
       ...common,
       attempt,
@@ -386,6 +390,8 @@ export class TaskExecutor {
       services,
       disk,
       lockDelayReleaser,
+      lockTurns,
+      stopping: this.#stopping.signal,
       capacity: this.#capacity,
       unstarted: this.#unstarted,
       diskSpace: this.#diskSpace,

@@ -41,13 +41,15 @@ export interface TaskFacts {
   readonly store: ContentStore;
   readonly policy: DeliveryPolicy;
   readonly hasFailed: boolean;
+  /** See `TaskResults`. */
+  readonly isRefreshed: boolean;
   /** The results go into a subfolder of their own, where there are no inputs. */
   readonly hasSubfolder: boolean;
   /** The results that `--output` names. */
   readonly namedOutputs: ReadonlySet<string>;
   /** Absent if this task's new lines must not be appended to any file. */
   readonly appends?: Appends | undefined;
-  /** Submission time by this machine's clock. */
+  /** When the task's inputs were read, by this machine's clock. */
   readonly submittedAt: number;
   readonly changes: PlacingSteps;
   /** The input that the task had at this path. */
@@ -150,7 +152,9 @@ async function findingsOf(
   const isReturned = await hasContentOf(path, found, entry, changes.versionOf(entry), task.store);
   const isAsJobLeftIt = changes.isAsJobLeftIt(path, found);
   const isRecent = isSavedSince(stat, task.submittedAt) && !isAsJobLeftIt;
-  const sibling = changes.siblingAt(path);
+  // A task that was given what the job's earlier tasks wrote continues their work, and does not collide with them.
+  const isContinuation = task.isRefreshed && (isGivenVersion || changes.isLastWrittenByThisTask(path));
+  const sibling = isContinuation ? null : changes.siblingAt(path);
   const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
 
   const rule = result.isInterim ? null : appendRuleOf(entry, appends);
@@ -158,7 +162,7 @@ async function findingsOf(
     rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
   const added = mayBeAppend ? await addedText(entry, task) : null;
 
-  const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
+  const relation = isContinuation || (isGivenVersion && isReturned) ? undefined : producer?.relation;
   const isInStateFolder = policy.stateFolder !== undefined && entry.path.startsWith(`${policy.stateFolder}/`);
   const hasInputChanged =
     task.sourceOf(entry.path) === path && stat?.type === 'file' && !isGivenVersion && !isAsJobLeftIt;

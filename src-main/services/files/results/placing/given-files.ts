@@ -10,11 +10,13 @@ import type { ContentStore } from '../../../../ports/content-store.ts';
 import { ownHashes } from '../../ledger/own-hashes.ts';
 import { sharedByPath } from '../../manifests/long-list.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
-import type { SubmissionHistory } from '../records/submission-history.ts';
+import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import { composed } from '../../../../os/composed-names.ts';
 
+type InputOrigin = Pick<SubmissionRecord, 'sentFrom'>;
+
 // These caches are shared by all tasks of a job.
-const sourceExceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>();
+const sourceExceptions = new WeakMap<InputOrigin, ReadonlyMap<string, string>>();
 
 type BySource = ReadonlyMap<string, readonly StagedEntry[]>;
 const sharedBySource = new WeakMap<ReadonlyMap<string, StagedEntry>, BySource>();
@@ -43,10 +45,10 @@ export class GivenFiles {
   #taskInputsBySource: BySource | undefined;
   readonly #sharedInputs: ReadonlyMap<string, StagedEntry>;
   readonly #taskInputs: ReadonlyMap<string, StagedEntry>;
-  readonly #record: SubmissionHistory;
+  readonly #record: InputOrigin;
   readonly #isTaskForFile: boolean;
 
-  constructor(record: SubmissionHistory, manifest: JobManifest, item: TaskItem, taskInputs: readonly StagedEntry[]) {
+  constructor(record: InputOrigin, manifest: JobManifest, item: TaskItem, taskInputs: readonly StagedEntry[]) {
     this.#sharedInputs = sharedByPath(manifest);
     this.#taskInputs = new Map(taskInputs.map((entry) => [entry.path, entry]));
     this.#record = record;

@@ -20,6 +20,7 @@ const interruptedStepsMax = 20_000;
 interface WrittenPath {
   /** The task that first wrote the path. */
   readonly task: number;
+  readonly lastTask: number;
   readonly isAppend: boolean;
   /** The version that the job last wrote; undefined after an append, because the resulting version is not known. */
   readonly lastVersion: Version | null | undefined;
@@ -110,10 +111,10 @@ export class JobChangeLog {
   #track(line: ChangeLine): void {
     if (line.kind === 'sources' && line.task === undefined) this.hasSharedSources = true;
     if (line.kind !== 'placed' && line.kind !== 'appended') return;
-    const lastVersion = line.kind === 'placed' ? line.after : undefined;
+    const last = { lastTask: line.task, lastVersion: line.kind === 'placed' ? line.after : undefined };
     const written = this.writtenAt(line.path);
-    if (written !== undefined) this.#writtenPaths.set(pathKey(line.path), { ...written, lastVersion });
+    if (written !== undefined) this.#writtenPaths.set(pathKey(line.path), { ...written, ...last });
     else if (this.#writtenPaths.size < writtenPathsMax)
-      this.#writtenPaths.set(pathKey(line.path), { task: line.task, isAppend: line.kind === 'appended', lastVersion });
+      this.#writtenPaths.set(pathKey(line.path), { task: line.task, isAppend: line.kind === 'appended', ...last });
   }
 }

@@ -72,6 +72,10 @@ export class PlacingSteps {
     return this.#options.job.writtenAt(this.nameOf(path))?.task === this.#options.task;
   }
 
+  isLastWrittenByThisTask(path: string): boolean {
+    return this.#options.job.writtenAt(this.nameOf(path))?.lastTask === this.#options.task;
+  }
+
   /** Whether the job itself has made the folder with this mode read-only, so that the writer may still change it. */
   hasMadeReadOnly(path: string, mode: number): boolean {
     return isReadOnlyByJob(mode, this.#options.job.writtenAt(this.nameOf(path))?.lastVersion);

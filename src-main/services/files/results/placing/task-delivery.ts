@@ -5,7 +5,6 @@ import { formatProducer } from '../../ledger/runs.ts';
 import type { Appends } from './file-facts.ts';
 import type { PlacingContext } from './placing-context.ts';
 import { ResultFolder } from './result-folder.ts';
-import { submissionTimeOf } from './results-job.ts';
 import { PlacingSteps } from './placing-steps.ts';
 import { TaskDifference } from './task-difference.ts';
 import type { TaskResults } from './task-results.ts';
@@ -30,7 +29,7 @@ export async function prepareDelivery(context: PlacingContext, results: TaskResu
 
 function changesOf({ records }: PlacingContext, results: TaskResults): PlacingSteps {
   const { job, task, policy, changeLog, given, entries, ledgerFiles } = results;
-  const hasResultQueue = job.record.resultsTo !== undefined;
+  const tracksUnsettled = job.record.resultsTo !== undefined || results.isRefreshed;
   return new PlacingSteps({
     job: changeLog,
     task: task.index,
@@ -41,7 +40,7 @@ function changesOf({ records }: PlacingContext, results: TaskResults): PlacingSt
     sources: () => given.sources(),
     retainedBlobs: task.retainedBlobs,
     onNotable: () => records.recordHasChanges(job.manifest),
-    onUnsettled: hasResultQueue ? () => records.recordUnsettled(job.manifest, task.index) : undefined,
+    onUnsettled: tracksUnsettled ? () => records.recordUnsettled(job.manifest, task.index) : undefined,
   });
 }
 
@@ -58,7 +57,8 @@ function differenceOf(context: PlacingContext, results: TaskResults, changes: Pl
     given,
     entries,
     absent,
-    submittedAt: submissionTimeOf(job, context.clock),
+    isRefreshed: results.isRefreshed,
+    submittedAt: results.givenAt,
     nameOf: changes.nameOf,
     versionOf: (entry) => changes.versionOf(entry),
   });
@@ -80,13 +80,14 @@ async function folderOf(
 
     // The job.
     policy,
-    submittedAt: submissionTimeOf(job, context.clock),
+    submittedAt: results.givenAt,
     umask: job.record.umask ?? nodeUmask,
     linkedInputs: new Map(job.record.linkedInputs),
 
     // The task.
     producerName: english(formatProducer({ job: job.id, taskCount: job.taskCount }, task.index)),
     hasFailed: task.failed,
+    isRefreshed: results.isRefreshed,
     hasSubfolder,
     namedOutputs,
     inheritedModes: difference.inheritedModes,

@@ -45,6 +45,8 @@ interface DifferenceOptions {
   /** A file that has changed after this time may differ from the input that was read from it. */
   readonly submittedAt: number;
   readonly given: GivenFiles;
+  /** See `TaskResults`. No other task needs the inputs that such a task has deleted. */
+  readonly isRefreshed: boolean;
   readonly entries: readonly StagedEntry[];
   /** The entries of the result list that name deleted or withheld files. */
   readonly absent: readonly AbsentEntry[];
@@ -364,6 +366,7 @@ export class TaskDifference {
   }
 
   #isShared(name: string): boolean {
-    return this.#options.job.taskCount > 1 && this.#options.given.isShared(name);
+    const { job, given, isRefreshed } = this.#options;
+    return job.taskCount > 1 && !isRefreshed && given.isShared(name);
   }
 }

@@ -7,7 +7,6 @@ import type { Run } from '../../../../formats/ledger.ts';
 import { isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
 import { withOwnHashes } from '../../ledger/own-hashes.ts';
 import { placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
-import { taskItemAt } from '../../manifests/long-list.ts';
 import { readDifference } from '../../manifests/manifest-codec.ts';
 import { withPosixModes } from '../../manifests/windows-modes.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
@@ -19,6 +18,7 @@ import type { PlacingContext } from './placing-context.ts';
 import { spellingOf } from './result-spelling.ts';
 import { type EndedTask, type ResultsJob, submissionTimeOf } from './results-job.ts';
 import { taskSubfolderOf } from './task-subfolder.ts';
+import { readAttemptInputs } from '../records/attempt-inputs.ts';
 
 /** All paths are spelled as in the user's folder; see `result-spelling.ts`. */
 export interface TaskResults {
@@ -36,6 +36,10 @@ export interface TaskResults {
   readonly item: TaskItem;
   /** The task's inputs. */
   readonly given: GivenFiles;
+  /** When they were read, by this machine's clock. */
+  readonly givenAt: number;
+  /** They were read when the task had its job's lock, and so include what the job's earlier tasks have changed. */
+  readonly isRefreshed: boolean;
 
   /** The files, links and folders that the task returned. */
   readonly entries: readonly StagedEntry[];
@@ -53,9 +57,11 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   const { record, spec } = job;
   const policy = await caches.policyOf(job);
   const spelling = spellingOf(job);
-  const sent = await manifests.read(job.manifest);
-  const item = sent === null ? undefined : taskItemAt(sent, task.index);
-  if (sent === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
+  const refreshed = record.refreshed.get(task.name);
+  const inputs = await readAttemptInputs(manifests, job.manifest, task.index, refreshed);
+  if (inputs === null) throw failureError('not-found', msg('results.manifestGone'));
+  const { manifest: sent, item } = inputs;
+  const givenAt = refreshed?.readAt ?? submissionTimeOf(job, context.clock);
 
   // What the task returned. The list comes from the worker, and may name files that nobody asked for.
   const listed = await readDifference(store, task.list);
@@ -66,7 +72,7 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   // What it was given.
   const manifest = { ...sent, shared: await spelling.spellEntries(sent.shared) };
   const own = await spelling.spellEntries(await records.parts.inputsOf(job.manifest, task.index, item));
-  const given = new GivenFiles(record, manifest, item, own);
+  const given = new GivenFiles(refreshed ?? record, manifest, item, own);
 
   // Where its results go, and with which permissions and times.
   const subfolder = await taskSubfolderOf(context, job, task);
@@ -80,7 +86,7 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
     sourceOf: (name: string) => given.sourceOf(name),
     isWritten: (path: string) => changeLog.writtenAt(changeLog.log.nameOf(path)) !== undefined,
   };
-  const entries = await caches.unseenEditsOf(job).dateResults(withModes, sources, submissionTimeOf(job, context.clock));
+  const entries = await caches.unseenEditsOf(job).dateResults(withModes, sources, givenAt);
 
   const ledgerFiles = placedResults({ run, spec, manifest }, task.index, subfolder, entries);
   return {
@@ -93,6 +99,8 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
     manifest,
     item,
     given,
+    givenAt,
+    isRefreshed: refreshed !== undefined,
     entries,
     absent: returned.filter(isAbsent),
     namedOutputs: new Set(named.map(({ path }) => path)),

@@ -3,7 +3,12 @@ import { isObject, parseJson } from '../../../../../shared/domain/json.ts';
 import { isMessage, storedText, type Text } from '../../../../../shared/language/message.ts';
 import { type Settlement, settlementSchema } from '../../../../formats/change-log.ts';
 import { splitFileSchema } from '../../../../formats/job-inputs.ts';
-import { begunAppendSchema, endedAppendSchema, submissionRecordSchema } from '../../../../formats/job-records.ts';
+import {
+  begunAppendSchema,
+  endedAppendSchema,
+  submissionRecordSchema,
+  refreshedInputsSchema,
+} from '../../../../formats/job-records.ts';
 import { appendedTextsSchema } from '../../../../formats/ledger.ts';
 import { isHash, parseResultEntries } from '../../../../formats/staged-entries.ts';
 import { restoreMessages, withForms } from '../../../../formats/texts.ts';
@@ -19,6 +24,7 @@ export const prefixes = {
   notice: 'notice ',
   published: 'told ',
   spilled: 'spilled ',
+  refreshed: 'refreshed ',
   cut: 'cut ',
   absent: 'absent ',
   postponed: 'postponed ',
@@ -74,6 +80,10 @@ function applyResultEvent(history: LiveHistory, lineOffset: number, event: strin
     history.waiting.delete(delivered);
   }
 
+  if (event.startsWith(prefixes.refreshed)) {
+    const { data } = refreshedInputsSchema.safeParse(payloadOf(event, prefixes.refreshed));
+    if (data !== undefined) history.refreshed.set(data.attempt, data);
+  }
   if (event.startsWith(prefixes.published))
     for (const name of event.slice(prefixes.published.length).split(' ')) history.published.add(name);
   if (event.startsWith(prefixes.spilled)) history.spilled.add(event.slice(prefixes.spilled.length));

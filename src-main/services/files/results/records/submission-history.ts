@@ -2,7 +2,7 @@
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import { AttemptNumberMap } from '../../../../core/delivery/attempt-map.ts';
 import type { Settlement } from '../../../../formats/change-log.ts';
-import type { SubmissionRecord } from '../../../../formats/job-records.ts';
+import type { SubmissionRecord, RefreshedInputs } from '../../../../formats/job-records.ts';
 import type { AbsentInput } from '../../inputs/source-files.ts';
 import { AppendOffsets } from '../placing/appended-results.ts';
 import { ResultNotices } from './result-notices.ts';
@@ -28,10 +28,12 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly joined: ReadonlySet<string>;
   /** The attempts whose results wait to be joined in the results folder instead of the store. */
   readonly spilled: ReadonlySet<string>;
+  /** By attempt. Any other attempt had the inputs of the submission. */
+  readonly refreshed: ReadonlyMap<string, RefreshedInputs>;
   readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf' | 'wholeAttemptOf'>;
   /** Whether the job's change log has anything that its summary may have to mention. */
   readonly hasChanges?: boolean;
-  /** In a job with `resultsTo`: the tasks with changes that wait for the settlement, which may fail them. */
+  /** In a job with `resultsTo` or a lock: the tasks with changes that wait for the settlement, which may fail them. */
   readonly unsettledTasks: ReadonlySet<number>;
   readonly settlement?: Settlement | undefined;
   /** Whether Skein holds the job because its results cannot be placed. */
@@ -57,6 +59,7 @@ export interface LiveHistory extends SubmissionRecord {
   readonly published: Set<string>;
   readonly joined: Set<string>;
   readonly spilled: Set<string>;
+  readonly refreshed: Map<string, RefreshedInputs>;
   readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
@@ -83,6 +86,7 @@ export const newHistory = (record: SubmissionRecord): LiveHistory => ({
   published: new Set(),
   joined: new Set(),
   spilled: new Set(),
+  refreshed: new Map(),
   appendOffsets: new AppendOffsets(),
   notices: new ResultNotices(),
   existingAtFirst: record.existing,

@@ -11,6 +11,7 @@ import {
   type EndedAppend,
   submissionRecordSchema,
   type SubmissionRecord,
+  type RefreshedInputs,
 } from '../../../../formats/job-records.ts';
 import { lineLogs, records } from '../../../../formats/records.ts';
 import { serializeEntries } from '../../../../formats/staged-entries.ts';
@@ -177,6 +178,10 @@ export class SubmissionRecords {
   /** Records a split file's final pieces, once cutting it has finished. */
   recordCut(manifest: ContentHash, split: SplitFile): Promise<void> {
     return this.#record(manifest, prefixes.cut + JSON.stringify(split), { sync: true });
+  }
+
+  recordRefreshed(manifest: ContentHash, inputs: RefreshedInputs): Promise<void> {
+    return this.#record(manifest, prefixes.refreshed + JSON.stringify(inputs), { sync: true });
   }
 
   recordSpilled(manifest: ContentHash, name: string): Promise<void> {

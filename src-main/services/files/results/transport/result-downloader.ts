@@ -21,7 +21,7 @@ import type { Exchange } from '../../../common/exchange.ts';
 import { isDiskFailure } from '../../../common/file-failure.ts';
 import type { PeerRpc } from '../../../common/peer-rpc.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import { taskItemAt } from '../../manifests/long-list.ts';
+import { readAttemptInputs } from '../records/attempt-inputs.ts';
 import type { ManifestStore } from '../../manifests/manifest-store.ts';
 import type { BlobExchange } from '../../transfer/blob-exchange.ts';
 import { DiskReservations } from '../../transfer/disk-reservations.ts';
@@ -155,23 +155,23 @@ export class ResultDownloader {
    */
   async #withItem(
     verdict: Verdict,
-    { index }: AttemptKey,
+    { index, attempt }: AttemptKey,
     worker: NodeId,
   ): Promise<
     | (Verdict & { readonly type: 'ours'; readonly item: TaskItem; readonly edited: EditedInputs })
     | Exclude<Verdict, { type: 'ours' }>
   > {
     if (verdict.type !== 'ours') return verdict;
-    const { manifests, exchange } = this.#options;
+    const { manifests, exchange, records } = this.#options;
     const { manifest } = verdict;
     const fetchOptions = () => ({ sources: () => [worker], signal: AbortSignal.timeout(manifestTimeoutMs) });
-    const list =
-      (await manifests.read(manifest)) ??
-      (await manifests.fetch(manifest, exchange, fetchOptions()).catch(fallbackOnFailure(null)));
-    const item = list === null ? undefined : taskItemAt(list, index);
-    return list === null || item === undefined
+    if ((await manifests.read(manifest)) === null)
+      await manifests.fetch(manifest, exchange, fetchOptions()).catch(fallbackOnFailure(null));
+    const refreshed = (await records.read(manifest))?.refreshed.get(attemptName(index, attempt));
+    const given = await readAttemptInputs(manifests, manifest, index, refreshed);
+    return given === null
       ? { type: 'refused', reason: msg('results.manifestMissing') }
-      : { ...verdict, item, edited: editedInputsOf(list, item) };
+      : { ...verdict, item: given.item, edited: editedInputsOf(given.manifest, given.item) };
   }
 
   /**

@@ -62,6 +62,8 @@ export interface TaskLock {
 export interface AttemptEnd {
   readonly outcome: AttemptOutcome;
   readonly outputs: OutputSummary | null;
+  /** See `AttemptResult`. */
+  readonly keepsLock?: true;
   /** The process is known to have printed nothing and to have left no uncollected files. */
   readonly isQuiet?: boolean;
   /** The failure that kept the attempt from starting or from delivering its outputs. */

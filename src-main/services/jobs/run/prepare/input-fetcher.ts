@@ -1,5 +1,5 @@
 import { FailureError } from '../../../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
 import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -44,13 +44,13 @@ export class InputFetcher {
     return { ...work, id: work.key.job };
   }
 
-  async manifest(signal: AbortSignal): Promise<JobManifest> {
+  async manifest(hash: ContentHash, signal: AbortSignal): Promise<JobManifest> {
     const { manifests, exchange } = this.#options;
-    const { work, progressed } = this.#attempt;
-    const stored = await manifests.read(work.manifest);
+    const { progressed } = this.#attempt;
+    const stored = await manifests.read(hash);
     if (stored !== null) return stored;
     progressed('fetching');
-    return manifests.fetch(work.manifest, exchange, this.#fetchOptions(signal));
+    return manifests.fetch(hash, exchange, this.#fetchOptions(signal));
   }
 
   /** The task's own inputs, which the submitter may have to read first. */

@@ -8,10 +8,12 @@ import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 import type { TaskHome } from './home/task-home.ts';
 import type { InputFetcher } from './input-fetcher.ts';
 import type { VariableValues } from '../../../../formats/job-variables.ts';
+import type { LockTurns } from '../../inputs/lock-turns.ts';
 
 /** The dependencies of an attempt's prepare phase, which gets the task's files and packages ready. */
 export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
+  readonly lockTurns: Pick<LockTurns, 'isSubmitterPresent' | 'refreshInputs'>;
   /** The job's variables, as far as this machine's owner allows them. Throws a FailureError. */
   readonly variablesOf: (manifest: JobManifest, signal: AbortSignal) => Promise<VariableValues>;
   readonly folders: Pick<WorkFolders, 'prepare'>;

@@ -14,6 +14,8 @@ import type { TaskFolder } from './folder/task-folder.ts';
 import { prepareEnvironment } from './attempt-environment.ts';
 import { checkExecutables } from './check-executables.ts';
 import type { PrepareContext } from './prepare-context.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { withRefreshedInputs } from '../../../files/manifests/refreshed-manifest.ts';
 
 /** A task that has everything it can get before it has a slot. */
 export interface PreparedTask {
@@ -41,12 +43,45 @@ export async function prepareTask(
   signal: AbortSignal,
 ): Promise<PreparedTask | AttemptEnd | 'surplus'> {
   context.setActivity('fetching');
-  const manifest = await context.fetcher.manifest(signal);
+  const manifest = await context.fetcher.manifest(work.manifest, signal);
   const item = taskItemAt(manifest, work.key.index);
   if (item === undefined) return broken(msg('run.noSuchElement', { index: work.key.index }), false);
   const own = item.unread === undefined ? item.inputs : await context.fetcher.inputList(manifest, signal);
   if (own.length < item.inputs.length + (item.unread?.length ?? 0)) return 'surplus';
+  return prepareWith(work, { manifest, item, own }, pin, context, signal);
+}
 
+/** Call when the attempt has its job's lock. Prepares the task again with its files as they are now, if the submitter is there. */
+export async function refreshTask(
+  work: AttemptWork,
+  task: PreparedTask,
+  pin: BlobPin,
+  context: PrepareContext,
+  signal: AbortSignal,
+): Promise<PreparedTask | AttemptEnd> {
+  const { lockTurns, fetcher } = context;
+  if (task.manifest.refreshesInputs !== true || !lockTurns.isSubmitterPresent(work)) return task;
+  context.setActivity('fetching');
+  const answer = await lockTurns.refreshInputs(work, signal);
+  signal.throwIfAborted();
+  if (answer === null)
+    return { outcome: { type: 'returned', reason: english(msg('run.filesUnreachable')) }, outputs: null };
+  if ('failure' in answer) return broken(msg('run.inputsNotRefreshed', { reason: answer.failure }), false);
+  if (answer.manifest === null) return task;
+
+  pin.keep([answer.manifest]);
+  const { manifest, item } = withRefreshedInputs(task, await fetcher.manifest(answer.manifest, signal));
+  task.folder.release();
+  return prepareWith(work, { manifest, item, own: item.inputs }, pin, context, signal);
+}
+
+async function prepareWith(
+  work: AttemptWork,
+  { manifest, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
+  pin: BlobPin,
+  context: PrepareContext,
+  signal: AbortSignal,
+): Promise<PreparedTask | AttemptEnd> {
   const allInputs = [...manifest.shared, ...own];
   const invalidReason = findUnsupportedPath(allInputs);
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);

@@ -10,7 +10,7 @@ import { attemptOwner } from '../../../../core/tasks/job.ts';
 import { resourcesPerTask } from '../../../../core/tasks/task-resources.ts';
 import { acquireLock } from '../../../locks/acquire-lock.ts';
 import type { LockDelayReleaser } from '../../../locks/lock-delay-releaser.ts';
-import type { Replica } from '../../../replica/replica.ts';
+import { noTimeoutMs, type Replica } from '../../../replica/replica.ts';
 import type { AttemptContext, AttemptEnd, HomeDisk, TaskLock, Variables } from '../attempt/attempt-context.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { SupervisedAttempt } from '../supervise/attempt-supervisor.ts';
@@ -20,6 +20,9 @@ import type { AttemptMemory } from './memory-governor.ts';
 import type { ResourceLimiter } from './resource-limiter.ts';
 import type { TaskDiskSpace } from './task-disk-space.ts';
 import type { TaskServices } from './task-services.ts';
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { keptLocksLevel } from '../../../../core/levels/feature-levels.ts';
+import type { LockTurns } from '../../inputs/lock-turns.ts';
 
 /** The dependencies of an attempt's resources phase. */
 export interface ResourceContext extends AttemptContext {
@@ -34,6 +37,9 @@ export interface ResourceContext extends AttemptContext {
   readonly diskSpace: TaskDiskSpace;
   readonly disk: HomeDisk;
   readonly lockDelayReleaser: LockDelayReleaser;
+  readonly lockTurns: Pick<LockTurns, 'isSubmitterPresent' | 'awaitDelivery'>;
+  /** Aborts when this machine stops running tasks. */
+  readonly stopping: AbortSignal;
 }
 
 const returnedForFullDisk: AttemptEnd = {
@@ -102,4 +108,28 @@ async function underLock<Value>(
   });
   const endUse = lockDelayReleaser.use([name], session);
   return run(heldLock).finally(endUse);
+}
+
+/**
+ * Keeps the lock of an attempt that has results until the submitter has written them, and then releases it. Without the submitter, and
+ * in a swarm that cannot do this yet, the lock ends with the attempt.
+ */
+export function keepingLock(
+  { attempt: { work }, replica, lockTurns, stopping }: ResourceContext,
+  lock: TaskLock,
+  end: AttemptEnd,
+): AttemptEnd {
+  const { key, session, spec } = work;
+  const { lock: name } = spec;
+  const { outcome, outputs } = end;
+  const hasNoResults = !returnsFiles(spec) || (outcome.type === 'exited' && outcome.exitCode === 0 && outputs === null);
+  const ended = AbortSignal.any([lock.lost, stopping]);
+  const canKeep =
+    !ended.aborted && replica.state().levels.level >= keptLocksLevel && lockTurns.isSubmitterPresent(work);
+  if (name === null || hasNoResults || !canKeep) return end;
+
+  const owner = attemptOwner(key.job, key.index, key.attempt);
+  const release = () => replica.propose({ type: 'lock-abandoned', name, session, owner }, { timeoutMs: noTimeoutMs });
+  void lockTurns.awaitDelivery(work, ended).then(release, release);
+  return { ...end, keepsLock: true };
 }

@@ -63,6 +63,8 @@ export class TaskDiskSpace {
 
   /** Call before fetching. Throws a NoDiskSpaceError if the inputs do not fit even when no other attempt is left. */
   async reserve(work: AttemptWork, { least, most, own }: InputSizes, signal: AbortSignal): Promise<void> {
+    // An attempt whose inputs are refreshed has a slot, and must not wait for those that need it.
+    if (this.#reservations.has(work)) return;
     const { hasSpaceFor } = this.#options;
     const reservation: Reservation = { spec: work.spec, ownBytes: own, inputBytes: most, stage: 'preparing' };
     if (this.#unwrittenBytes([reservation]) < uncheckedBytes) {

@@ -285,11 +285,11 @@ export class AttemptSupervisor {
     signal.throwIfAborted();
   }
 
-  #report(store: JobStore, key: AttemptKey, { outcome, outputs }: AttemptEnd, ranMs?: number): void {
+  #report(store: JobStore, key: AttemptKey, { outcome, outputs, keepsLock }: AttemptEnd, ranMs?: number): void {
     if (!isAttemptOpen(store, key)) return;
     this.#ended.set(attemptId(key), { key, store });
     this.#reporterFor(store).finished(
-      { ...key, outcome, outputs, ranMs },
+      { ...key, outcome, outputs, ranMs, keepsLock },
       outcome.type === 'exited' && this.#running.size === 0,
     );
   }

@@ -15,7 +15,10 @@ import type { Tasks } from '../plan/submission-plan.ts';
  * Throws `bad-input` if a database would travel without its write-ahead log, which has its latest commits. Returns a warning about
  * the other open ones. Only the usual names are looked at, since each costs system calls.
  */
-export async function checkOpenDatabases(tasks: Tasks, userFiles: UserFiles): Promise<readonly Text[]> {
+export async function checkOpenDatabases(
+  tasks: Pick<Tasks, 'job' | 'shared' | 'items'>,
+  userFiles: UserFiles,
+): Promise<readonly Text[]> {
   const inputs = filesOfPlan(tasks);
   const databases = inputs.filter(({ path }) => isDatabaseName(path));
   const areOpen = await userFiles.areOpenDatabases(databases.map(({ absolute }) => absolute));

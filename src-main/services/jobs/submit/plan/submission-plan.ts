@@ -34,6 +34,7 @@ import type { UpstreamStep } from '../record/upstream-steps.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import type { InputOptions } from '../select/input-files.ts';
 import type { PackagePlan } from './package-plan.ts';
+import type { Scope } from '../questions/folder-question.ts';
 
 /** The first stage: a checked submission with all that it refers to. No input has been selected yet. */
 export interface ResolvedJob {
@@ -57,6 +58,8 @@ export interface ResolvedJob {
   readonly packages: PackagePlan | null;
   /** The specification as it was asked for. Later stages have their own, completed one. */
   readonly requestedSpec: JobSpec;
+  /** Set when a task's files are selected again: the paths that it was submitted with, and their parents. */
+  readonly sentBefore?: ReadonlySet<string>;
 }
 
 /** Why an entry is sent to every task. */
@@ -114,6 +117,7 @@ interface Stage extends TaskInputs {
   readonly spec: JobSpec;
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long: CompactElementList | undefined;
+  readonly scope: Exclude<Scope, 'folder'>;
   readonly destinations: Destinations;
   readonly workspace: WorkspacePlan | undefined;
   /** Nobody has said which files travel, that the folders which `--input` leaves out are not needed, or whether `.git` does. The worker then watches for signs that a task needed more. */

@@ -65,10 +65,8 @@ async function planMirror(
   requested: RequestedInputs,
 ): Promise<PlannedWorkspace> {
   const { submission, folder, mode } = job;
-  const project = await selectWholeFolder(peer, submission, [
-    ...requested.shared,
-    ...requested.items.flatMap(filesOfItem),
-  ]);
+  const named = [...requested.shared, ...requested.items.flatMap(filesOfItem)];
+  const project = await selectWholeFolder(peer, submission, named, job.sentBefore);
 
   // These are sent whatever the project's ignore rules say.
   const inputs = await placeInProject(peer, job, requested.shared, project.gitFolders);

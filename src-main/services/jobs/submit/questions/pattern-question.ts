@@ -15,6 +15,7 @@ import type { TreeScan } from '../../../files/workspaces/tree-index.ts';
 import { OpenQuestionError, type Answers } from './answers.ts';
 import { isDelivered } from './delivered-files.ts';
 import { itemOf, sizeOf, type LocalFile, type LocalFiles } from './local-files.ts';
+import { composed } from '../../../../os/composed-names.ts';
 
 const filesPerLookup = 512;
 
@@ -32,6 +33,8 @@ export interface IgnoredFolder {
   readonly named: ReadonlySet<string>;
   /** What Skein has delivered besides the files in the ledger. */
   readonly delivered: ReadonlySet<string>;
+  /** Set if the job has been submitted already. A pattern without an answer then travels if it did at first. */
+  readonly sentBefore?: ReadonlySet<string> | undefined;
   /** The files of `.git`, if that can be offered. */
   readonly gitFiles: (() => AsyncIterable<LocalFile>) | undefined;
 }
@@ -65,8 +68,10 @@ export async function travellingPatterns(
     if (travels === undefined) {
       const owned = await ownFilesOf(peer, folder, matched);
       // Secrets have a question of their own.
-      if (owned === 'others' && inputs.length === 0) open.push(matched);
-      travels = owned === 'none' || inputs.length === 0;
+      const isOpen = owned === 'others' && inputs.length === 0;
+      if (isOpen && folder.sentBefore === undefined) open.push(matched);
+      if (isOpen) travels = matched.matches.some(([path]) => folder.sentBefore?.has(composed(path)) === true);
+      else travels = owned === 'none' || inputs.length === 0;
     }
     if (travels) travelling.push(matched);
   }

@@ -64,6 +64,7 @@ export async function selectWholeFolder(
   peer: WholeFolderDependencies,
   submission: CheckedSubmission,
   named: readonly Pick<SelectedEntry, 'path'>[],
+  sentBefore?: ReadonlySet<string>,
 ): Promise<WholeFolder> {
   const root = resolve(submission.cwd);
   const answers = await Answers.for(peer, submission);
@@ -83,7 +84,7 @@ export async function selectWholeFolder(
 
   const { scan, staying, links } =
     submission.unasked === undefined
-      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit })
+      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit, sentBefore })
       : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined, links: [] };
   if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
 
@@ -131,13 +132,14 @@ interface Project {
   readonly outer: IgnorePatterns;
   readonly named: readonly Pick<SelectedEntry, 'path'>[];
   readonly lacksGit: boolean;
+  readonly sentBefore: ReadonlySet<string> | undefined;
 }
 
 /** The first scan does not enter ignored folders, which may be too large to travel. The second enters those that do. */
 async function scanTravelling(
   peer: WholeFolderDependencies,
   submission: CheckedSubmission,
-  { root, answers, git, outer, named, lacksGit }: Project,
+  { root, answers, git, outer, named, lacksGit, sentBefore }: Project,
 ): Promise<{ readonly scan: TreeScan; readonly staying: readonly IgnorePattern[]; readonly links: readonly string[] }> {
   const { statReader } = peer.store;
   const unignored = await peer.projectIndexes.scan(root, { ignore: { ...outer, staying: [everyPattern] }, git });
@@ -149,6 +151,7 @@ async function scanTravelling(
     answers,
     patterns,
     files,
+    sentBefore,
     named: new Set(patterns.length === 0 ? [] : named.map(({ path }) => path)),
     delivered: patterns.length === 0 ? new Set() : await peer.projectLogs.deliveredIn(answers.folder),
     gitFiles: lacksGit

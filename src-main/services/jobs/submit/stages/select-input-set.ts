@@ -10,15 +10,19 @@ import { selectCurrentVersions } from '../reuse/current-inputs.ts';
 import { leaveOutOwnResults } from '../reuse/exclude-earlier-results.ts';
 import { limitSharedFiles } from '../reuse/project-list.ts';
 import { stabilizeUniqueNames } from '../reuse/stable-names.ts';
-import { listElements, type ElementDependencies } from '../plan/list-elements.ts';
-import { readNamedFolders, selectRequestedInputs } from '../plan/requested-inputs.ts';
+import { listElements, type ElementDependencies, type Elements } from '../plan/list-elements.ts';
+import { readNamedFolders, selectRequestedInputs, type RequestedInputs } from '../plan/requested-inputs.ts';
 import { composeNames } from '../plan/composed-names.ts';
 import { specWithPackages } from '../plan/package-plan.ts';
 import { plannerOf, type ProgramPlanningDependencies } from '../plan/program-planning.ts';
-import type { InputSet, ResolvedJob } from '../plan/submission-plan.ts';
+import { because, type SharedInput, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../plan/task-values.ts';
 import { planWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
 import { isGitUnanswered, leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
+import { selectInputs } from '../select/input-files.ts';
+import { isDelivered } from '../questions/delivered-files.ts';
+import { filesOfPlan } from '../plan/planned-files.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 
 export type InputSetDependencies = ElementDependencies & WorkspacePlanDependencies & ProgramPlanningDependencies;
 
@@ -28,16 +32,53 @@ export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJo
     blameMissingDisk(peer.ledger, job.submission, error),
   );
   if (onDisk === 'whole-folder') return onDisk;
-  const current = await selectCurrentVersions(peer, composeNames(await leaveOutSecrets(peer, onDisk)));
-  const wanted = job.rules.sendsOwnResults ? current : await leaveOutOwnResults(peer, current);
-  const limited = job.mode.sharesTaskFiles ? await limitSharedFiles(peer, wanted) : wanted;
+  const limited = await narrow(peer, onDisk);
   // The `{unique}` names depend on which files remain.
   return { ...limited, items: await stabilizeUniqueNames(peer, limited) };
 }
 
+/** Selects the files for some of a job's elements again, within the scope that the job was submitted with. Throws a FailureError. */
+export async function selectInputsAgain(
+  peer: InputSetDependencies,
+  job: ResolvedJob,
+  items: Elements['items'],
+  scope: InputSet['scope'],
+): Promise<InputSet> {
+  const elements = { items, long: undefined, remarks: [] };
+  const named = await selectRequestedInputs(job, job.submission.inputs, elements);
+  const hadEveryFile = scope === 'complete' && job.submission.each.type !== 'files';
+  const shared = hadEveryFile ? [...named.shared, ...(await newResultsIn(peer, job, named))] : named.shared;
+  return narrow(peer, await completeInputs(peer, job, { ...named, shared }, { elements, scope }));
+}
+
+/** The files that jobs have created in a folder which held nothing but the named files. */
+async function newResultsIn(
+  peer: InputSetDependencies,
+  { selecting, folder }: ResolvedJob,
+  named: RequestedInputs,
+): Promise<readonly SharedInput[]> {
+  const sent = new Set(filesOfPlan(named).map(({ path }) => path));
+  const { entries } = await selectInputs(['.'], 'shared', selecting);
+  const others = entries.filter(({ type, path }) => type === 'file' && !sent.has(path));
+  const paths = others.map(({ path }) => path);
+  const areResults = await isDelivered(peer, await realFolder(folder.root), paths);
+  return because(
+    'folder',
+    others.filter((_, index) => areResults[index]),
+  );
+}
+
+/** Leaves out the secrets, and the versions of files that are not meant for this run. */
+async function narrow(peer: InputSetDependencies, onDisk: InputSet): Promise<InputSet> {
+  const { job } = onDisk;
+  const current = await selectCurrentVersions(peer, composeNames(await leaveOutSecrets(peer, onDisk)));
+  const wanted = job.rules.sendsOwnResults ? current : await leaveOutOwnResults(peer, current);
+  return job.mode.sharesTaskFiles ? limitSharedFiles(peer, wanted) : wanted;
+}
+
 /** The files as they lie in the folder, whichever job has made them. */
 async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
-  const { submission, selecting, table, packages } = job;
+  const { submission } = job;
   // These come first, because a schedule is checked when its files may not exist yet.
   const tolerated = refuseMistakes(submission, [
     ...commandMistakes(job, peer.programs.placeholders),
@@ -51,7 +92,25 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   const scope = job.mode.findsFilesInCommand ? await scopeOfJob(peer, job, named) : 'named';
   if (scope === 'folder') return 'whole-folder';
   await refusePathsAbove(job, elements.items);
+  const warnings = [...tolerated, ...toleratedInFiles];
+  return completeInputs(peer, job, named, { elements, scope, folderPaths, warnings });
+}
 
+/** What has been found out about a job before its inputs are complete. */
+interface Findings extends Pick<InputSet, 'scope'> {
+  readonly elements: Elements;
+  readonly folderPaths?: InputSet['folderPaths'];
+  readonly warnings?: InputSet['remarks'];
+}
+
+/** Adds to the named files what the scope, or the job's workspace, sends with them. */
+async function completeInputs(
+  peer: InputSetDependencies,
+  job: ResolvedJob,
+  named: RequestedInputs,
+  { elements, scope, folderPaths = [], warnings = [] }: Findings,
+): Promise<InputSet> {
+  const { submission, selecting, table, packages } = job;
   // If nobody was asked, the command only prints or creates the folders that it names.
   const requested = scope === 'assumed' ? named : await readNamedFolders(job, named);
   const isAssumed = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
@@ -68,6 +127,7 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
     shared: kept?.shared ?? requested.shared,
     items: requested.items,
     long: elements.long,
+    scope,
     destinations: requested.destinations,
     workspace: kept?.workspace,
     folderPaths,
@@ -79,8 +139,7 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
     remarks: [
       ...(packages?.remarks ?? []),
       ...(selecting.gitignore?.warnings ?? []),
-      ...tolerated,
-      ...toleratedInFiles,
+      ...warnings,
       ...(table?.remarks ?? []),
       ...requested.remarks,
       ...elements.remarks,

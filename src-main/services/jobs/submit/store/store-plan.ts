@@ -35,15 +35,20 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import { filesOfItem, type SharedInput, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { filesOfItem, type SharedInput, type SubmissionPlan, type InputSet } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { withLinkGroups } from './link-groups.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
 import { composed } from '../../../../os/composed-names.ts';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 
+type PlanToStore = Omit<InputSet, 'stage'> & Pick<SubmissionPlan, 'stdin' | 'evidence' | 'environment' | 'splits'>;
+
 interface StorePlanOptions extends StagingOptions {
-  readonly submitter: NodeId;
+  /** Null lets any member that knows the manifest's hash fetch it. */
+  readonly submitter: NodeId | null;
+  /** See `JobManifest`. */
+  readonly refreshesInputs?: boolean;
   readonly storage?: InputStorage;
   readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone'>;
   /** The absolute patterns that selected the tasks' own files. */
@@ -57,13 +62,21 @@ interface StorePlanOptions extends StagingOptions {
  * unique submission id, so that two identical submissions get different hashes and each keeps its own output folder.
  */
 export async function storePlan(
-  plan: SubmissionPlan,
+  plan: PlanToStore,
   {
     store,
     manifests,
     clock,
   }: { readonly store: ContentStore; readonly manifests: ManifestStore; readonly clock: Clock },
-  { submitter, storage = copyFirst, patterns = [], surroundings, onUncopied, ...options }: StorePlanOptions,
+  {
+    submitter,
+    storage = copyFirst,
+    patterns = [],
+    surroundings,
+    refreshesInputs,
+    onUncopied,
+    ...options
+  }: StorePlanOptions,
 ): Promise<WrittenManifest> {
   const { submission, mode, rules, selecting } = plan.job;
   const sharedInputs = await storeGeneratedFiles(plan.shared, store, options.hold);
@@ -157,6 +170,7 @@ export async function storePlan(
     ...(mode.sharesTaskFiles && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
     ...(hasUncopied && storage.taskFiles !== 'copy-meanwhile' && { inPlace: true }),
+    ...(refreshesInputs === true && { refreshesInputs }),
     ...(plan.long === undefined ? {} : { long: plan.long }),
     // Other members have no need to know where the files are.
     ...(plan.splits && {
@@ -207,10 +221,7 @@ async function startFoldersOf(patterns: readonly string[]): Promise<ReadonlySet<
 }
 
 /** Returns a test for the tasks' own files that are read after the job has started. */
-async function readLaterTest(
-  plan: SubmissionPlan,
-  { taskFiles }: InputStorage,
-): Promise<(file: SelectedFile) => boolean> {
+async function readLaterTest(plan: PlanToStore, { taskFiles }: InputStorage): Promise<(file: SelectedFile) => boolean> {
   if (plan.items.some(({ file }) => file?.piece !== undefined)) return () => true;
   if (taskFiles !== 'copy-meanwhile') return () => taskFiles === 'in-place';
   // Small files are much faster in packs, and a file that another task's result may replace must be copied before that.
@@ -276,7 +287,9 @@ function lackingFolders(
  * Where the inputs were read: each at its path in `folder`, apart from the exceptions. An exception with an empty
  * location is not one of the user's files.
  */
-export async function sourcesOfInputs(plan: SubmissionPlan): Promise<SubmissionRecord['sentFrom']> {
+export async function sourcesOfInputs(
+  plan: Pick<InputSet, 'job' | 'shared' | 'items'>,
+): Promise<SubmissionRecord['sentFrom']> {
   const cwd = plan.job.folder.root;
   const folder = await realFolder(cwd);
   const except = new Map<string, string>();

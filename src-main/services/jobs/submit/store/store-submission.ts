@@ -22,6 +22,9 @@ import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
 import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/emptied-workspaces.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import type { SubmissionRecord } from '../../../../formats/job-records.ts';
+import type { InputStorage } from './input-storage.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultLookupDependencies &
@@ -46,12 +49,13 @@ export async function storeSubmission(
   const unpluggedMount = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, folder) : undefined;
   const mount = unpluggedMount ?? options.destination?.mount ?? (await mountPointOf(folder));
   const followed = workspace?.emptying && (await emptyingOf(peer, workspace.emptying));
+  const refreshesInputs = canRefreshInputs(plan, options.storage);
   const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
   const {
     hash: manifest,
     sharedIn,
     sharedChunks,
-  } = await storePlan({ ...plan, workspace: published }, peer, { ...options, submitter: peer.self });
+  } = await storePlan({ ...plan, workspace: published }, peer, { ...options, submitter: peer.self, refreshesInputs });
   const sentFrom = await sourcesOfInputs(plan);
   const changesInputs = rules.apply && plan.splits === undefined && sentFrom?.folder === (await realFolder(folder));
   const order = await peer.ledger.ordinals.next();
@@ -66,6 +70,7 @@ export async function storeSubmission(
       heldInputs: holdsInputs(plan),
       linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom,
+      selection: refreshesInputs ? selectionOf(plan) : undefined,
       apply: rules.apply,
       keepsOriginals: rules.isStrict && submission.apply === false,
       identity: changesInputs ? await identityOf(folder) : undefined,
@@ -102,6 +107,23 @@ export async function storeSubmission(
   ]);
   return manifest;
 }
+
+/**
+ * Whether a job's tasks get their files as they are when they have its lock. A service keeps the version that it was started with.
+ * Pieces, and files that are read in place or that a program's planner has arranged, must be of one version for all tasks.
+ */
+const canRefreshInputs = ({ spec, job, splits }: SubmissionPlan, storage: InputStorage | undefined): boolean =>
+  spec.lock !== null &&
+  !traitsOf(spec).isService &&
+  job.rules.mapsPaths &&
+  splits === undefined &&
+  storage?.taskFiles !== 'in-place';
+
+const selectionOf = ({ scope, job: { upstream } }: SubmissionPlan): SubmissionRecord['selection'] => ({
+  scope,
+  gathered: upstream.flatMap(({ job, isGathered }) => (isGathered ? (job ?? []) : [])),
+  followed: upstream.flatMap(({ job, isGathered }) => (isGathered ? [] : (job ?? []))),
+});
 
 /** Describes the inputs of a per-file job for the list of jobs. Undefined for other jobs. */
 function jobSourceOf(

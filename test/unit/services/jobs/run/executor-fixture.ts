@@ -135,6 +135,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     prepareRunner: () => undefined,
     versionOf: async () => '4.4.1',
     stdinStreams: { of: async function* () {} },
+    lockTurns: { isSubmitterPresent: () => false, refreshInputs: async () => null, awaitDelivery: async () => {} },
     unsentFiles: { check: () => Promise.resolve('none') },
     uploader: new ResultUploader(common),
     tailSender: { send: () => undefined, flush: () => undefined },

@@ -50,8 +50,7 @@ export class NewFolder implements TaskFolder {
       this.#rethrowOrBlameSource(error, signal),
     );
     this.#inputs = await adaptInputsToPlatform({ ...this.#inputs, movable }, this.#context);
-    // An earlier task's folder only becomes free together with its slot, so a task that reuses one is filled later.
-    if (!isWorthReusing(manifest.shared)) await this.#fill(signal);
+    if (!this.#isFilledLate) await this.#fill(signal);
   }
 
   enter(environment: AttemptEnvironment, signal: AbortSignal): Promise<EnteredEnvironment> {
@@ -59,7 +58,7 @@ export class NewFolder implements TaskFolder {
   }
 
   async prepare(request: ProcessRequest, hold: BlobPin, signal: AbortSignal): Promise<ProcessRequest> {
-    if (isWorthReusing(this.#task.manifest.shared)) await this.#fill(signal);
+    if (this.#isFilledLate) await this.#fill(signal);
     const adapted = this.#setup === null ? request : await this.#linkSetup(this.#setup, request, hold, signal);
     this.#startedAt = this.#context.clock.wall();
     return { ...adapted, mounts: mountsOf(this.path, this.#task) };
@@ -98,6 +97,12 @@ export class NewFolder implements TaskFolder {
 
   release(): void {
     this.#setup?.release();
+  }
+
+  /** An earlier task's folder only becomes free together with its slot, and inputs that may be refreshed are not final before. */
+  get #isFilledLate(): boolean {
+    const { shared, refreshesInputs } = this.#task.manifest;
+    return isWorthReusing(shared) || refreshesInputs === true;
   }
 
   async #fill(signal: AbortSignal): Promise<void> {

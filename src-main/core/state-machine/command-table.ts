@@ -2,7 +2,13 @@ import type { JobId, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import { baseLevel, fencedWritesLevel, keptLocksLevel, lowestLevel, unreachableLevel } from '../levels/feature-levels.ts';
+import {
+  baseLevel,
+  fencedWritesLevel,
+  keptLocksLevel,
+  lowestLevel,
+  unreachableLevel,
+} from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';

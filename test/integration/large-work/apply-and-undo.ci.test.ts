@@ -19,6 +19,31 @@ async function workIn(files: Record<string, string>) {
   };
 }
 
+describe('jobs with a lock', slow, () => {
+  const invoice = 'n=$(cat next); echo $n > "invoice-$1"; echo $((n + 1)) > next';
+
+  it('each build on the files of the one before, and the next holder finds their results', async () => {
+    const { sh } = await workIn({ next: '100\n', 'invoice.sh': invoice, two: '1\n2\n' });
+    const numbers = await sh(`token=$(skein lock hold invoices --until-released)
+      a=$(skein submit --project --on bob --lock invoices -- sh invoice.sh a)
+      b=$(skein submit --input next --lock invoices --each-line two -- sh invoice.sh {line})
+      skein lock release invoices --token $token > /dev/null
+      skein lock invoices -- test -e invoice-a
+      skein wait $a > /dev/null; skein wait $b > /dev/null
+      cat invoice-* next | sort`);
+    expect(numbers).toBe('100\n101\n102\n103');
+  });
+
+  it('show each task what the one before has created, moved and deleted', async () => {
+    const { sh, list } = await workIn({ 'free/a': 'a', 'free/b': 'b', 'free/c': 'c', two: '1\n2\n' });
+    await sh(`skein here --on bob --lock seats --each-line two -- sh -c '
+      mv free/$(ls free | head -1) seat{line}; if test -e odd; then rm odd; else echo > odd; fi'`);
+    expect([await list(), await sh('cat seat*')]).toEqual([['free/c', 'seat1', 'seat2', 'two'], 'ab']);
+    await sh('skein undo last --yes');
+    expect(await list()).toEqual(['free/a', 'free/b', 'free/c', 'two']);
+  });
+});
+
 describe('a deletion', slow, () => {
   it('is named with --no-apply, and carried out later even if the cache is gone', async () => {
     const { sh, said, list } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });

@@ -4,10 +4,9 @@
  */
 import { fallbackOnFailure, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import type { Task } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
+import { findAttemptByKey, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
 import type { ResponseOf } from '../../../formats/request-type.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { Clock } from '../../../ports/clock.ts';

@@ -120,7 +120,7 @@ describe('a value in cmd /c', () => {
 test('the names of gathered results stay text for cmd', () => {
   const results = ['&', 'a b.txt'].map((path) => ({ type: 'link', path, target: 'x' }) as const);
   for (const command of [['type', '{results}', '>{index}'], ['type {results} >{index}']])
-    expect(expandResultsPlaceholder({ argv: ['cmd', '/c', ...command] }, results)).toEqual([
+    expect(expandResultsPlaceholder({ argv: ['cmd', '/c', ...command], each: { type: 'machines' } }, results)).toEqual([
       'cmd',
       '/c',
       'type "&" "a b.txt" >{index}',

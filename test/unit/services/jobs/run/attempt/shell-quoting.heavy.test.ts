@@ -197,7 +197,7 @@ test('double braces are a literal placeholder, and all other braces stay', () =>
 test('the names of gathered results stay text', () => {
   const results = ['-n', "it's $a", '{index}'].map((path) => ({ type: 'link', path, target: 'x' }) as const);
   const command = (...argv: string[]): readonly string[] =>
-    taskCommand(expandResultsPlaceholder({ argv }, results), { index: 0 });
+    taskCommand(expandResultsPlaceholder({ argv, each: { type: 'machines' } }, results), { index: 0 });
   expect(command('cat', '{results}', '{{results}}')).toEqual(['cat', './-n', "it's $a", '{index}', '{results}']);
   expect(command('sh', '-c', 'cat {results}')[2]).toBe(String.raw`cat ./-n 'it'\''s $a' '{index}'`);
   expect(command('sh', '-c', 'cat "{results}"')[2]).toBe(String.raw`cat "./-n" "it's \$a" "{index}"`);

@@ -29,7 +29,7 @@ describe.runIf(process.platform === 'linux')('the model of a user’s folder', (
     expect(broken, transcript).toBeNull();
   });
 
-  it.each(Object.keys(mutants))('catches a writer that %s', (mutant) => {
-    expect(runModel('--unprivileged', '--mutant', mutant).broken).not.toBeNull();
+  it.each(Object.entries(mutants))('catches a writer that %s', (mutant, { firstSeed = 1 }) => {
+    expect(runModel('--unprivileged', '--mutant', mutant, '--from', String(firstSeed)).broken).not.toBeNull();
   });
 });

@@ -5,6 +5,8 @@ interface Mutant {
   readonly file: string;
   readonly from: string;
   readonly to: string;
+  /** Where the search begins, if few seeds catch this bug. It only saves time. */
+  readonly firstSeed?: number;
 }
 
 const operations = 'user-files/file-operations.ts';

@@ -21,6 +21,7 @@ export const mutants: Readonly<Record<string, Mutant>> = {
     file: operations,
     from: 'renameFileSync(toFsPath(temporary), toFsPath(path));\n    return done;',
     to: 'renameFileSync(toFsPath(temporary), toFsPath(path), { retry: true });\n    return done;',
+    firstSeed: 310,
   },
   'does not check what an exchange has taken away': {
     file: operations,

@@ -48,6 +48,7 @@ describe('results', () => {
 
   const firstResults = async () => ({
     hasFailed: false,
+    isRefreshed: false,
     hasSubfolder: false,
     namedOutputs: new Set<string>(),
     submittedAt: Infinity,

@@ -121,6 +121,7 @@ const remainingPlan = (about: Partial<Tasks>, mayWrite = true): Promise<Remainin
       shared: [],
       items: [],
       long: undefined,
+      scope: 'named',
       destinations: { appended: undefined, folders: [] },
       workspace: undefined,
       folderPaths: [],

@@ -1,3 +1,4 @@
+import { runsTasks } from '../../shared/domain/member.ts';
 import { join } from 'node:path';
 import { runTool } from '../adapters/process/local-tool.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -49,7 +50,12 @@ export async function openAutomationParts(
         readProgress: new InputReadProgress(systemClock),
       }),
     isDelivering: (id) => files.delivery.isDelivering(id),
-    awaitedMachines: (job) => awaitedMachines(peer(), job).map((node) => nodeRef(membership, node).name),
+    awaitedMachines(job) {
+      const { jobs, delivery } = peer();
+      const workingMembers = membership.members().flatMap(({ id, role }) => (runsTasks(role) ? id : []));
+      const awaited = awaitedMachines({ jobs, delivery, replica, workingMembers }, job);
+      return awaited.map((node) => nodeRef(membership, node).name);
+    },
     tasksOf: (job) => ledgerTasksOf(peer(), job),
     fetchResults: (id, signal) => fetchDeferredResults(peer(), id, signal),
     changed: () => changes.changed(),

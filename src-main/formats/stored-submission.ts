@@ -25,15 +25,14 @@ function fromUnmarked<Stored extends Defaulted>(submission: Stored): Stored {
   };
 }
 
-/** Up to version 1, rows and lines were repeated, a mistake was only a warning, and a single command had placeholders. */
+/** Up to version 1, a mistake was only a warning, and a single command had placeholders. */
 function fromVersion1<Stored extends Defaulted>(submission: Stored): Stored {
-  const { argv = [], each, list, matrix, shards, replicas, eachResult, once } = submission;
+  const { argv = [], each, list, matrix, shards, replicas, eachResult } = submission;
   const type = list?.type ?? each?.type ?? 'once';
   const isList =
     type !== 'once' || (matrix ?? shards ?? replicas ?? eachResult ?? projectProgramOf(submission)) !== undefined;
   return {
     ...(isList ? submission : withPlaceholdersSpelledOut(submission)),
-    ...((type === 'rows' || type === 'lines') && once !== true && { repeatable: true }),
     ...((isList || argv.some((word) => word.startsWith(':::'))) && { asWritten: true }),
   };
 }

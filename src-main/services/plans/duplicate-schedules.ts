@@ -27,16 +27,13 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     when.type === 'at'
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
-  // A list that an earlier release has stored has `asWritten` and `repeatable`, although its command had neither.
-  const isAsWritten = (known.workflow?.steps ?? [known]).some(({ submission }) => submission.asWritten === true);
+  // A list that an earlier release has stored has `asWritten`, although its command had no such flag.
   const compared = ({
     answers: _answers,
     asWritten: _asWritten,
     ...submission
-  }: CheckedSubmission): CheckedSubmission => ({
-    ...(known.submission.unasked === undefined ? submission : withoutFileRules(submission)),
-    ...(isAsWritten && { repeatable: undefined }),
-  });
+  }: CheckedSubmission): CheckedSubmission =>
+    known.submission.unasked === undefined ? submission : withoutFileRules(submission);
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
     missed,
     overlap,

@@ -141,10 +141,10 @@ describe('a single command', () => {
   });
 });
 
-it('a list that 0.9 has stored still runs, and is still repeated', async () => {
+it('a list that 0.9 has stored still runs, but its started rows are not repeated', async () => {
   const stored = rows('echo', '{nmae}', '{city}');
   const { spec, remarks } = await plan(upgradeRequest({ version: 1, ...stored }));
-  expect(spec.mayHaveEffects).toBeUndefined();
+  expect(spec.mayHaveEffects).toBe(true);
   expect(english(remarks).join()).toContain('{nmae}');
   expect(await refusalOf(upgradeRequest({ version: 2, ...stored }))).toContain('{nmae}');
 });

@@ -30,6 +30,8 @@ export interface GeneratedJob {
   /** The inputs were read in another folder, as with `--into`. */
   readonly isSentFromElsewhere: boolean;
   readonly namesOutsideFolder: boolean;
+  /** The job has this lock, but its tasks get the files of the submission. */
+  readonly lock?: string;
   /** Files that the command is known to append to. */
   readonly appendsTo: readonly string[];
 }

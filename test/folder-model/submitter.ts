@@ -138,6 +138,7 @@ export class Submitter {
       name: generated.command,
       argv: [generated.command],
       env: {},
+      lock: generated.lock ?? null,
       outputs: [...new Set(named)],
       ...(form !== 'named' && { createdFiles: true }),
       ...(form === 'project' && { workdir: '' }),

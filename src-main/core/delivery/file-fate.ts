@@ -15,7 +15,7 @@ export interface FileFacts {
   readonly isRecent?: boolean;
   /** The task was given the file from this very path. */
   readonly isFromHere?: boolean;
-  /** The task has edited the file from this path, which another job or the user has changed since the task got it. */
+  /** The task has edited the file from this path, which another job or the user has changed since the task got it. Under a lock, creating it counts too. */
   readonly isStaleEdit?: boolean;
 
   /** The job has no `--no-apply`, or `skein apply` is run. */

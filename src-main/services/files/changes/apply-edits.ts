@@ -8,7 +8,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import { access, constants } from '../paths/read-only-fs.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import type { PathHistory } from '../history/folder-history.ts';
-import type { ByteRange } from '../history/versions.ts';
+import { isSameVersion, type ByteRange } from '../history/versions.ts';
 import { parentsOf } from '../paths/relative-paths.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
@@ -60,8 +60,9 @@ export async function applyEdits(run: ChangeRun, names: readonly string[], reque
  * counter do. A user who has removed the file beside it has put that in its place.
  */
 async function isEditedByOthers(run: ChangeRun, edit: Edit, { isRequested }: Request): Promise<boolean> {
-  const { path, beside, after, reason } = edit;
-  if (reason !== undefined || run.history.paths.has(path)) return false;
+  const { path, beside, given, after, reason } = edit;
+  const mayBeStale = reason === undefined || isSameVersion(given, after);
+  if (!mayBeStale || run.history.paths.has(path)) return false;
   if (!isRequested) return true;
   await run.read([beside], () => [after]);
   return run.hasVersion(beside, after);

@@ -12,6 +12,8 @@ export interface DeliveryPolicy {
   readonly overwrite: boolean;
   /** The job fails if a change that the user wants is not carried out. */
   readonly isStrict: boolean;
+  /** The job has a lock, so each task must build on what the holders before it have written. */
+  readonly hasLock: boolean;
   /** The user has chosen `--no-apply`, and so expects results beside the files that have their names. */
   readonly keepsExistingFiles: boolean;
   /** The results go to another folder than the inputs came from, or are joined from pieces. */
@@ -75,6 +77,7 @@ export function deliveryPolicyOf({ record, spec, taskCount }: SubmittedJob, fold
     changesOriginals: isStrict && apply && !isApartFromInputs,
     overwrite: record.overwrite === true,
     isStrict,
+    hasLock: spec.lock !== null,
     keepsExistingFiles: !apply && !isApartFromInputs,
     isApartFromInputs,
     returnsCreatedFiles,

@@ -160,12 +160,18 @@ async function findingsOf(
   const rule = result.isInterim ? null : appendRuleOf(entry, appends);
   const mayBeAppend =
     rule !== null || (appends?.treatsGrowthAsAppend(entry.path) === true && sibling !== 'wrote' && stat !== null);
-  const added = mayBeAppend ? await addedText(entry, task) : null;
+
+  const hasInputChanged =
+    task.sourceOf(entry.path) === path && stat?.type === 'file' && !isGivenVersion && !isAsJobLeftIt;
+  const isChangedInput = returned === 'edited' && hasInputChanged;
+  const isCreatedMeanwhile = returned === 'created' && rule !== 'merged' && isRecent && isReturned && sibling === null;
+  // With the files of its submission, the holder of a lock has missed the work of those before it. Even lines that it has only added,
+  // or a file that it has created with the same content, may then repeat their numbers.
+  const hasMissedHolders = policy.hasLock && !task.isRefreshed && (isChangedInput || isCreatedMeanwhile);
+  const added = mayBeAppend && !hasMissedHolders ? await addedText(entry, task) : null;
 
   const relation = isContinuation || (isGivenVersion && isReturned) ? undefined : producer?.relation;
   const isInStateFolder = policy.stateFolder !== undefined && entry.path.startsWith(`${policy.stateFolder}/`);
-  const hasInputChanged =
-    task.sourceOf(entry.path) === path && stat?.type === 'file' && !isGivenVersion && !isAsJobLeftIt;
   const facts: FileFacts = {
     returned,
     here: kindOfPath(stat, isReturned, isGivenVersion),
@@ -178,7 +184,7 @@ async function findingsOf(
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
-    isStaleEdit: policy.isStrict && returned === 'edited' && hasInputChanged,
+    isStaleEdit: (policy.isStrict && isChangedInput) || hasMissedHolders,
     apply: policy.apply && !task.hasFailed,
     overwrite: policy.overwrite,
     editsInputs: policy.editsInputs || isInStateFolder,

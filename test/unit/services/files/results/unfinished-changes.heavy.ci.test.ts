@@ -95,6 +95,27 @@ describe('a strict job', () => {
     expect([await force(second), await outcomeOf(second), files()]).toEqual([[], 'success', { counter: text }]);
   });
 
+  it.each([
+    ['added the same line', append('ledger', 'invoice 2\n'), 'ledger', 'invoice 1\ninvoice 2\n'],
+    ['created the same file', write('counter', '1\n'), 'counter', '1\n'],
+  ])('fails if it has missed the holder of its lock that has %s', async (_, operation, name, text) => {
+    await save({ ledger: 'invoice 1\n' });
+    const options = { ...strict, lock: 'invoices', appendsTo: ['ledger'] };
+    const first = await submit([[operation]], options);
+    const second = await submit([[operation]], options);
+    expect(await outcomeOf(await finish(first))).toBe('success');
+    expect([await outcomeOf(await finish(second)), files()[name]]).toEqual([`force ${name}`, text]);
+    expect([await force(second), await outcomeOf(second), files()[name]]).toEqual([[], 'success', text]);
+  });
+
+  it('adds its lines after those of another job if it has no lock', async () => {
+    await save({ log: 'old\n' });
+    const first = await submit([[append('log', 'one\n')]], { ...strict, appendsTo: ['log'] });
+    const second = await submit([[append('log', 'two\n')]], { ...strict, appendsTo: ['log'] });
+    await finish(first);
+    expect([await outcomeOf(await finish(second)), files()]).toEqual(['success', { log: 'old\none\ntwo\n' }]);
+  });
+
   it('does not take its own edit for that of another job when it is delivered again', async () => {
     await save({ counter: '100\n' });
     const job = await submit([[write('counter', '101\n')]], strict);

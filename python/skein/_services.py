@@ -11,12 +11,15 @@ import sys
 import threading
 import time
 import urllib.parse
+import uuid
 from typing import Any, Iterable, Iterator, Mapping, Union
 
 from ._connection import ANSWER_SECONDS, BROKEN, Deadline, SkeinError, _hang_up
 from ._outages import Client, Operation, log
 
 Body = Union[bytes, str, Iterable[bytes], Iterable[str], None]
+
+_ONLY_THIS_PROCESS = f"process:{uuid.uuid4()}"
 
 
 class Offer:
@@ -100,22 +103,38 @@ class Services(Client):
 
     def offer(self, service: str, port: int, *, timeout: float | None = None, **more: Any) -> Offer:
         """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced,
-        which may take up to `timeout` seconds. Calls are balanced between programs with the same command line, or the same `group`.
+        which may take up to `timeout` seconds. Calls are balanced between programs with the same code and arguments, or the same `group`.
         """
         stop = threading.Event()
         operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
         more.setdefault("isCommand", False)
         if more.get("speaks") != "tcp":
-            more.setdefault("group", _own_group())
+            more.setdefault("group", _own_group(sys._getframe(1).f_code.co_filename))
         states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
         operation.timeout = None
         return Offer(service, states, stop)
 
 
-def _own_group() -> str:
-    """A hash of this program's command line, without the script's folder, which differs between machines."""
+def _own_group(caller: str) -> str:
+    """The group of the programs with the same script, arguments and `caller`, which is the file that makes the offer. That file
+    counts because the script may be only a launcher. Code without a file, as at the prompt or in a notebook, matches no other.
+    """
     script, *arguments = sys.argv or [""]
-    if script == "-c" or os.path.basename(script) == "__main__.py":
-        arguments = getattr(sys, "orig_argv", sys.argv)[1:]
-    return "command:" + hashlib.sha256(json.dumps([os.path.basename(script), *arguments]).encode()).hexdigest()[:32]
+    if script == "-c" and hasattr(sys, "orig_argv"):
+        parts = [_source_of(caller) or "", *sys.orig_argv[1:]]
+    else:
+        main = getattr(sys.modules.get("__main__"), "__file__", None) or ""
+        parts = [_source_of(caller), _source_of(main), os.path.basename(script), *arguments]
+    if None in parts:
+        return _ONLY_THIS_PROCESS
+    return "command:" + hashlib.sha256(json.dumps(parts).encode()).hexdigest()[:32]
+
+
+def _source_of(path: str) -> str | None:
+    """A file's text, without what differs between machines: its line endings and `#!` line. None if it cannot be read."""
+    try:
+        with open(path, encoding="latin-1") as file:
+            return re.sub(r"\A#!.*\n", "", file.read())
+    except OSError:
+        return None

@@ -1,3 +1,4 @@
+import { getCallSites } from 'node:util';
 import { createORPCClient } from '@orpc/client';
 import { homeFolder } from '../home-folder.ts';
 import type { Contract } from './contract.ts';
@@ -5,6 +6,7 @@ import { createJobs } from './jobs.ts';
 import { createLocks } from './locks.ts';
 import { createMail } from './mail.ts';
 import { NodeLink } from './node-link.ts';
+import { programGroup } from './program-group.ts';
 import { offerService } from './service-host.ts';
 import { createQueues } from './queues.ts';
 import { ServiceCaller } from './service-caller.ts';
@@ -34,7 +36,11 @@ export async function connect(options: ConnectOptions = {}): Promise<Skein> {
     ...createQueues(api, link),
     ...createMail(api, link),
     call: (...call) => caller.call(...call),
-    offer: (...offer) => offerService(api, link, ...offer),
+    offer: async (name, handler, options = {}) => {
+      const [, caller] = getCallSites(2);
+      const group = options.group ?? programGroup(caller?.scriptName);
+      return offerService(api, link, name, handler, { ...options, group });
+    },
     close: () => link.close(),
   };
 }

@@ -1,8 +1,6 @@
 import { createServer } from 'node:http';
-import { basename } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { CallSlots, readAheadBytes } from '../call-slots.ts';
-import { commandGroup } from '../command-group.ts';
 import { listenPrivately, type PrivateSocket } from '../private-socket.ts';
 import { Cancellation } from '../operations/cancellation.ts';
 import type { ServiceHandlerConfig } from './service-handler.ts';
@@ -14,13 +12,6 @@ import { handleMuxCalls } from './mux-handler.ts';
 
 const writeError = (error: unknown): void => console.error(error);
 
-/** The script's folder is left out, since it differs between machines. Code from `node -e` stands in for a script. */
-function ownGroup(): string {
-  const [, script = '', ...args] = process.argv;
-  const isInline = process.execArgv.some((flag) => /^(-e|-p|-pe|--eval|--print)(=|$)/.test(flag));
-  return commandGroup(isInline ? [...process.execArgv, script, ...args] : [basename(script), ...args]);
-}
-
 /**
  * Registers a service whose calls are handled in this process. The registration is renewed after every node restart,
  * however long it takes.
@@ -30,7 +21,7 @@ export async function offerService(
   link: NodeLink,
   name: string,
   handler: ServiceHandlerConfig['handler'],
-  { slots = 256, onError = writeError, signal: cancelled, group = ownGroup(), ...terms }: OfferOptions = {},
+  { slots = 256, onError = writeError, signal: cancelled, ...terms }: OfferOptions = {},
 ): Promise<Offer> {
   const socket = await listen({ handler, onError, slots: new CallSlots(slots) });
   const closing = new Cancellation(cancelled);
@@ -38,7 +29,7 @@ export async function offerService(
   const subscribe = async () => {
     await link.open(signal, Infinity);
     return api.services.offer(
-      { ...terms, name, group, speaks: 'http', isCommand: false, target: { path: socket.path } },
+      { ...terms, name, speaks: 'http', isCommand: false, target: { path: socket.path } },
       { signal },
     );
   };

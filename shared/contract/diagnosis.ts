@@ -30,7 +30,9 @@ export const diagnosis = {
   diagnose: procedure.output(z.object({ findings: z.array(findingSchema) })),
   /**
    * Gives a cloned machine a new identity. Its key and membership are set aside without notifying the swarm, so the
-   * original keeps both. Skein restarts immediately.
+   * original keeps both. So is its mail, and `notice` says where. Skein restarts immediately.
    */
-  renew: procedure.output(z.object({ renewed: z.boolean() })),
+  renew: procedure.output(z.object({ renewed: z.boolean(), notice: z.optional(textSchema) })),
+  /** Declares this machine to be the one that keeps a key which was cloned. The members then deliver its mail here. */
+  keepKey: procedure.output(z.object({ kept: z.boolean() })),
 };

@@ -95,6 +95,8 @@ export const overviewSchema = z.object({
   localProblem: z.optional(z.enum(['disk', 'fault', 'outdated', 'unplugged'])),
   /** Set if `message` reports a copy of a member; `this-machine` if this one is, or may be, that copy. */
   clone: z.optional(z.enum(['this-machine', 'other-machine'])),
+  /** Set if this machine is the only connected one of those with its key, so that `swarm/keepKey` may be the remedy. */
+  mayKeepKey: z.optional(z.boolean()),
   /** Set if `state` and `message` only mean that some machines are away, which does not stop jobs. */
   routine: z.optional(z.boolean()),
   members: z.object({ total: z.number(), reachable: z.number() }),

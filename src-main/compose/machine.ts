@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { unwrapResult } from '../../shared/domain/failure.ts';
 import type { Installation } from '../../shared/domain/installation.ts';
+import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { openIdentity, type Identity } from '../adapters/libp2p/identity.ts';
 import { SimulatedCable } from '../adapters/libp2p/simulated-cable.ts';
 import { bubblewrap } from '../adapters/process/bubblewrap.ts';
@@ -19,7 +20,7 @@ import { ChangeNotifier } from '../services/common/live-view.ts';
 import { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import { LoadHistory } from '../services/load/load-history.ts';
 import { StayAwake } from '../services/load/stay-awake.ts';
-import type { MailStore } from '../services/mail/mail-store.ts';
+import { MailStore } from '../services/mail/mail-store.ts';
 import type { PeerLifecycle } from '../services/peer-lifecycle.ts';
 import type { ProgramInventory } from '../services/programs/program-inventory.ts';
 import type { ProgramRegistry } from '../services/programs/program-registry.ts';
@@ -28,7 +29,6 @@ import { createHost, type HostOptions } from '../services/swarm/host-service.ts'
 import { ManagedMachine } from '../services/swarm/managed-machine.ts';
 import { PolicyFile } from '../services/swarm/owner-policy.ts';
 import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
-import { openMailStore } from './mail-store.ts';
 import { createProgramInventory, createProgramRegistry } from './programs.ts';
 import { openStorage, type Storage } from './storage.ts';
 
@@ -159,7 +159,12 @@ export async function openMachine(
     sharing,
     changes,
     load,
-    mailStore: await openMailStore({ home, disk: storage.disk, changes, logger }),
+    mailStore: new MailStore({
+      open: () => openJournal(home.mail, { freeSpace: () => storage.disk.freeSpace() }),
+      clock: systemClock,
+      logger,
+      changed: () => changes.changed(),
+    }),
     managed,
     programs,
     name: (options.name ?? (hostname().split('.')[0] || 'machine')).slice(0, nameCharsMax),

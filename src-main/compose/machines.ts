@@ -8,6 +8,7 @@ import { createSpeedProbe } from '../adapters/system/speed-probe.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
 import { isOnWifi } from '../adapters/system/wireless.ts';
+import { records } from '../formats/records.ts';
 import { CloneDetector } from '../services/doctor/clone-detector.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
@@ -21,6 +22,7 @@ import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { MachineReports } from '../services/swarm/machine-reports.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
 import { Waker } from '../services/swarm/waker.ts';
+import { StoredRecord } from '../store/record.ts';
 import type { AllExecutionParts } from './execution.ts';
 import type { AllFileParts } from './file-transfer.ts';
 import type { StackWithJobs } from './job-logs.ts';
@@ -39,6 +41,7 @@ export async function createMachineParts(
   const signal = options.wakeSignal ?? createWakeOnLan({ listenHost: options.listenHost });
   const survey = createAttributeProbe(home.root, async () => gpuNames(await gpus.offered, await graphics));
   const hints = createHints(machine, stack, executor, reports);
+  const clonesRecord = new StoredRecord(records.clones, home.root, { logger });
   return {
     attributePublisher: new AttributePublisher({
       replica,
@@ -54,6 +57,8 @@ export async function createMachineParts(
     cloneDetector: new CloneDetector({
       ...common,
       process: { run: randomUUID(), host: hostname(), home: home.root, createdAt: await folderCreatedAt(home.journal) },
+      record: clonesRecord,
+      stored: await clonesRecord.read(),
       connections: network.connections,
       nameOf: stack.nameOf,
       changed: () => machine.changes.changed(),

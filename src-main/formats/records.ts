@@ -21,6 +21,7 @@ import {
   port,
   version,
 } from './fields.ts';
+import { clonesField } from './clones.ts';
 import { packageLockField } from './environments.ts';
 import { hostRecords } from './host-records.ts';
 import { jobSourcesSchema } from './job-inputs.ts';
@@ -56,6 +57,8 @@ const ordinalsRecord = (file: string, about: string) =>
   });
 
 /** These stay when the machine leaves a swarm. */
+const copiedMessageSchema = z.object({ machine: z.string(), box: z.string(), at: z.string(), body: z.string() });
+
 export const machineRecords = {
   identity: defineRecord({
     file: 'identity.key',
@@ -65,6 +68,13 @@ export const machineRecords = {
     ifDamaged: 'refuse',
   }),
   ...hostRecords,
+  copiedMail: defineRecord({
+    file: '.skein-copied-mail/*.json',
+    about: 'the mail that a cloned machine had when it got a new key, for you to read and delete',
+    format: json(z.object({ unread: z.array(copiedMessageSchema), undelivered: z.array(copiedMessageSchema) })),
+    bytesMax: 1_024 * MiB,
+    ifDamaged: 'ignore',
+  }),
   policy: defineRecord({
     file: 'policy.json',
     about: 'the [sharing and resource settings](settings.md#sharing-and-resources)',
@@ -272,6 +282,15 @@ export const swarmRecords = {
     bytesMax: 2 * MiB,
     ifDamaged: 'ignore',
     isHint: true,
+  }),
+  clones: defineRecord({
+    file: '.skein-clones.json',
+    about: 'the known copies of other members, and when this machine was told to keep its key',
+    format: json(
+      z.object({ keptAt: z.nullable(z.number()), proofs: validElements(z.tuple([nodeIdField, clonesField])) }),
+    ),
+    bytesMax: 4 * MiB,
+    ifDamaged: 'ignore',
   }),
   recoveryOrders: defineRecord({
     file: 'recovery.json',

@@ -7,6 +7,7 @@ import { transferTextCharsMax } from '../../shared/domain/user-transfer.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { dhtRecordsMax } from '../core/machine/limits.ts';
 import { workersMay, adminsMay } from '../core/state-machine/permissions.ts';
+import { clonesField, nodeProcess } from './clones.ts';
 import { numberedReportSchema } from './machine-report.ts';
 import { message, noObservers, defineRequest, anyMember, permittedTo, explained } from './request-type.ts';
 import {
@@ -46,11 +47,6 @@ export const postMarks = z
   .record(text(postSourceCharsMax), count)
   .check(z.refine((marks) => Object.keys(marks).length <= postSourcesMax));
 
-/** A running node. `run` is new at each start; `createdAt` is when its journal's folder was created, if that is known. */
-const nodeProcess = z.object({ run: uuid, host: text(255), home: text(4_096), createdAt: z.nullable(z.number()) });
-/** The most processes of one member that a report names. */
-export const clonesMax = 8;
-
 export const swarmRequests = {
   /** Asks for a new connection to the sender, which cannot see its own firewall. `arrives` is null if it has no address. */
   dialBack: defineRequest({
@@ -61,16 +57,11 @@ export const swarmRequests = {
     // The dial takes up to two seconds.
     timeoutMs: 4_000,
   }),
-  /** Asks which process is at the other end of a connection. `clones` are those that the sender has found with the receiver's key. */
+  /** Asks which process is at the other end of a connection. `clones` are those that the sender has found with the receiver's key; `isAlone` if only one of them is connected. */
   identifyProcess: defineRequest({
     service: 'process',
     who: anyMember,
-    request: message(
-      256 * KiB,
-      z.object({
-        clones: z.array(z.extend(nodeProcess, { address: z.nullable(text(100)) })).check(z.maxLength(clonesMax)),
-      }),
-    ),
+    request: message(256 * KiB, z.object({ clones: clonesField, isAlone: z.boolean() })),
     response: message(32 * KiB, nodeProcess),
     timeoutMs: 3_000,
   }),

@@ -120,6 +120,7 @@ const anywhere = [
   folder(/\.skein-(downloads|moved|undelivered)/, 'all'),
   folder(/\.skein-cancel/, [file(/\d+/)]),
   folder(/\.skein-fences/, [file(/\d+-[0-9a-f]{16}/)]),
+  folder(/\.skein-copied-mail/, record(/\d+\.json/)),
   folder(/\.skein-followed/, record(/[0-9a-f]{32}/)),
   folder(/\.skein-ledger/, record(/(folder|command|recent|disk)-[0-9a-f]{32}/)),
   folder(/\.skein-undo/, [

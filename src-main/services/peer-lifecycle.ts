@@ -94,6 +94,8 @@ export interface PeerLifecycleOptions {
 interface ArchiveOptions {
   readonly withKey?: boolean;
   readonly pausePlans?: boolean;
+  /** Runs when the peer has stopped, before anything is archived. */
+  readonly onStopped?: () => Promise<void>;
 }
 
 /** Starts and stops this machine's peer as it founds, joins and leaves swarms within one process. */
@@ -287,10 +289,10 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
    * Discards the key and membership of a machine that is a copy of another. Notifies nobody, so that the original stays
    * a member. The node must be restarted afterwards.
    */
-  renew(): Promise<void> {
+  renew(onStopped: () => Promise<void>): Promise<void> {
     return this.#exclusively(async () => {
       await this.#options.closeInvitations();
-      await this.#archive({ withKey: true });
+      await this.#archive({ withKey: true, onStopped });
     });
   }
 
@@ -374,7 +376,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   }
 
   /** Stops the peer, if there is one, puts away what belonged to its swarm, and deletes the other members' part of it. */
-  async #archive({ withKey = false, pausePlans = true }: ArchiveOptions = {}): Promise<void> {
+  async #archive({ withKey = false, pausePlans = true, onStopped }: ArchiveOptions = {}): Promise<void> {
     const { home, clock, logger, cleanup } = this.#options;
     const peer = this.current;
     // Otherwise a watched folder could submit another job while the peer stops.
@@ -384,6 +386,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     await this.#close();
     // Otherwise a service or a consumer would wait, and serve the next swarm after a restart.
     this.#endSubscriptions();
+    await onStopped?.();
     const membership = peer?.membership ?? (await this.#storedMembership());
     const at = membership === null ? (cleanup.begunAt ?? clock.wall()) : clock.wall();
     if (membership !== null) {

@@ -9,6 +9,7 @@ import type { MessageDeliveries } from './queues/message-deliveries.ts';
 import { createQueuesService } from './queues/queues-service.ts';
 import { createJobFilesService } from './job-files/job-files-service.ts';
 import { createPlansService } from './plans/plans-service.ts';
+import { setCopiedMailAside } from './mail/copied-mail.ts';
 import { createMailService } from './mail/mail-service.ts';
 import { remainingMailNotice } from './mail/mail-notice.ts';
 import type { MailStore } from './mail/mail-store.ts';
@@ -108,7 +109,11 @@ export function createServices(options: ServicesOptions): SkeinServices {
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {
     swarm: {
-      ...createSwarmService({ ...options, mailNotice: () => remainingMailNotice(options.mailStore.state) }),
+      ...createSwarmService({
+        ...options,
+        mailNotice: () => remainingMailNotice(options.mailStore.state),
+        setMailAside: () => setCopiedMailAside(options.mailStore, options.facts().home, options.clock.wall()),
+      }),
       startOver: createStartOver(options, { kv, plans, jobFiles }),
     },
     management: createManagementService(options),

@@ -1,7 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdir, rename } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -73,7 +72,7 @@ it('a client resumes reading after its node restarts, and never receives a confi
   await Promise.all([sender.close(), reader.close()]);
 }, 90_000);
 
-it('mail stays on a machine that leaves, also where an earlier release archived it, and is sent when it joins again', async () => {
+it('mail stays on a machine that leaves, and is sent when it joins again', async () => {
   await ada.stop();
   const send = (body: string) => ben.api.mail.send({ to: 'ada', box: 'replies', body });
   await send('a slip');
@@ -82,8 +81,6 @@ it('mail stays on a machine that leaves, also where an earlier release archived 
   expect(notice).toMatch(/^Unread mail stays .* \(2\)\. Undelivered mail stays in the outbox \(2\)/);
 
   await ben.stop();
-  const [archive = ''] = await readdir(join(ben.home, 'left'));
-  await rename(join(ben.home, 'mail'), join(ben.home, 'left', archive, 'mail'));
   await Promise.all([ada.start(), ben.start()]);
   expect(await mail(ben, 'read', 'letters')).toEqual([0, 'ada\tfour\nada\tfive\n', '']);
   const { outbox } = (await ben.api.mail.list()).view;
@@ -94,4 +91,19 @@ it('mail stays on a machine that leaves, also where an earlier release archived 
   await joinSwarm(ben.api, (await ada.api.swarm.invite({ autoApprove: true })).link);
   await expect.poll(async () => (await ben.api.mail.list()).view.outbox, { timeout: 30_000 }).toEqual([]);
   expect((await ada.api.mail.show({ box: 'replies' })).messages).toMatchObject([{ body: 'thanks' }]);
+}, 90_000);
+
+it('a machine that gets a new key neither reads nor sends the mail that it had, and says where that is', async () => {
+  await ada.api.mail.send({ to: 'ben', box: 'orders', body: 'a tea', wait: true });
+  await ada.stop();
+  await ben.api.mail.send({ to: 'ada', box: 'orders', body: 'a coffee' });
+  const { notice = '' } = await ben.api.swarm.renew();
+  const [, path = ''] = /is now in (.*\.json),/.exec(notice) ?? [];
+  expect(JSON.parse(await readFile(path, 'utf8'))).toMatchObject({
+    unread: [{ machine: 'ada', box: 'orders', body: 'a tea' }],
+    undelivered: [{ machine: 'ada', box: 'orders', body: 'a coffee' }],
+  });
+  await ben.kill();
+  await ben.start();
+  expect((await ben.api.mail.list()).view).toEqual({ boxes: [], outbox: [] });
 }, 90_000);

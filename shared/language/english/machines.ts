@@ -33,6 +33,7 @@ export const machines = {
   'machines.cloneTitle': 'Give this machine its own identity',
   'machines.cloneHint':
     'Skein creates a new key for this machine and restarts. It then belongs to no swarm and can join like any other. The original machine stays a member.',
+  'machines.keepKey': 'Keep the key',
   'machines.createNewKey': 'Make a new key',
   'machines.drillActive': 'Its plug is pulled',
   'machines.drillReport': 'When its plug was pulled',

@@ -35,6 +35,7 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.cloneTitle': 'Diesen Rechner eigenständig machen',
   'machines.cloneHint':
     'Skein macht für diesen Rechner einen neuen Schlüssel und startet neu. Er ist dann in keinem Schwarm und kann wie jeder andere beitreten; der Rechner, dessen Kopie er ist, behält seinen Platz.',
+  'machines.keepKey': 'Schlüssel behalten',
   'machines.createNewKey': 'Neuen Schlüssel machen',
   'machines.drillActive': 'Sein Stecker ist gezogen',
   'machines.drillReport': 'Als sein Stecker gezogen war',

@@ -4,7 +4,7 @@ import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
-import type { PeerHolder } from '../common/peer-holder.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CloneDetector } from './clone-detector.ts';
 import { deriveFindings, type DoctorObservations } from './findings.ts';
@@ -14,7 +14,7 @@ export interface DoctorDependencies {
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
   readonly reachabilityProbe: ReachabilityProbe;
-  readonly cloneDetector: Pick<CloneDetector, 'reports'>;
+  readonly cloneDetector: Pick<CloneDetector, 'reports' | 'keepKey'>;
 }
 
 export interface DoctorOptions<Peer> {
@@ -34,8 +34,12 @@ export function createDoctor<Peer extends DoctorDependencies>({
   nearby,
   versions,
   otherFindings,
-}: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose'> {
+}: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose' | 'keepKey'> {
   return {
+    keepKey: async () => {
+      await requirePeer(holder).cloneDetector.keepKey();
+      return { kept: true };
+    },
     diagnose: async () => {
       const peer = holder.current;
       const [multicast, reached] = await Promise.all([probe.multicast(), peer?.reachabilityProbe.ask() ?? []]);

@@ -1,6 +1,7 @@
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
+import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
@@ -57,10 +58,14 @@ interface MutableBox extends Amount {
 const megabyte = 1_024 * 1_024;
 const boxesMax = 1_000;
 const boxMax: Amount = { messages: 10_000, bytes: 16 * megabyte };
-/** Limit for one sending machine across all mailboxes, so that it cannot fill a mailbox alone. */
-const senderMax: Amount = { messages: 5_000, bytes: 8 * megabyte };
+/** Limit for one sending machine in one mailbox, so that it cannot fill that alone. */
+const senderInBoxMax: Amount = { messages: 5_000, bytes: 8 * megabyte };
+/** Limit for one sending machine across all mailboxes. It is well above that for one, which nobody may be reading. */
+const senderMax: Amount = { messages: 25_000, bytes: 32 * megabyte };
 const allBoxesMax: Amount = { messages: 50_000, bytes: 64 * megabyte };
-const outgoingMax: Amount = { messages: 5_000, bytes: 32 * megabyte };
+/** The outbox has no common limit, which the mail for a machine that is gone would use up for good. */
+const outgoingToBoxMax: Amount = { messages: 5_000, bytes: 32 * megabyte };
+const outgoingToMachineMax: Amount = { messages: 20_000, bytes: 64 * megabyte };
 /**
  * Idempotency keys remembered per sender. More than a sender ever repeats, since it waits for each batch
  * (`mailBatchMessagesMax`) to be acknowledged.
@@ -76,7 +81,8 @@ export class MailState {
   readonly #names = new Map<NodeId, string>();
   readonly #senders = new Map<NodeId, Amount>();
   readonly #inboxTotal: Amount = { messages: 0, bytes: 0 };
-  readonly #outboxTotal: Amount = { messages: 0, bytes: 0 };
+  readonly #outgoingByMachine = new Map<NodeId, Amount>();
+  readonly #outgoingByBox = new Map<string, Amount>();
   #nextId = 1;
 
   get nextId(): number {
@@ -100,7 +106,7 @@ export class MailState {
 
   /** The senders and recipients of the stored messages. */
   get machines(): ReadonlySet<NodeId> {
-    return new Set([...this.#senders.keys(), ...this.#outgoing.values().map(({ to }) => to)]);
+    return new Set([...this.#senders.keys(), ...this.#outgoingByMachine.keys()]);
   }
 
   /** The last stored name of each machine. */
@@ -120,6 +126,8 @@ export class MailState {
       return limitFailure(msg('messaging.tooManyMailboxes', { max: boxesMax }));
     if (isOver(existing, bytes, boxMax))
       return limitFailure(msg('messaging.mailboxFull', { box, max: formatAmount(boxMax) }));
+    if (isOver(existing?.from.get(from), bytes, senderInBoxMax))
+      return limitFailure(msg('messaging.senderQuotaInBoxFull', { box, max: formatAmount(senderInBoxMax) }));
     if (isOver(this.#senders.get(from), bytes, senderMax))
       return limitFailure(msg('messaging.senderQuotaFull', { max: formatAmount(senderMax) }));
     return isOver(this.#inboxTotal, bytes, allBoxesMax)
@@ -127,11 +135,17 @@ export class MailState {
       : null;
   }
 
-  /** Returns why the outbox cannot take another message; null if it can. */
-  checkOutboxLimit(body: string): Failure | null {
-    if (!isOver(this.#outboxTotal, Buffer.byteLength(body), outgoingMax)) return null;
-    const message = msg('messaging.outboxFull', { max: formatAmount(outgoingMax) });
-    return makeFailure('limit-reached', message, msg('messaging.cancelPending'));
+  /** Returns why the outbox cannot take this message for the machine of this name; null if it can. */
+  checkOutboxLimits(letter: Pick<OutboxMessage, 'to' | 'box' | 'body'>, machine: string): Failure | null {
+    const { to, box, body } = letter;
+    const bytes = Buffer.byteLength(body);
+    const refusal = (message: Text): Failure =>
+      makeFailure('limit-reached', message, msg('messaging.cancelPending', { machine: quoteShellArgument(machine) }));
+    if (isOver(this.#outgoingByBox.get(addressOf(letter)), bytes, outgoingToBoxMax))
+      return refusal(msg('messaging.outboxFullForBox', { box, machine, max: formatAmount(outgoingToBoxMax) }));
+    return isOver(this.#outgoingByMachine.get(to), bytes, outgoingToMachineMax)
+      ? refusal(msg('messaging.outboxFull', { machine, max: formatAmount(outgoingToMachineMax) }))
+      : null;
   }
 
   apply(record: MailRecord): void {
@@ -152,15 +166,15 @@ export class MailState {
       case 'sending': {
         const { type: _type, ...outgoing } = record;
         const before = this.#outgoing.get(record.id);
-        if (before !== undefined) add(this.#outboxTotal, before, -1);
+        if (before !== undefined) this.#countOutgoing(before, -1);
         this.#outgoing.set(record.id, outgoing);
-        return add(this.#outboxTotal, outgoing, 1);
+        return this.#countOutgoing(outgoing, 1);
       }
       case 'sent': {
         const known = this.#outgoing.get(record.id);
         if (known === undefined) return;
         this.#outgoing.delete(record.id);
-        return add(this.#outboxTotal, known, -1);
+        return this.#countOutgoing(known, -1);
       }
       case 'named':
         this.#names.set(record.node, record.name);
@@ -199,13 +213,23 @@ export class MailState {
     if (box.messages === 0) this.#boxes.delete(letter.box);
     else this.#boxes.set(letter.box, box);
     add(this.#inboxTotal, letter, sign);
-    for (const senders of [box.from, this.#senders]) {
-      const amount = senders.get(letter.from) ?? { messages: 0, bytes: 0 };
-      add(amount, letter, sign);
-      if (amount.messages === 0) senders.delete(letter.from);
-      else senders.set(letter.from, amount);
-    }
+    addUnder(box.from, letter.from, letter, sign);
+    addUnder(this.#senders, letter.from, letter, sign);
   }
+
+  #countOutgoing(letter: OutboxMessage, sign: 1 | -1): void {
+    addUnder(this.#outgoingByMachine, letter.to, letter, sign);
+    addUnder(this.#outgoingByBox, addressOf(letter), letter, sign);
+  }
+}
+
+const addressOf = ({ to, box }: Pick<OutboxMessage, 'to' | 'box'>): string => `${to} ${box}`;
+
+function addUnder<Key>(amounts: Map<Key, Amount>, key: Key, letter: Pick<InboxMessage, 'body'>, sign: 1 | -1): void {
+  const amount = amounts.get(key) ?? { messages: 0, bytes: 0 };
+  add(amount, letter, sign);
+  if (amount.messages === 0) amounts.delete(key);
+  else amounts.set(key, amount);
 }
 
 function add(amount: Amount, { body }: Pick<InboxMessage, 'body'>, sign: 1 | -1): void {

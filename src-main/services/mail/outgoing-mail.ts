@@ -86,7 +86,7 @@ export class OutgoingMail {
     const { outgoing, nextId } = store.state;
     const known = [...outgoing.values()].find((each) => each.key === letter.key && each.to === to && !each.isGivenUp);
     const id = known?.id ?? nextId;
-    const refusal = known === undefined ? this.#refusal(letter.body) : null;
+    const refusal = known === undefined ? this.#refusal(to, letter) : null;
     if (refusal !== null) throw new FailureError(refusal);
     // A peer that a disk problem has halted still gets requests.
     if (this.#stopping.signal.aborted) throw new FailureError(this.#options.diskRefusal() ?? notRunning);
@@ -107,9 +107,13 @@ export class OutgoingMail {
     if (outgoing !== undefined) await this.#finish([outgoing], withdrawn);
   }
 
-  #refusal(body: string): Failure | null {
-    const { self, store, roleOf, diskRefusal } = this.#options;
-    return requests.deliverMail.who(roleOf(self) ?? 'observer') ?? diskRefusal() ?? store.state.checkOutboxLimit(body);
+  #refusal(to: NodeId, letter: MailPayload): Failure | null {
+    const { self, store, roleOf, nameOf, diskRefusal } = this.#options;
+    return (
+      requests.deliverMail.who(roleOf(self) ?? 'observer') ??
+      diskRefusal() ??
+      store.state.checkOutboxLimits({ ...letter, to }, nameOf(to))
+    );
   }
 
   #waitForOutcome(id: number, waitsIndefinitely: boolean, signal: AbortSignal): Promise<OutboxReceipt> {

@@ -68,7 +68,7 @@ export interface LocalNodeInfo {
  */
 type MachineView = Omit<Unrendered<Overview>, 'requests' | 'nearby' | 'questions'>;
 
-type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine' | 'clone'>;
+type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine' | 'clone' | 'mayKeepKey'>;
 
 export interface OverviewDependencies extends JobListDependencies {
   readonly network: PeerNetwork;
@@ -288,6 +288,7 @@ function withClones(reports: readonly CloneReport[], health: Health): Health {
     state: health.state === 'healthy' ? 'degraded' : health.state,
     message: sentences(problems, health.routine === true ? '' : health.message),
     clone: reports.some(({ mayBeThisMachine }) => mayBeThisMachine) ? 'this-machine' : 'other-machine',
+    ...(reports.some(({ mayKeepKey }) => mayKeepKey) && { mayKeepKey: true }),
   };
 }
 

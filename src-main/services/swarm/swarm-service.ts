@@ -23,6 +23,7 @@ import type { ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, listedJobs } from '../common/name-resolution.ts';
 import { prepareRemoval, type RemovingPeer } from '../consensus/prepare-removal.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
+import type { CloneDetector } from '../doctor/clone-detector.ts';
 import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
 import { handOverCopies, handOverForGood, type HandoverParts } from '../jobs/handover.ts';
 import { jobFindings } from '../jobs/views/job-diagnostics.ts';
@@ -50,6 +51,7 @@ export interface InviteParameters {
 export interface SwarmDependencies
   extends OverviewDependencies, HandoverParts, OnlyCopyEvidence, Omit<RemovingPeer, 'recovery'> {
   readonly reachabilityProbe: ReachabilityProbe;
+  readonly cloneDetector: Pick<CloneDetector, 'reports' | 'keepKey'>;
   readonly rpc: PeerRpc;
   readonly departedAt: number | null;
 }
@@ -74,8 +76,11 @@ export interface MembershipControl {
   leave(): Promise<Text>;
   /** Leaves and founds in one step. Schedules go on, since the new swarm has only this machine. */
   refound(name: string): Promise<unknown>;
-  /** Archives the membership together with this machine's key. The node must be restarted to take part again. */
-  renew(): Promise<void>;
+  /**
+   * Archives the membership together with this machine's key, after `onStopped` has run without a peer. The node must be
+   * restarted to take part again.
+   */
+  renew(onStopped: () => Promise<void>): Promise<void>;
   revoke(member: string, reason: string): Result<null>;
 }
 
@@ -108,6 +113,8 @@ export interface SwarmServiceOptions {
   readonly facts: () => LocalNodeInfo;
   /** Describes the mail that stays on this machine when it leaves. */
   readonly mailNotice: () => Text;
+  /** Takes a cloned machine's mail out of use, and says where it is. */
+  readonly setMailAside: () => Promise<Text>;
   /** Stops this node and restarts it from its home. */
   readonly startAgain: () => void;
 }
@@ -115,6 +122,7 @@ export interface SwarmServiceOptions {
 /** The `swarm` API: founding, inviting, joining, leaving, and the overview. */
 export function createSwarmService({
   mailNotice,
+  setMailAside,
   holder,
   membershipControl,
   invitations,
@@ -198,9 +206,12 @@ export function createSwarmService({
       return notice === '' ? { left: true } : { left: true, notice };
     },
     renew: async () => {
-      await membershipControl.renew();
+      let notice: Text = '';
+      await membershipControl.renew(async () => {
+        notice = await setMailAside();
+      });
       startAgain();
-      return { renewed: true };
+      return notice === '' ? { renewed: true } : { renewed: true, notice };
     },
     requests: async () => requests.list(),
     decide: async ({ id, admit, asAdmin, fullRights, force }) => {

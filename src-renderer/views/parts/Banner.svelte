@@ -46,6 +46,15 @@
     <p>{text}</p>
     {#if overview.clone !== undefined}
       {#if overview.clone === 'this-machine'}<NewKey isSmall />{/if}
+      {#if overview.mayKeepKey === true}
+        <button
+          type="button"
+          class="button button-small"
+          onclick={() => void app.notices.attempt(() => app.client.swarm.keepKey())}
+        >
+          {t('machines.keepKey')}
+        </button>
+      {/if}
     {:else if concern === 'away'}<button
         type="button"
         class="button button-small"

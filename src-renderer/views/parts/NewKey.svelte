@@ -9,10 +9,11 @@
   let asking = $state(false);
 
   async function renew(): Promise<void> {
-    if ((await app.notices.attempt(() => app.client.swarm.renew())) === null) return;
+    const renewal = await app.notices.attempt(() => app.client.swarm.renew());
+    if (renewal === null) return;
     asking = false;
     onrenewed?.();
-    app.notices.good(t('machines.newKeyCreated'));
+    app.notices.good(t('machines.newKeyCreated'), renewal.notice);
   }
 </script>
 

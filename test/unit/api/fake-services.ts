@@ -260,6 +260,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
           { about: 'reach', state: 'bad', text: 'ben cannot open a connection.', next: 'Open TCP port 4001.' },
         ],
       }),
+      keepKey: async () => ({ kept: true }),
       renew: async () => ({ renewed: true }),
       handOver: async () => ({ neededFor: [] }),
       leave: async () => ({ left: true }),

@@ -11,7 +11,10 @@ export const doctor = {
   'doctor.isCopy': 'The machine {copy} is a copy of “{name}”, and has the same key as the original, {original}.',
   'doctor.sameKey': 'Several machines run as “{name}” with the same key: {machines}. One is a copy of the other.',
   'doctor.mailWaits': 'Mail for that name waits until this is fixed.',
-  'doctor.restartIfOriginalGone': 'If the copy replaces the original for good, restart Skein on the copy instead.',
+  'doctor.keepKeyIfOtherGone':
+    'Only one of them is connected. If the other is gone for good or has a new key, run this on the one that remains: skein doctor --keep-key',
+  'doctor.notIdentified':
+    '“{name}” has had a copy, and the machine that is connected has not said which of them it is. If this lasts, update Skein there.',
   'doctor.duplicateKey':
     'Another machine has the same key as this one, at {address}: one is a copy of the other. Only one of them can be in the swarm.',
   'doctor.createNewKey':

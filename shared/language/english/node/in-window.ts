@@ -57,6 +57,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'disk.voteLost':
     'This machine takes no part in decisions until the others let it, because {cause} If there is no coordinator, an admin can continue on the Consensus page.',
   'doctor.createNewKey': 'Open Skein on the copy and create a new key there. It can then join as a separate machine.',
+  'doctor.keepKeyIfOtherGone':
+    'Only one of them is connected. If the other is gone for good or has a new key, choose “Keep the key” on the one that remains.',
   'doctor.useMainNetwork': 'Use the main network on both machines, or join by address.',
   'doctor.startOtherMachine': 'Start Skein on the other machine. It then appears here.',
   'doctor.joinNearby': 'Choose one of them to join it.',
@@ -198,7 +200,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'doctor.discoveryOff': 'Skein was started with discovery turned off: it does not look for other machines.',
   'join.discoveryOff': 'This machine does not look for others: it was started with discovery turned off.',
   'jobFile.renameOrReplace': 'Give yours another name, or remove that one under Saved jobs.',
-  'messaging.cancelPending': 'Take some of the waiting messages back.',
+  'messaging.cancelPending': 'Take back some of the messages that wait for {machine}.',
   'messaging.checkOutcome': 'The Services page shows which machines offer it. Check the outcome before you try again.',
   'messaging.seeServeOutput': 'The standard error of the command is shown on the machine that offers the service.',
   'network.chooseOtherPort': 'Stop that program, or start Skein on another port.',

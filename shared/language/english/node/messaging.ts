@@ -44,10 +44,13 @@ export const messaging = {
   'messaging.noPendingMessage': 'There is no pending message with the number {id}.',
   'messaging.tooManyMailboxes': 'it has {max} mailboxes already',
   'messaging.mailboxFull': 'the mailbox “{box}” holds {max}',
+  'messaging.senderQuotaInBoxFull': 'the mailbox “{box}” holds {max} from one machine',
   'messaging.senderQuotaFull': 'its mailboxes hold {max} from one machine',
   'messaging.mailboxesFull': 'its mailboxes hold {max}',
-  'messaging.outboxFull': 'The outbox is full: it holds at most {max}.',
-  'messaging.cancelPending': 'List them and cancel some: skein mail outbox',
+  'messaging.outboxFull': 'The outbox is full for {machine}: it holds at most {max} for one machine.',
+  'messaging.outboxFullForBox': 'The outbox is full for “{box}” on {machine}: it holds at most {max} for one mailbox.',
+  'messaging.cancelPending':
+    'List them with “skein mail outbox”, or withdraw all for that machine: skein mail withdraw --to {machine}',
   'messaging.messagesOrBytes': '{messages} messages or {bytes}',
   'messaging.noSpace': 'There is no space for it: {what}.',
   'messaging.resendAfterReading': 'Send it again when a program there has read some.',
@@ -60,6 +63,8 @@ export const messaging = {
   'messaging.notInSameSwarm': '{machine} is not in a swarm with this machine.',
   'messaging.staysInOutbox':
     'Unless you withdraw the message, it stays in the outbox and is delivered if that machine joins again.',
+  'messaging.copiedMailSetAside':
+    'The mail that was on this machine is now in {path}, so that nothing is read or sent twice. Look there for messages that the original did not get.',
   'messaging.unreadMailStays': 'Unread mail stays in the mailboxes of this machine ({count}).',
   'messaging.undeliveredMailStays':
     'Undelivered mail stays in the outbox ({count}), and is sent once this machine and its recipient are in the same swarm again.',

@@ -15,8 +15,10 @@ export const doctor: Record<keyof typeof english, string> = {
   'doctor.sameKey':
     'Mehrere Rechner laufen als „{name}“ mit demselben Schlüssel: {machines}. Einer ist eine Kopie des anderen.',
   'doctor.mailWaits': 'Nachrichten an diesen Namen warten, bis das behoben ist.',
-  'doctor.restartIfOriginalGone':
-    'Wenn die Kopie das Original für immer ersetzt, starte stattdessen Skein auf der Kopie neu.',
+  'doctor.keepKeyIfOtherGone':
+    'Nur einer davon ist verbunden. Wenn der andere für immer weg ist oder einen neuen Schlüssel hat, wähle auf dem verbliebenen „Schlüssel behalten“.',
+  'doctor.notIdentified':
+    'Von „{name}“ gab es eine Kopie, und der verbundene Rechner hat nicht gesagt, welcher der beiden er ist. Wenn das so bleibt, aktualisiere Skein dort.',
   'doctor.duplicateKey':
     'Ein anderer Rechner hat denselben Schlüssel wie dieser, unter {address}: Einer ist eine Kopie des anderen. Nur einer davon kann im Schwarm sein.',
   'doctor.createNewKey':

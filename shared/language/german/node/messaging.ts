@@ -46,10 +46,12 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.noPendingMessage': 'Keine Nachricht mit der Nummer {id} wartet hier.',
   'messaging.tooManyMailboxes': 'er hat schon {max} Postfächer',
   'messaging.mailboxFull': 'im Postfach „{box}“ liegen <t>{max}</t>',
+  'messaging.senderQuotaInBoxFull': 'im Postfach „{box}“ liegen <t>{max}</t> von einem Rechner',
   'messaging.senderQuotaFull': 'in seinen Postfächern liegen <t>{max}</t> von einem Rechner',
   'messaging.mailboxesFull': 'in seinen Postfächern liegen <t>{max}</t>',
-  'messaging.outboxFull': 'Hier warten höchstens <t>{max}</t> für andere Rechner.',
-  'messaging.cancelPending': 'Nimm einige der wartenden Nachrichten zurück.',
+  'messaging.outboxFull': 'Hier warten höchstens <t>{max}</t> für {machine}.',
+  'messaging.outboxFullForBox': 'Hier warten höchstens <t>{max}</t> für das Postfach „{box}“ auf {machine}.',
+  'messaging.cancelPending': 'Nimm einige der Nachrichten zurück, die auf {machine} warten.',
   'messaging.messagesOrBytes': '{messages} Nachrichten oder {bytes}',
   'messaging.noSpace': 'Dafür ist kein Platz: <t>{what}</t>.',
   'messaging.resendAfterReading': 'Schick sie noch einmal, wenn ein Programm dort einige gelesen hat.',
@@ -64,6 +66,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.notInSameSwarm': '{machine} ist nicht mit diesem Rechner in einem Schwarm.',
   'messaging.staysInOutbox':
     'Wenn du die Nachricht nicht zurücknimmst, wartet sie hier und wird zugestellt, falls der Rechner wieder beitritt.',
+  'messaging.copiedMailSetAside':
+    'Die Nachrichten dieses Rechners liegen jetzt in {path}, damit nichts doppelt gelesen oder gesendet wird. Sieh dort nach, ob dem Original welche fehlen.',
   'messaging.unreadMailStays': 'Ungelesene Nachrichten bleiben in den Postfächern dieses Rechners ({count}).',
   'messaging.undeliveredMailStays':
     'Nicht zugestellte Nachrichten ({count}) warten hier, bis dieser Rechner wieder mit ihrem Empfänger in einem Schwarm ist.',

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -17,6 +17,7 @@ const findingStyles: Readonly<Record<Finding['state'], readonly [glyph: string, 
 
 interface DoctorFlags {
   readonly newKey?: boolean;
+  readonly keepKey?: boolean;
   readonly yes?: boolean;
 }
 
@@ -26,10 +27,22 @@ export function addDoctorCommand(program: Command, run: ActionFactory): void {
     .description('diagnose why machines cannot find or reach each other (exit code 1 if there is a problem)')
     .summary('diagnose network problems')
     .option('--new-key', 'replace a cloned machine’s key; it must then join the swarm again')
+    .addOption(new Option('--keep-key', 'make this the cloned machine that keeps the key').conflicts('newKey'))
     .option('-y, --yes', 'with --new-key: do not ask for confirmation')
     .action(
-      run((context, flags: DoctorFlags) => (flags.newKey === true ? renewKey(context, flags) : diagnose(context))),
+      run((context, flags: DoctorFlags) => {
+        if (flags.newKey === true) return renewKey(context, flags);
+        return flags.keepKey === true ? keepKey(context) : diagnose(context);
+      }),
     );
+}
+
+async function keepKey(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const { kept } = await client.swarm.keepKey();
+  if (!context.outJson('KeyKept', { kept }))
+    context.note('This machine keeps its key. Its mail is delivered here while no copy of it is connected.');
+  return exitCodes.done;
 }
 
 async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Promise<number> {
@@ -47,11 +60,12 @@ async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Prom
     if (!(await confirmChange(context, `Make a new key for this machine?${consequence}`))) return exitCodes.interrupted;
   }
   const before = await controlRequest(context.home, 'GET', '/control/status');
-  const { renewed } = await client.swarm.renew();
+  const { renewed, notice } = await client.swarm.renew();
+  if (notice !== undefined) context.note(notice);
   const problem = await waitUntilReady(context.home, ({ since }) => since !== before['since']);
   if (problem !== null)
     throw failureError('timed-out', `Skein did not start again: ${problem}.`, 'Start it: skein daemon start');
-  if (!context.outJson('Renewed', { renewed })) context.note('This machine has a new key. Next: skein nearby');
+  if (!context.outJson('Renewed', { renewed, notice })) context.note('This machine has a new key. Next: skein nearby');
   return exitCodes.done;
 }
 

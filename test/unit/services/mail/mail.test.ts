@@ -152,9 +152,26 @@ describe('rejected messages', () => {
     for (let id = 1; id <= 128; id++) there.store.state.apply({ ...letter, id });
     expect(english(await failureOf(here.send(ben, 'more')))).toMatchObject({
       code: 'limit-reached',
-      message: 'There is no space for it: its mailboxes hold 5,000 messages or 8.0 MiB from one machine.',
+      message: 'There is no space for it: the mailbox “box” holds 5,000 messages or 8.0 MiB from one machine.',
     });
     expect(here.store.state.outgoing.size).toBe(0);
+    expect(await here.send(ben, 'more', { box: 'another' })).toEqual(arrived);
+  });
+
+  it('messages that pile up for one mailbox of a machine that is away block no other mailbox or machine', async () => {
+    machines.network.cut.add(ben);
+    const letter = { type: 'sending', key: '', to: ben, body: 'x', at: wallTime(0), isGivenUp: false } as const;
+    const fill = (box: string): void => {
+      const { state } = here.store;
+      for (let count = 0; count < 5_000; count++) state.apply({ ...letter, box, id: state.nextId });
+    };
+    const refusal = { code: 'limit-reached', hint: expect.stringMatching(/skein mail withdraw --to ben$/) };
+    fill('box');
+    expect(english(await failureOf(here.send(ben, 'more')))).toMatchObject(refusal);
+    expect(await here.send(ben, 'more', { box: 'another' })).toMatchObject({ arrived: false });
+    for (const box of ['second', 'third', 'fourth']) fill(box);
+    expect(english(await failureOf(here.send(ben, 'more', { box: 'another' })))).toMatchObject(refusal);
+    expect(await here.send(ada, 'more')).toEqual(arrived);
   });
 
   it('the error names the disk failure when the node has stopped because of one', async () => {

@@ -140,6 +140,7 @@ describe('between two machines', () => {
       hasSpaceFor?: () => Promise<boolean>;
       hasLargeDisk?: boolean;
       inboxClock?: ManualClock;
+      ambiguity?: string;
     } = {},
   ) {
     const home = join(root, self);
@@ -187,7 +188,7 @@ describe('between two machines', () => {
       ...people,
       self,
       isConnected: (node) => !network.cut.has(node),
-      whyAmbiguous: async () => null,
+      whyAmbiguous: async () => change.ambiguity ?? null,
     });
     ends.push(
       () => inbox.stop(),
@@ -208,6 +209,15 @@ describe('between two machines', () => {
       if (shown?.state !== state) throw new Error(`it is ${shown?.state}: ${english(shown?.note)}`);
       return english(shown);
     });
+
+  it('nothing is sent to a machine that has a copy, and the sender gets the reason', async () => {
+    const here = await machine(ada, { ambiguity: 'It has a copy.' });
+    for (const payload of [await note(), { type: 'text', text: 'hello' } as const])
+      await expect(here.outbox.send(ben, payload)).rejects.toMatchObject({
+        failure: { code: 'precondition-failed', message: 'It has a copy.' },
+      });
+    expect(here.transfers.list()).toEqual([]);
+  });
 
   it('the sender learns of the end without waiting for the next report of progress', async () => {
     const here = await machine(ada);

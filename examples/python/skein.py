@@ -50,10 +50,12 @@ import io
 import itertools
 import json
 import logging
+import mmap
 import os
 import pathlib
 import re
 import selectors
+import shlex
 import socket
 import subprocess
 import sys
@@ -301,13 +303,20 @@ READS = frozenset("""
 
 # The writes that carry the locks that enclose them.
 FENCED_WRITES = frozenset("""
+    swarm/invite swarm/uninvite swarm/decide swarm/revoke
+    peers/pin
+    management/call management/rename management/setRole
+    tasks/submit tasks/submitPrivate tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
+    plans/add plans/addWorkflow plans/edit plans/follow plans/pause plans/resume plans/now plans/retry plans/remove
+    jobFiles/save jobFiles/forget
+    locks/forceRelease
     kv/put kv/compareAndSet kv/delete kv/transact
-    queues/put queues/purge queues/retry
+    queues/put queues/purge queues/remove queues/retry
     topics/publish
-    mail/send
     table/put table/remove
-    sending/send
-    tasks/submit tasks/submitPrivate
+    mail/send mail/withdraw mail/clear
+    sending/send sending/accept sending/decline sending/cancel sending/forget sending/trust
+    results/apply results/undo
 """.split())
 
 
@@ -316,11 +325,17 @@ DRAIN_SECONDS = 10
 
 
 class LockScope:
-    """The block under one lock, with the threads and asyncio tasks that it starts."""
+    """The block under one lock, with the threads, asyncio tasks and forked processes that it starts."""
 
     def __init__(self, fences: list[str]) -> None:
-        self.fences = fences
+        self._fences, self._holder = fences, os.getpid()
+        # Shared memory, so that forked processes see the release.
+        self._is_released = mmap.mmap(-1, 1)
         self.writes: set[concurrent.futures.Future[None]] = set()
+
+    @property
+    def fences(self) -> list[str]:
+        return [] if self._is_released[0] else self._fences
 
     def enter(self) -> None:
         _follow_threads()
@@ -329,8 +344,8 @@ class LockScope:
     def leave(self, is_lost: bool) -> None:
         """After a loss the scope stays in force for whatever the block has left running, so that its writes are refused."""
         _enclosing.set(tuple(scope for scope in _active_scopes() if scope is not self))
-        if not is_lost:
-            self.fences = []
+        if not is_lost and os.getpid() == self._holder:
+            self._is_released[0] = 1
             concurrent.futures.wait(self.writes.copy(), DRAIN_SECONDS)
 
 
@@ -345,7 +360,7 @@ def _active_scopes() -> tuple[LockScope, ...]:
 @contextlib.contextmanager
 def _fenced(procedure: str, given: Any) -> Iterator[Any]:
     """Yields a call's input with the fences of the enclosing locks, unless the caller has chosen its own."""
-    if procedure not in FENCED_WRITES or "fences" in given:
+    if procedure not in FENCED_WRITES:
         yield given
         return
     scopes = _active_scopes()
@@ -354,7 +369,10 @@ def _fenced(procedure: str, given: Any) -> Iterator[Any]:
         scope.writes.add(write)
     try:
         fences = os.environ.get("SKEIN_FENCES", "").split() + [fence for scope in scopes for fence in scope.fences]
-        yield {**given, "fences": fences} if fences else given
+        fields = {"fences": fences, **given}
+        if not fields["fences"]:
+            del fields["fences"]
+        yield fields
     finally:
         write.set_result(None)
         for scope in scopes:
@@ -882,8 +900,35 @@ class Client(Connection):
 
 
 UNCHECKED_MAX = 100
-# What to report at exit, by job.
-_unchecked: dict[int, SkeinError] = {}
+# By job and the handler that was given the failure. What is left is reported at exit.
+_unchecked: dict[tuple[int, HandlerScope | None], SkeinError] = {}
+_handling: contextvars.ContextVar[HandlerScope | None] = contextvars.ContextVar("skein_handler", default=None)
+
+
+class HandlerScope:
+    """The handling of one message, from now on in the calling code."""
+
+    def __init__(self) -> None:
+        self.outer, self.is_over = _open_scope(_handling.get()), False
+        _handling.set(self)
+
+    def finish(self) -> None:
+        """Raises `task-failed` if the handler has not looked at a failure that it was given."""
+        failures = self.end()
+        if failures:
+            raise failures[0]
+
+    def end(self) -> list[SkeinError]:
+        """Returns the handler's unchecked failures, which are then no longer reported at exit."""
+        self.is_over = True
+        failures = [_unchecked.pop(key, None) for key in list(_unchecked) if key[1] is self]
+        return [failure for failure in failures if failure is not None]
+
+
+def _open_scope(scope: HandlerScope | None) -> HandlerScope | None:
+    while scope is not None and scope.is_over:
+        scope = scope.outer
+    return scope
 
 
 class FailureCheck:
@@ -891,14 +936,21 @@ class FailureCheck:
 
     def __init__(self, job: int) -> None:
         self.job, self.is_checked = job, False
+        # A handler may have another thread wait for its job.
+        self._creator = _handling.get()
 
     def expect(self, failure: SkeinError) -> None:
-        if not self.is_checked and len(_unchecked) < UNCHECKED_MAX:
-            _unchecked[self.job] = failure
+        if self.is_checked:
+            return
+        _unchecked[self.job, _open_scope(_handling.get() or self._creator)] = failure
+        for oldest in list(_unchecked)[:-UNCHECKED_MAX]:
+            _unchecked.pop(oldest, None)
 
     def confirm(self) -> None:
         self.is_checked = True
-        _unchecked.pop(self.job, None)
+        for key in list(_unchecked):
+            if key[0] == self.job:
+                _unchecked.pop(key, None)
 
 
 class FailedJob(dict):  # type: ignore[type-arg]
@@ -968,7 +1020,7 @@ class Commands(Client):
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
         submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
-        return Job(self, submitted["job"], submitted["warnings"])
+        return Job(self, submitted["job"], submitted["warnings"], is_own=True)
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
@@ -991,11 +1043,12 @@ class Commands(Client):
 class Job:
     """A submitted job. Its `id` can be passed to `skein show`. `warnings` are sentences about its submission."""
 
-    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = ()) -> None:
+    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = (), *, is_own: bool = False) -> None:
         self.skein = skein
         self.id = id
         self.warnings = list(warnings)
         self._check = FailureCheck(id)
+        self._is_own = is_own
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
         """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises
@@ -1048,7 +1101,9 @@ class Job:
         raise AssertionError("a followed subscription does not end")
 
     def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
-        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
+        # Whoever loses a lock must still be able to stop the work that they have started.
+        unfenced: dict[str, Any] = {"fences": []} if self._is_own else {}
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout, **unfenced)
         self._check.confirm()
 
     def _following(self, timeout: float | None) -> Operation:
@@ -1443,9 +1498,11 @@ class Mail:
         self.body: str = frame["body"]
         self.is_confirmed = False
         self._report = report
+        self._scope = HandlerScope()
 
     def confirm(self, *, timeout: float | None = None) -> None:
-        """Removes the message from its mailbox."""
+        """Removes the message from its mailbox. Raises `task-failed` instead if a job has failed since it was received, and nothing has checked that."""
+        self._scope.finish()
         self._report(timeout).write("mail/confirm", id=self.id)
         self.is_confirmed = True
 
@@ -1474,11 +1531,19 @@ class Messages(Client):
                 # After `begin`, a message that crashes this process uses up a try.
                 if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
+                scope = HandlerScope()
                 try:
                     run_handler(work, _FileMessage(message, body=...) if "file" in message else message)
+                    scope.finish()
                     outcome = {"type": "done"}
                 except (KeyboardInterrupt, Exception) as error:
-                    if isinstance(error, (KeyboardInterrupt, NotRunnable)) or lacks_program(error):
+                    scope.end()
+                    if isinstance(error, Exception) and lacks_program(error):
+                        self._report("queues/settle", {**delivery, "outcome": {"type": "back", "lacksProgram": True}}, stop, LAST_REPORT_SECONDS)
+                        remove = f"skein queue remove {shlex.quote(queue)} {message['id']}"
+                        log.error("Message %s of %s needs a program or module that is missing. If the message is at fault, remove it: %s", message["id"], queue, remove)
+                        raise
+                    if isinstance(error, (KeyboardInterrupt, NotRunnable)):
                         self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
                         raise
                     outcome = {"type": "failed", "reason": _reason_of(error)}

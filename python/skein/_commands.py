@@ -34,7 +34,7 @@ class Commands(Client):
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
         submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
-        return Job(self, submitted["job"], submitted["warnings"])
+        return Job(self, submitted["job"], submitted["warnings"], is_own=True)
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
@@ -57,11 +57,12 @@ class Commands(Client):
 class Job:
     """A submitted job. Its `id` can be passed to `skein show`. `warnings` are sentences about its submission."""
 
-    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = ()) -> None:
+    def __init__(self, skein: Client, id: int, warnings: Iterable[str] = (), *, is_own: bool = False) -> None:
         self.skein = skein
         self.id = id
         self.warnings = list(warnings)
         self._check = FailureCheck(id)
+        self._is_own = is_own
 
     def results(self, *, timeout: float | None = None) -> Iterator[Task]:
         """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered. Then raises
@@ -114,7 +115,9 @@ class Job:
         raise AssertionError("a followed subscription does not end")
 
     def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
-        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
+        # Whoever loses a lock must still be able to stop the work that they have started.
+        unfenced: dict[str, Any] = {"fences": []} if self._is_own else {}
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout, **unfenced)
         self._check.confirm()
 
     def _following(self, timeout: float | None) -> Operation:

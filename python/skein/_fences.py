@@ -6,6 +6,7 @@ import concurrent.futures
 import contextlib
 import contextvars
 import functools
+import mmap
 import os
 import threading
 from typing import Any, Callable, Iterator
@@ -17,11 +18,17 @@ DRAIN_SECONDS = 10
 
 
 class LockScope:
-    """The block under one lock, with the threads and asyncio tasks that it starts."""
+    """The block under one lock, with the threads, asyncio tasks and forked processes that it starts."""
 
     def __init__(self, fences: list[str]) -> None:
-        self.fences = fences
+        self._fences, self._holder = fences, os.getpid()
+        # Shared memory, so that forked processes see the release.
+        self._is_released = mmap.mmap(-1, 1)
         self.writes: set[concurrent.futures.Future[None]] = set()
+
+    @property
+    def fences(self) -> list[str]:
+        return [] if self._is_released[0] else self._fences
 
     def enter(self) -> None:
         _follow_threads()
@@ -30,8 +37,8 @@ class LockScope:
     def leave(self, is_lost: bool) -> None:
         """After a loss the scope stays in force for whatever the block has left running, so that its writes are refused."""
         _enclosing.set(tuple(scope for scope in _active_scopes() if scope is not self))
-        if not is_lost:
-            self.fences = []
+        if not is_lost and os.getpid() == self._holder:
+            self._is_released[0] = 1
             concurrent.futures.wait(self.writes.copy(), DRAIN_SECONDS)
 
 
@@ -46,7 +53,7 @@ def _active_scopes() -> tuple[LockScope, ...]:
 @contextlib.contextmanager
 def _fenced(procedure: str, given: Any) -> Iterator[Any]:
     """Yields a call's input with the fences of the enclosing locks, unless the caller has chosen its own."""
-    if procedure not in FENCED_WRITES or "fences" in given:
+    if procedure not in FENCED_WRITES:
         yield given
         return
     scopes = _active_scopes()
@@ -55,7 +62,10 @@ def _fenced(procedure: str, given: Any) -> Iterator[Any]:
         scope.writes.add(write)
     try:
         fences = os.environ.get("SKEIN_FENCES", "").split() + [fence for scope in scopes for fence in scope.fences]
-        yield {**given, "fences": fences} if fences else given
+        fields = {"fences": fences, **given}
+        if not fields["fences"]:
+            del fields["fences"]
+        yield fields
     finally:
         write.set_result(None)
         for scope in scopes:

@@ -7,6 +7,7 @@ import dataclasses
 import datetime
 import functools
 import pathlib
+import shlex
 import threading
 import uuid
 from collections import abc
@@ -15,6 +16,7 @@ from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
 from ._connection import RESTART_SECONDS, SkeinError
 from ._handlers import NotRunnable, lacks_program, run_handler
 from ._outages import Client, Operation, log
+from ._unchecked import HandlerScope
 
 # How long a stopping consumer waits for the answer to its last report. The node logs the report either way.
 LAST_REPORT_SECONDS = 2
@@ -95,9 +97,11 @@ class Mail:
         self.body: str = frame["body"]
         self.is_confirmed = False
         self._report = report
+        self._scope = HandlerScope()
 
     def confirm(self, *, timeout: float | None = None) -> None:
-        """Removes the message from its mailbox."""
+        """Removes the message from its mailbox. Raises `task-failed` instead if a job has failed since it was received, and nothing has checked that."""
+        self._scope.finish()
         self._report(timeout).write("mail/confirm", id=self.id)
         self.is_confirmed = True
 
@@ -126,11 +130,19 @@ class Messages(Client):
                 # After `begin`, a message that crashes this process uses up a try.
                 if not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
+                scope = HandlerScope()
                 try:
                     run_handler(work, _FileMessage(message, body=...) if "file" in message else message)
+                    scope.finish()
                     outcome = {"type": "done"}
                 except (KeyboardInterrupt, Exception) as error:
-                    if isinstance(error, (KeyboardInterrupt, NotRunnable)) or lacks_program(error):
+                    scope.end()
+                    if isinstance(error, Exception) and lacks_program(error):
+                        self._report("queues/settle", {**delivery, "outcome": {"type": "back", "lacksProgram": True}}, stop, LAST_REPORT_SECONDS)
+                        remove = f"skein queue remove {shlex.quote(queue)} {message['id']}"
+                        log.error("Message %s of %s needs a program or module that is missing. If the message is at fault, remove it: %s", message["id"], queue, remove)
+                        raise
+                    if isinstance(error, (KeyboardInterrupt, NotRunnable)):
                         self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
                         raise
                     outcome = {"type": "failed", "reason": _reason_of(error)}

@@ -31,11 +31,18 @@ READS = frozenset("""
 
 # The writes that carry the locks that enclose them.
 FENCED_WRITES = frozenset("""
+    swarm/invite swarm/uninvite swarm/decide swarm/revoke
+    peers/pin
+    management/call management/rename management/setRole
+    tasks/submit tasks/submitPrivate tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
+    plans/add plans/addWorkflow plans/edit plans/follow plans/pause plans/resume plans/now plans/retry plans/remove
+    jobFiles/save jobFiles/forget
+    locks/forceRelease
     kv/put kv/compareAndSet kv/delete kv/transact
-    queues/put queues/purge queues/retry
+    queues/put queues/purge queues/remove queues/retry
     topics/publish
-    mail/send
     table/put table/remove
-    sending/send
-    tasks/submit tasks/submitPrivate
+    mail/send mail/withdraw mail/clear
+    sending/send sending/accept sending/decline sending/cancel sending/forget sending/trust
+    results/apply results/undo
 """.split())

@@ -105,7 +105,7 @@ class RemoteWorker(threading.Thread):
     def cancel(self, reason: str) -> None:
         self.is_cancelled = True
         with contextlib.suppress(SkeinError):
-            self._skein.ask("tasks/cancel", selector=f"{self.job}.{self.index}", reason=reason)
+            self._skein.ask("tasks/cancel", selector=f"{self.job}.{self.index}", reason=reason, fences=[])
 
     def observe(self, task: Any) -> None:
         """While the worker's machine is unreachable, each of its batches is also offered to the others."""

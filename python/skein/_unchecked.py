@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import contextvars
 import dis
 import gc
 import io
@@ -15,8 +16,35 @@ from typing import Any
 from ._connection import SkeinError
 
 UNCHECKED_MAX = 100
-# What to report at exit, by job.
-_unchecked: dict[int, SkeinError] = {}
+# By job and the handler that was given the failure. What is left is reported at exit.
+_unchecked: dict[tuple[int, HandlerScope | None], SkeinError] = {}
+_handling: contextvars.ContextVar[HandlerScope | None] = contextvars.ContextVar("skein_handler", default=None)
+
+
+class HandlerScope:
+    """The handling of one message, from now on in the calling code."""
+
+    def __init__(self) -> None:
+        self.outer, self.is_over = _open_scope(_handling.get()), False
+        _handling.set(self)
+
+    def finish(self) -> None:
+        """Raises `task-failed` if the handler has not looked at a failure that it was given."""
+        failures = self.end()
+        if failures:
+            raise failures[0]
+
+    def end(self) -> list[SkeinError]:
+        """Returns the handler's unchecked failures, which are then no longer reported at exit."""
+        self.is_over = True
+        failures = [_unchecked.pop(key, None) for key in list(_unchecked) if key[1] is self]
+        return [failure for failure in failures if failure is not None]
+
+
+def _open_scope(scope: HandlerScope | None) -> HandlerScope | None:
+    while scope is not None and scope.is_over:
+        scope = scope.outer
+    return scope
 
 
 class FailureCheck:
@@ -24,14 +52,21 @@ class FailureCheck:
 
     def __init__(self, job: int) -> None:
         self.job, self.is_checked = job, False
+        # A handler may have another thread wait for its job.
+        self._creator = _handling.get()
 
     def expect(self, failure: SkeinError) -> None:
-        if not self.is_checked and len(_unchecked) < UNCHECKED_MAX:
-            _unchecked[self.job] = failure
+        if self.is_checked:
+            return
+        _unchecked[self.job, _open_scope(_handling.get() or self._creator)] = failure
+        for oldest in list(_unchecked)[:-UNCHECKED_MAX]:
+            _unchecked.pop(oldest, None)
 
     def confirm(self) -> None:
         self.is_checked = True
-        _unchecked.pop(self.job, None)
+        for key in list(_unchecked):
+            if key[0] == self.job:
+                _unchecked.pop(key, None)
 
 
 class FailedJob(dict):  # type: ignore[type-arg]

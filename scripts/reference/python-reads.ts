@@ -1,9 +1,15 @@
-import { fencedWrites, reads } from '../../shared/contract/writes.ts';
+import { contract } from '../../shared/contract/contract.ts';
+import { isFenced, reads } from '../../shared/contract/writes.ts';
 
 export const pythonReadsFile = new URL('../../python/skein/_reads.py', import.meta.url);
 
-const wordsOf = (table: typeof fencedWrites): string =>
-  Object.entries(table)
+const fencedWrites = Object.entries(contract).map(
+  ([area, procedures]) => [area, Object.keys(procedures).filter((name) => isFenced([area, name]))] as const,
+);
+
+const wordsOf = (table: readonly (readonly [string, readonly string[]])[]): string =>
+  table
+    .filter(([, names]) => names.length > 0)
     .map(([area, names]) => `    ${names.map((name) => `${area}/${name}`).join(' ')}`)
     .join('\n');
 
@@ -15,7 +21,7 @@ from __future__ import annotations
 
 # The procedures that leave nothing behind. Any other is a write.
 READS = frozenset("""
-${wordsOf(reads)}
+${wordsOf(Object.entries(reads))}
 """.split())
 
 # The writes that carry the locks that enclose them.

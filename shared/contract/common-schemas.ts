@@ -49,7 +49,7 @@ export interface Frame<View> {
 export const nodeRefSchema = z.object({ id: z.string(), name: z.string() });
 export const wallTimeSchema = z.number();
 
-/** The input field of the procedures that `fencedWrites` lists. */
+/** The input field of the procedures for which `isFenced` holds. */
 export const fencedFields = {
   /** The `fences` of the locks that enclose this write. It fails with `precondition-failed` if one of them has been lost. */
   fences: z.optional(z.array(z.string().check(z.maxLength(8_192))).check(z.maxLength(fencesMax))),

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { missedRunPolicies } from '../domain/plan.ts';
-import { nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
 import { submissionSchema } from './submission.ts';
 
@@ -100,9 +100,10 @@ export const jobFiles = {
         text: z.string(),
         replace: z._default(z.boolean(), false),
         shareSecrets: z.optional(z.boolean()),
+        ...fencedFields,
       }),
     )
     .output(z.object({ warnings: z.optional(z.array(textSchema)) })),
   /** Removes a saved job from the swarm. */
-  forget: procedure.input(z.object({ name: savedName })).output(z.object({})),
+  forget: procedure.input(z.object({ name: savedName, ...fencedFields })).output(z.object({})),
 };

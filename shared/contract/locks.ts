@@ -2,7 +2,7 @@ import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { lockModes, lockStatusKinds } from '../domain/lock-status.ts';
 import { absences } from '../domain/member.ts';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { barrier } from './barrier.ts';
 
 const modeSchema = z.enum(lockModes);
@@ -202,7 +202,12 @@ export const locks = {
   /** Takes the lock from its holder. Fails with `precondition-failed` if the current token is not the given one. */
   forceRelease: procedure
     .input(
-      z.object({ name: nameSchema, token: z.number(), reason: z.string().check(z.minLength(1), z.maxLength(400)) }),
+      z.object({
+        name: nameSchema,
+        token: z.number(),
+        reason: z.string().check(z.minLength(1), z.maxLength(400)),
+        ...fencedFields,
+      }),
     )
     .output(z.object({ released: z.boolean() })),
 };

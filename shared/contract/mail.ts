@@ -101,7 +101,7 @@ export const mail = {
     )
     .output(z.object({ id: z.number(), arrived: z.boolean(), reason: textSchema })),
   /** Withdraws a message from the outbox, where it otherwise stays until it is delivered. */
-  withdraw: procedure.input(z.object({ id })).output(z.object({})),
+  withdraw: procedure.input(z.object({ id, ...fencedFields })).output(z.object({})),
   /** Lists messages without removing them: either the next to be read, or the newest. */
   show: procedure.input(showSchema).output(messagesSchema),
   /** Streams the messages of `show` whenever they change. */
@@ -114,5 +114,7 @@ export const mail = {
   /** Acknowledges and deletes a message. Idempotent. */
   confirm: procedure.input(z.object({ id })).output(z.object({})),
   /** Deletes one message, or all messages in the mailbox. */
-  clear: procedure.input(z.object({ box: boxName, id: z.optional(id) })).output(z.object({ count: z.number() })),
+  clear: procedure
+    .input(z.object({ box: boxName, id: z.optional(id), ...fencedFields }))
+    .output(z.object({ count: z.number() })),
 };

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
 import { installations } from '../domain/installation.ts';
 
 /** These change nothing, so they are not recorded. */
@@ -50,12 +50,14 @@ export const management = {
   about: procedure.input(z.object({ machine })).output(z.object({ info: z.nullable(machineInfoSchema) })),
   /** Calls a procedure on another machine. Fails with `not-authorised` unless this one is an admin and that one allows it. */
   call: procedure
-    .input(z.object({ machine, procedure: z.enum(managedProcedures), input: z.optional(z.unknown()) }))
+    .input(z.object({ machine, procedure: z.enum(managedProcedures), input: z.optional(z.unknown()), ...fencedFields }))
     .output(z.object({ output: z.unknown() })),
   /** The last changes that admins made to this machine from elsewhere, newest first. */
   changes: procedure.output(z.array(managementChangeSchema)),
   /** Renames a machine. Another machine must allow management. Schedules that use the old name keep working. */
-  rename: procedure.input(z.object({ machine, name: z.string().check(z.maxLength(200)) })).output(nodeRefSchema),
+  rename: procedure
+    .input(z.object({ machine, name: z.string().check(z.maxLength(200)), ...fencedFields }))
+    .output(nodeRefSchema),
   /** Changes another member's role, also while it is offline. */
-  setRole: procedure.input(z.object({ machine, role: z.enum(roles) })).output(nodeRefSchema),
+  setRole: procedure.input(z.object({ machine, role: z.enum(roles), ...fencedFields })).output(nodeRefSchema),
 };

@@ -9,7 +9,7 @@ import {
 import { allowedNameCharsMax } from '../domain/allowed-commands.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
 import { taskStates } from '../domain/task.ts';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { knownProgramSchema } from './known-programs.ts';
 import { loads } from './machine-load.ts';
 import { machineStatusSchema } from './machine-status.ts';
@@ -168,7 +168,7 @@ export const peers = {
     ),
   /** Sets a machine's coordinator preference for the whole swarm. Requires the admin role. */
   pin: procedure
-    .input(z.object({ id: z.string(), pin: z.enum(coordinationPins) }))
+    .input(z.object({ id: z.string(), pin: z.enum(coordinationPins), ...fencedFields }))
     .output(z.object({ pin: z.enum(coordinationPins) })),
   /**
    * Asks the members on a sleeping machine's network to wake it, and returns which members did. The machine takes about

@@ -2,7 +2,7 @@ import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { jobDependenciesMax, dependencyConditions } from '../domain/job-dependencies.ts';
 import { missedRunPolicies, planRunStates, planStates } from '../domain/plan.ts';
-import { procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { submissionSchema } from './submission.ts';
 
 /** The maximum number of steps in a workflow. */
@@ -119,15 +119,21 @@ const selected = z.object({ selector: text(200) });
 /** Schedules and workflows: jobs that this machine submits when they are due. */
 export const plans = {
   /** Adds a schedule or a watched folder, and turns start at login on unless the user has turned it off. */
-  add: procedure.input(z.object({ submission: submissionSchema, ...scheduleFields })).output(addedSchema),
+  add: procedure
+    .input(z.object({ submission: submissionSchema, ...scheduleFields, ...fencedFields }))
+    .output(addedSchema),
   /** Like `add`, for a workflow: each run starts its steps, as `follow` does. They cannot depend on jobs. */
-  addWorkflow: procedure.input(z.object({ ...namedStepsSchema.shape, ...scheduleFields })).output(addedSchema),
+  addWorkflow: procedure
+    .input(z.object({ ...namedStepsSchema.shape, ...scheduleFields, ...fencedFields }))
+    .output(addedSchema),
   /**
    * Changes a schedule or a watched folder. It keeps its number, its runs and the files that it has processed, and stays
    * paused. Without `submission`, only its times change; nothing else can be changed in a schedule that starts a workflow.
    */
   edit: procedure
-    .input(z.object({ ...selected.shape, submission: z.optional(submissionSchema), ...scheduleFields }))
+    .input(
+      z.object({ ...selected.shape, submission: z.optional(submissionSchema), ...scheduleFields, ...fencedFields }),
+    )
     .output(addedSchema),
   /**
    * Starts a workflow. Each step is submitted with the files as they are when it becomes due. `after`, and `gather` in
@@ -139,6 +145,7 @@ export const plans = {
         ...namedStepsSchema.shape,
         /** Starts the steps even if the same workflow is still running. Otherwise the running steps are returned. */
         overlap: z._default(z.boolean(), false),
+        ...fencedFields,
       }),
     )
     .output(z.object({ plans: z.array(planSchema), warnings: z.array(textSchema), going: z.boolean() })),
@@ -162,13 +169,15 @@ export const plans = {
     }),
   ),
   /** Stops a plan from starting jobs. */
-  pause: procedure.input(selected).output(planSchema),
+  pause: procedure.input(z.extend(selected, fencedFields)).output(planSchema),
   /** Lets a paused plan start jobs again. */
-  resume: procedure.input(selected).output(planSchema),
+  resume: procedure.input(z.extend(selected, fencedFields)).output(planSchema),
   /** Submits the plan's job immediately, leaving the plan unchanged. For a workflow, `job` is 0 and `steps` are the started steps. */
-  now: procedure.input(selected).output(z.object({ job: z.number(), steps: z.optional(z.array(planSchema)) })),
+  now: procedure
+    .input(z.extend(selected, fencedFields))
+    .output(z.object({ job: z.number(), steps: z.optional(z.array(planSchema)) })),
   /** Processes the failed files of a watched folder again, as they are now. */
-  retry: procedure.input(selected).output(z.object({ retried: z.number() })),
+  retry: procedure.input(z.extend(selected, fencedFields)).output(z.object({ retried: z.number() })),
   /** Removes the plan. Jobs that are already running continue. */
-  remove: procedure.input(selected).output(planSchema),
+  remove: procedure.input(z.extend(selected, fencedFields)).output(planSchema),
 };

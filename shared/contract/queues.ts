@@ -79,7 +79,11 @@ export type TakenMessage = z.infer<typeof takenSchema>;
 
 const outcomeSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('done') }),
-  z.object({ type: z.literal('back') }),
+  z.object({
+    type: z.literal('back'),
+    /** A program was missing. If that happens twice, the message goes to the end of the queue. */
+    lacksProgram: z.optional(z.boolean()),
+  }),
   z.object({ type: z.literal('failed'), reason: z.string().check(z.maxLength(400)) }),
 ]);
 export type MessageOutcome = z.infer<typeof outcomeSchema>;
@@ -169,6 +173,10 @@ export const queues = {
   /** Deletes all messages that no consumer holds, or only the failed ones. An empty queue is removed. */
   purge: procedure
     .input(z.object({ queue: nameSchema, failedOnly: z._default(z.boolean(), false), ...fencedFields }))
+    .output(z.object({ count: z.number() })),
+  /** Deletes one message, unless a consumer holds it. */
+  remove: procedure
+    .input(z.object({ queue: nameSchema, id: count, ...fencedFields }))
     .output(z.object({ count: z.number() })),
   /** Requeues the failed messages in `ids`, or all failed messages. */
   retry: procedure

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, textSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema } from './common-schemas.ts';
 import { taskStates } from '../domain/task.ts';
 import { taskStatusSchema } from './task-status.ts';
 
@@ -115,9 +115,13 @@ export const results = {
   /** Starts downloading the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
   fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
   /** Carries out the edits, renames and deletions of a finished job of this machine, or takes back `undo`. With `force`, also where the files have changed since. Safe to repeat. */
-  apply: procedure.input(z.extend(changeRequestSchema, { force: z.optional(z.boolean()) })).output(changeReportSchema),
+  apply: procedure
+    .input(z.extend(changeRequestSchema, { force: z.optional(z.boolean()), ...fencedFields }))
+    .output(changeReportSchema),
   /** Puts the folder of a finished job of this machine back as it was, except for files that have changed since. Safe to repeat. Without `selector`, each call takes back the latest change in `cwd` that is still in effect. */
-  undo: procedure.input(z.extend(changeRequestSchema, { selector: z.optional(selector) })).output(changeReportSchema),
+  undo: procedure
+    .input(z.extend(changeRequestSchema, { selector: z.optional(selector), ...fencedFields }))
+    .output(changeReportSchema),
   /** Opens the folder with a job's results in this machine's file manager. */
   reveal: procedure.input(z.object({ selector })).output(z.object({})),
   /** Returns a ticket for `resultPath` that works without authentication for a few minutes. */

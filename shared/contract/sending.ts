@@ -74,17 +74,19 @@ export const sending = {
     .input(z.object({ to: machineText, content: contentSchema, wait: z._default(z.boolean(), false), ...fencedFields }))
     .output(selected),
   /** Accepts a transfer request; with `always`, also all future requests from the same sender. */
-  accept: procedure.input(z.object({ id: z.number(), always: z._default(z.boolean(), false) })).output(selected),
+  accept: procedure
+    .input(z.object({ id: z.number(), always: z._default(z.boolean(), false), ...fencedFields }))
+    .output(selected),
   /** Declines a transfer request. */
-  decline: procedure.input(selected).output(selected),
+  decline: procedure.input(z.extend(selected, fencedFields)).output(selected),
   /** Cancels a transfer in progress. */
-  cancel: procedure.input(selected).output(selected),
+  cancel: procedure.input(z.extend(selected, fencedFields)).output(selected),
   /** Marks an incoming transfer as seen. */
   see: procedure.input(selected).output(selected),
   /** Removes a finished transfer from the list. Received files stay on disk. */
-  forget: procedure.input(selected).output(selected),
+  forget: procedure.input(z.extend(selected, fencedFields)).output(selected),
   /** Sets whether files from a machine are accepted without asking. */
   trust: procedure
-    .input(z.object({ machine: machineText, always: z.boolean() }))
+    .input(z.object({ machine: machineText, always: z.boolean(), ...fencedFields }))
     .output(z.object({ always: z.array(nodeRefSchema) })),
 };

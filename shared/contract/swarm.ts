@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { diagnosis } from './diagnosis.ts';
 import { diskUsageSchema } from './disk.ts';
 import { machineStatusSchema } from './machine-status.ts';
@@ -214,13 +214,14 @@ export const swarm = {
         ttlMs: z._default(z.number().check(z.gte(1_000), z.lte(86_400_000)), 600_000),
         autoApprove: z._default(z.boolean(), false),
         machines: z._default(z.int().check(z.gte(1), z.lte(invitationMachinesMax)), 1),
+        ...fencedFields,
       }),
     )
     .output(invitationSchema),
   /** Lists this machine's unexpired invitations, including used ones. */
   invitations: procedure.output(z.array(invitationSchema)),
   /** Withdraws an invitation so that nobody else can join with it. */
-  uninvite: procedure.input(z.object({ id: z.string() })).output(z.object({ withdrawn: z.boolean() })),
+  uninvite: procedure.input(z.object({ id: z.string(), ...fencedFields })).output(z.object({ withdrawn: z.boolean() })),
   /** Finds an invitation link in a text, also one that a mail program has wrapped. Null if there is no complete one. */
   findLink: procedure.input(z.object({ text: z.string() })).output(z.object({ link: z.nullable(z.string()) })),
   /** Requests to join with a link. Emits the verification words, then the membership once the inviter has approved. */
@@ -273,6 +274,7 @@ export const swarm = {
         asAdmin: z.optional(z.boolean()),
         fullRights: z.optional(z.boolean()),
         force: z.optional(z.boolean()),
+        ...fencedFields,
       }),
     )
     .output(z.object({ decided: z.boolean() })),
@@ -286,6 +288,7 @@ export const swarm = {
         member: z.string(),
         reason: z.optional(z.string().check(z.maxLength(200))),
         force: z.optional(z.boolean()),
+        ...fencedFields,
       }),
     )
     .output(z.object({ revoked: z.boolean() })),

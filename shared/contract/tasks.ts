@@ -188,20 +188,24 @@ export const tasks = {
     .input(z.object({ minutes: z._default(z.int().check(z.gte(1), z.lte(timelineMinutesMax)), 60) }))
     .output(swarmTimelineSchema),
   /** Cancels a job, or one of its tasks. */
-  cancel: procedure.input(z.object({ selector: selectorSchema, reason: z._default(text(400), '') })).output(
-    z.object({
-      cancelled: z.number(),
-      /** The job that the selector stood for. */
-      job: z.optional(z.object({ id: z.number(), name: z.string() })),
-      submittedBy,
-      /** Unreachable machines, which may go on running a cancelled task until they are back. */
-      mayStillRunOn: z.optional(z.array(nodeRefSchema)),
-    }),
-  ),
+  cancel: procedure
+    .input(z.object({ selector: selectorSchema, reason: z._default(text(400), ''), ...fencedFields }))
+    .output(
+      z.object({
+        cancelled: z.number(),
+        /** The job that the selector stood for. */
+        job: z.optional(z.object({ id: z.number(), name: z.string() })),
+        submittedBy,
+        /** Unreachable machines, which may go on running a cancelled task until they are back. */
+        mayStillRunOn: z.optional(z.array(nodeRefSchema)),
+      }),
+    ),
   /** Stops a job's tasks on this machine, whoever submitted it. Those that may be repeated go to other machines. */
-  stopHere: procedure.input(z.object({ selector: selectorSchema })).output(z.object({ stopped: z.number() })),
+  stopHere: procedure
+    .input(z.object({ selector: selectorSchema, ...fencedFields }))
+    .output(z.object({ stopped: z.number() })),
   /** Reruns the failed, cancelled and timed-out tasks of a finished job, or the one selected task. */
-  retry: procedure.input(z.object({ selector: selectorSchema })).output(
+  retry: procedure.input(z.object({ selector: selectorSchema, ...fencedFields })).output(
     z.object({
       retried: z.number(),
       submittedBy,
@@ -220,6 +224,7 @@ export const tasks = {
         selector: selectorSchema,
         held: z.optional(z.boolean()),
         priority: z.optional(z.enum(['normal', ...jobPriorities])),
+        ...fencedFields,
       }),
     )
     .output(z.extend(jobSchema, { submittedBy })),
@@ -238,7 +243,7 @@ export const tasks = {
    * `force`, fails with `precondition-failed` if results have not been delivered.
    */
   remove: procedure
-    .input(z.object({ selector: selectorSchema, force: z.optional(z.boolean()) }))
+    .input(z.object({ selector: selectorSchema, force: z.optional(z.boolean()), ...fencedFields }))
     .output(z.object({ job: z.number() })),
   /** Searches the input files of this machine's last 1,000 jobs over files. Returns up to 20 jobs, newest first. */
   findByFile: procedure

@@ -67,24 +67,50 @@ export function isWrite([area = '', name = '']: readonly string[], input?: unkno
 const namesProcedure = (input: unknown): input is { readonly procedure: string } =>
   typeof input === 'object' && input !== null && 'procedure' in input && typeof input.procedure === 'string';
 
-/** The writes that take `fences`. Clients add those of the locks that enclose the call. */
-export const fencedWrites: { readonly [Area in keyof SkeinContract]?: readonly (keyof SkeinContract[Area])[] } = {
-  kv: ['put', 'compareAndSet', 'delete', 'transact'],
-  queues: ['put', 'purge', 'retry'],
-  topics: ['publish'],
-  mail: ['send'],
-  table: ['put', 'remove'],
-  sending: ['send'],
-  tasks: ['submit', 'submitPrivate'],
+/** The writes that go ahead after a lock around them is lost. Any other takes `fences`, so a new one is fenced unless it is listed here. */
+const unfencedWrites: { readonly [Area in keyof SkeinContract]?: 'all' | readonly (keyof SkeinContract[Area])[] } = {
+  // These concern only this machine, or are needed when there is no majority to check a fence.
+  swarm: [
+    'nameSelf',
+    'create',
+    'join',
+    'meet',
+    'meetAt',
+    'handOver',
+    'leave',
+    'startOver',
+    'recover',
+    'recoverObject',
+    'recoverReview',
+    'renew',
+  ],
+  peers: ['connect', 'wake'],
+  outages: 'all',
+  policy: 'all',
+  startup: 'all',
+  host: 'all',
+  files: 'all',
+  disk: 'all',
+  sandbox: 'all',
+  sending: ['see'],
+  results: ['fetch', 'reveal'],
+  // These concern a grant or delivery of their own.
+  locks: ['acquire', 'release', 'downgrade'],
+  queues: ['settle'],
+  mail: ['confirm'],
+  // Only the service can check a token.
+  services: ['call'],
 };
 
+/** Whether a procedure takes `fences`. Clients add those of the locks that enclose the call. */
+export function isFenced([area = '', name = '']: readonly string[]): boolean {
+  const unfenced = (unfencedWrites as Record<string, 'all' | readonly string[] | undefined>)[area] ?? [];
+  return isWrite([area, name]) && unfenced !== 'all' && !unfenced.includes(name);
+}
+
 /** Returns the input with `fences`, if its procedure takes them and the caller has not chosen any itself. */
-export function withFences(
-  [area = '', name = '']: readonly string[],
-  input: unknown,
-  fences: readonly string[],
-): unknown {
-  const isFenced = (fencedWrites as Record<string, readonly string[] | undefined>)[area]?.includes(name) === true;
-  if (!isFenced || fences.length === 0 || !isObject(input) || input['fences'] !== undefined) return input;
-  return { ...input, fences };
+export function withFences(path: readonly string[], input: unknown, fences: readonly string[]): unknown {
+  if (!isFenced(path) || !isObject(input)) return input;
+  const { fences: chosen = fences, ...fields } = input;
+  return Array.isArray(chosen) && chosen.length === 0 ? fields : { ...fields, fences: chosen };
 }

@@ -253,6 +253,7 @@ const command = union('Command', 'type', {
       failedOnly: required(2, bool),
       by: required(3, name),
       fences: optional(4, fences),
+      message: optional(5, uint53()),
     }),
   ],
   'messages-retried': [

@@ -22,7 +22,7 @@ export const fencedWritesLevel = 41;
 /** A queue's message can say that it is a line. */
 export const lineMessagesLevel = 41;
 
-/** A message whose task lacked its program returns to its queue without using a try. */
+/** A message whose consumer or task lacked a program uses no try, goes behind the others, and can be removed by itself. */
 export const missingProgramLevel = 41;
 
 /** An attempt can keep its job's lock beyond its end, until its results are delivered. */

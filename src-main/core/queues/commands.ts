@@ -9,7 +9,9 @@ export interface NewMessage extends Pick<QueueMessage, 'body' | 'large' | 'isLin
 
 /** The result of processing a message: `done`, `back` for one returned unprocessed, or a failure with its reason. */
 export type MessageOutcome =
-  { readonly type: 'done' } | { readonly type: 'back' } | { readonly type: 'failed'; readonly reason: string };
+  | { readonly type: 'done' }
+  | { readonly type: 'back'; readonly lacksProgram?: boolean | undefined }
+  | { readonly type: 'failed'; readonly reason: string };
 
 export type QueueCommand =
   /** The first message creates the queue. */
@@ -43,6 +45,8 @@ export type QueueCommand =
       readonly queue: QueueName;
       readonly failedOnly: boolean;
       readonly by: string;
+      /** Deletes no message but this one. */
+      readonly message?: number | undefined;
       readonly fences?: readonly Fence[] | undefined;
     }
   /** Requeues failed messages; null `messages` means all of them. */

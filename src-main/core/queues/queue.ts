@@ -9,6 +9,7 @@ import type { MessageOutcome, NewMessage } from './commands.ts';
 import {
   claimOwnerName,
   machineLostReason,
+  missingProgramReason,
   type QueueMessageState,
   type QueueMessage,
   type QueueSnapshot,
@@ -18,12 +19,15 @@ import {
 } from './records.ts';
 import type { TextPart } from '../machine/lazy-text.ts';
 
-/** Greater than every message id. */
-const idsPerPriority = 2 ** 40;
-const priorityMax = 9;
+const priorityOf = ({ priority, postponed }: QueueMessage): number => (postponed === undefined ? priority : 0);
+const positionOf = ({ id, postponed }: QueueMessage): number => postponed?.behind ?? id;
 
-/** Orders the ready messages by priority, then age. Ranks are unique, so the order does not depend on the heap's layout. */
-const rankOf = (id: number, priority: number): number => (priorityMax - priority) * idsPerPriority + id;
+/** Orders the ready messages by priority, then age. No two are equal, so the order does not depend on the heap's layout. */
+const inDeliveryOrder = (one: QueueMessage, other: QueueMessage): number =>
+  priorityOf(other) - priorityOf(one) ||
+  positionOf(one) - positionOf(other) ||
+  (one.postponed?.since ?? 0) - (other.postponed?.since ?? 0) ||
+  one.id - other.id;
 
 /** Number of completed messages whose keys are retained for de-duplication. */
 const doneKeysMax = 1_000;
@@ -47,7 +51,7 @@ export class Queue {
   readonly #messages = new Map<number, QueueMessage>();
   /** The snapshot text of each block of messages, produced on demand; null if the block has changed. */
   readonly blocks = new Map<number, TextPart | null>();
-  readonly #ready = new MinHeap<number>((one, other) => one - other);
+  readonly #ready = new MinHeap<QueueMessage>(inDeliveryOrder);
   readonly #delayed = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();
   /** The id of the message that each consumer holds. */
   readonly #taken = new Map<string, number>();
@@ -169,7 +173,8 @@ export class Queue {
       this.#done += 1;
       if (message.key !== '') this.#rememberKey(message.key);
     } else if (outcome.type === 'back') {
-      this.#move({ ...message, tries: message.tries - 1 }, { type: 'ready' });
+      const returned = outcome.lacksProgram === true ? this.#withMissingProgram(message, moment) : message;
+      this.#move({ ...returned, tries: message.tries - 1 }, { type: 'ready' });
     } else {
       this.#fail(message, outcome.reason, backoffMs(redelivery, message.tries), moment);
     }
@@ -179,7 +184,7 @@ export class Queue {
   /** Returns the number of messages claimed. */
   claim({ session, owner }: QueueConsumer, most: number, moment: LogMoment): number {
     for (let count = 0; count < most; count++) {
-      const message = this.#nextReady();
+      const message = this.#ready.pop();
       if (message === null) return count;
       this.#deliverTo(message, { session, owner: claimOwnerName(owner, count) }, moment);
     }
@@ -214,14 +219,16 @@ export class Queue {
   }
 
   /** Returns the number of messages deleted. Messages that a consumer holds are kept. */
-  purge(failedOnly: boolean): number {
-    const gone = [...this.messages].filter(({ place }) =>
-      failedOnly ? place.type === 'failed' : place.type !== 'taken',
+  purge(failedOnly: boolean, onlyId?: number): number {
+    const gone = [...this.messages].filter(
+      ({ id, place }) => id === (onlyId ?? id) && (failedOnly ? place.type === 'failed' : place.type !== 'taken'),
     );
     for (const message of gone) {
       this.#remove(message);
       this.#keys.delete(message.key);
     }
+    this.#ready.clear();
+    for (const message of this.messages) if (message.place.type === 'ready') this.#ready.push(message);
     return gone.length;
   }
 
@@ -237,7 +244,7 @@ export class Queue {
   deliver(moment: LogMoment): readonly QueueDelivery[] {
     const given: QueueDelivery[] = [];
     while (this.#waiters.length > 0) {
-      const message = this.#nextReady();
+      const message = this.#ready.pop();
       const consumer = message === null ? undefined : this.#waiters.shift();
       if (message === null || consumer === undefined) break;
       given.push(this.#deliverTo(message, consumer, moment));
@@ -287,14 +294,13 @@ export class Queue {
     return this.get(this.#taken.get(consumerKey(consumer)) ?? 0);
   }
 
-  /** Skips ids of purged messages, which remain in the ready heap. */
-  #nextReady(): QueueMessage | null {
-    for (let rank = this.#ready.pop(); rank !== null; rank = this.#ready.pop()) {
-      const id = rank % idsPerPriority;
-      const message = this.get(id);
-      if (message?.place.type === 'ready') return message;
-    }
-    return null;
+  /**
+   * The fault may be the consumer's or the message's. The message keeps its place once, so that installing the program restores the
+   * order. After that it goes to the end, so that it cannot block the others.
+   */
+  #withMissingProgram(message: QueueMessage, { slot }: LogMoment): QueueMessage {
+    if (message.reason !== missingProgramReason) return { ...message, reason: missingProgramReason };
+    return { ...message, postponed: { behind: this.#nextId - 1, since: slot } };
   }
 
   #lose(message: QueueMessage, loss: SessionLoss, moment: LogMoment): void {
@@ -318,11 +324,11 @@ export class Queue {
   }
 
   #store(message: QueueMessage): void {
-    const { id, priority, place } = message;
+    const { id, place } = message;
     this.#messages.set(id, message);
     this.blocks.set(blockOf(id), null);
     this.#counts[place.type] += 1;
-    if (place.type === 'ready') this.#ready.push(rankOf(id, priority));
+    if (place.type === 'ready') this.#ready.push(message);
     else if (place.type === 'taken') this.#taken.set(consumerKey(place), id);
     else if (place.type === 'resting') {
       const key = delayKey(place.since, place.delayMs);
@@ -348,7 +354,6 @@ export class Queue {
     this.#messages.delete(message.id);
     this.blocks.set(blockOf(message.id), null);
     this.#adjustBytes(message, -1);
-    if (this.#messages.size === 0) this.#ready.clear();
   }
 
   #adjustBytes(message: Pick<QueueMessage, 'body' | 'key' | 'large'>, sign: 1 | -1): void {

@@ -58,11 +58,15 @@ export interface QueueMessage {
   /** Why the last try failed. */
   readonly reason: string;
   readonly place: QueueMessageState;
+  /** At slot `since`, the message lost its priority and went behind the one with the id `behind`, which was the newest. */
+  readonly postponed?: { readonly behind: number; readonly since: Slot } | undefined;
 }
 
 /** Reasons for tries that ended without a report from the consumer. */
 export const machineLostReason = msgToStore('stored.consumerMachineLost');
 export const consumerDiedReason = msgToStore('stored.consumerExited');
+
+export const missingProgramReason = msgToStore('stored.consumerLackedProgram');
 
 /**
  * What the end of a session means for the messages it holds:

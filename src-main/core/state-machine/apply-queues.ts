@@ -89,12 +89,15 @@ export function settleMessage(context: ApplyContext, command: CommandOf<'message
   );
 }
 
-export function purgeQueue(context: ApplyContext, { queue: name, failedOnly }: CommandOf<'queue-purged'>): ApplyResult {
+export function purgeQueue(
+  context: ApplyContext,
+  { queue: name, failedOnly, message }: CommandOf<'queue-purged'>,
+): ApplyResult {
   const { queues } = context.state;
   const queue = queues.get(name);
   if (queue === null) return refused(noQueue(name));
-  const count = queue.purge(failedOnly);
-  if (!failedOnly && queue.isIdle) queues.remove(name);
+  const count = queue.purge(failedOnly, message);
+  if (!failedOnly && message === undefined && queue.isIdle) queues.remove(name);
   return applied({ type: 'messages-changed', count }, queueEvents(context, [queue]));
 }
 

@@ -5,6 +5,7 @@ import type { KvOperation } from '../kv/commands.ts';
 import {
   baseLevel,
   fencedWritesLevel,
+  missingProgramLevel,
   keptLocksLevel,
   lowestLevel,
   unreachableLevel,
@@ -86,6 +87,8 @@ const balancedJobInLog: LevelRequirement = {
 };
 
 const fencedWrite: LevelRequirement = { level: fencedWritesLevel, what: msg('feature.thisRequest') };
+
+const missingProgram: LevelRequirement = { level: missingProgramLevel, what: msg('feature.thisRequest') };
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
@@ -270,12 +273,15 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: anyRoleMay(msgToStore('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
+    requiredLevel: ({ outcome }) =>
+      outcome.type === 'back' && outcome.lacksProgram !== undefined ? missingProgram : null,
     apply: queues.settleMessage,
   },
   'queue-purged': {
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: anybody,
     whenFull: true,
+    requiredLevel: ({ message }) => (message === undefined ? null : missingProgram),
     apply: queues.purgeQueue,
   },
   'messages-retried': {

@@ -105,7 +105,8 @@ function outcomeOf({ state, job, index, reason, attempts }: Task, level: number)
   const last = attempts.at(-1)?.outcome;
   const lacksProgram =
     last?.type === 'exited' || last?.type === 'broken' ? reportsMissingProgram(last.exitCode) : false;
-  if (state === 'cancelled' || (lacksProgram && level >= missingProgramLevel)) return { type: 'back' };
+  if (state === 'cancelled') return { type: 'back' };
+  if (lacksProgram && level >= missingProgramLevel) return { type: 'back', lacksProgram };
   return {
     type: 'failed',
     reason: msgToStore('stored.taskEnded', { job, index, state, detail: reason === '' ? '' : `: ${reason}` }),

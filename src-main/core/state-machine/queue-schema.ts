@@ -9,7 +9,7 @@ import {
 import type { MessageOutcome, NewMessage } from '../queues/commands.ts';
 import type { LargeBody, QueueConsumer } from '../queues/records.ts';
 import { added, count, flag, list, record, required, text, union, type FieldsOf } from './schema.ts';
-import { lineMessagesLevel } from '../levels/feature-levels.ts';
+import { lineMessagesLevel, missingProgramLevel } from '../levels/feature-levels.ts';
 
 const largeBody = record<LargeBody>('LargeBody', {
   hash: required(1, text<ContentHash>(idCharsMax)),
@@ -36,7 +36,7 @@ export const queueConsumerFields: FieldsOf<QueueConsumer> = {
 
 export const messageOutcome = union<MessageOutcome>('MessageOutcome', 'type', {
   done: [1, 'MessageDone', {}],
-  back: [2, 'MessageBack', {}],
+  back: [2, 'MessageBack', { lacksProgram: added(1, flag, missingProgramLevel) }],
   failed: [3, 'MessageFailed', { reason: required(1, text(reasonCharsMax)) }],
 });
 

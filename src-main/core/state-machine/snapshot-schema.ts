@@ -125,6 +125,7 @@ const queue = objectOf<QueueSnapshot>({
       tries: count,
       reason: text(),
       place: messageState,
+      postponed: optional(objectOf({ behind: count, since: slot })),
     }),
   ),
   takers: listOf(objectOf<QueueConsumer>(queueConsumerFields)),

@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 
 import { serviceCallHeaders } from '../../../shared/contract/service-calls.ts';
 import { isCallerDisconnect, errorResponses, type ServiceHandlerConfig } from './service-handler.ts';
+import { HandlerScope } from './unchecked-failures.ts';
 import { toFetchBody, toFetchHeaders } from './fetch-conversion.ts';
 
 /** `Request` requires this option for a streamed body, but not all type definitions include it. */
@@ -35,7 +36,7 @@ async function runHandler(
   { handler, onError }: ServiceHandlerConfig,
 ): Promise<void> {
   try {
-    const response = await handler(requestOf(incoming, gone));
+    const response = await HandlerScope.run(() => handler(requestOf(incoming, gone)));
     if (gone.aborted) return await response.body?.cancel();
     outgoing.setHeaders(response.headers);
     outgoing.setHeader(serviceCallHeaders.trunk, '1');

@@ -99,7 +99,8 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       if (!until.aborted) await job.done({ signal });
     },
     async cancel(reason = '', options = {}) {
-      await api.tasks.cancel({ selector, reason }, options);
+      // Whoever loses a lock must still be able to stop the work that they have started.
+      await api.tasks.cancel({ selector, reason, ...(warnings !== null && { fences: [] }) }, options);
       check.confirm();
     },
   };

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { withFences } from '../../../shared/contract/writes.ts';
+import { isFenced, withFences } from '../../../shared/contract/writes.ts';
 import { fencesIn } from '../../../shared/domain/fence.ts';
 
 /** One for all clients of the process, since work under a lock may connect anew. */
@@ -39,7 +39,7 @@ export function sendFenced<Answer>(
   const scopes = activeScopes();
   const fenced = withFences(path, input, [...fencesIn(process.env), ...scopes.flatMap(({ fences }) => fences)]);
   const answer = send(fenced);
-  if (fenced === input) return answer;
+  if (scopes.length === 0 || !isFenced(path)) return answer;
   for (const { writes } of scopes) writes.add(answer);
   return answer.finally(() => scopes.forEach(({ writes }) => writes.delete(answer)));
 }

@@ -4,6 +4,7 @@ import type { Cancellable, Contract } from './contract.ts';
 import { framesOf, retryIdempotent, unconfirmed, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { MailReceipt, ReceivedMessage, Skein } from './skein.ts';
+import { HandlerScope } from './unchecked-failures.ts';
 
 export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 'receive'> => ({
   send(machine, box, body, { signal, ...options } = {}): Promise<MailReceipt> {
@@ -17,27 +18,58 @@ export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 
         : retryIdempotent(() => api.mail.send(message, { signal }));
     return sent.catch(unconfirmed('mail.send'));
   },
-  receive: (box, { signal } = {}) => receive(api, link, box, link.withCloseSignal(signal)),
+  receive: (box, { signal } = {}) => enteringScopes(receive(api, link, box, link.withCloseSignal(signal))),
 });
+
+interface ScopedMessage {
+  readonly message: ReceivedMessage;
+  readonly scope: HandlerScope;
+}
+
+/** Makes a loop's body the handler of each message. A generator runs outside its loop's context, but the loop itself reads `value`. */
+function enteringScopes(messages: AsyncGenerator<ScopedMessage, void, void>): AsyncIterableIterator<ReceivedMessage> {
+  return {
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+    async next() {
+      const next = await messages.next();
+      if (next.done === true) return next;
+      return {
+        done: false,
+        get value() {
+          next.value.scope.enter();
+          return next.value.message;
+        },
+      };
+    },
+    async return() {
+      await messages.return();
+      return { done: true, value: undefined };
+    },
+  };
+}
 
 async function* receive(
   api: Contract,
   link: NodeLink,
   box: string,
   signal: AbortSignal,
-): AsyncGenerator<ReceivedMessage, void, void> {
+): AsyncGenerator<ScopedMessage, void, void> {
   for await (const next of framesOf(() => api.mail.read({ box }, { signal }), signal)) {
     if (next.type !== 'message') continue;
     const { id, from, at, body } = next;
+    const scope = new HandlerScope();
     let isConfirmed = false;
     const confirm = async (options: Cancellable = {}): Promise<void> => {
+      scope.finish();
       // A reader that has been told to stop may still confirm its last message.
       await sendReport(signal, options.signal, (limit) =>
         link.reconnector.retry(limit, ({ client }) => client.mail.confirm({ id }, { signal: limit })),
       ).catch(unconfirmed('mail.confirm'));
       isConfirmed = true;
     };
-    yield { id, from: from.name, at: new Date(at), body, confirm };
+    yield { message: { id, from: from.name, at: new Date(at), body, confirm }, scope };
     if (!isConfirmed) throw notConfirmed(box, id);
   }
 }

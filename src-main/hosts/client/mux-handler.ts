@@ -12,6 +12,7 @@ import {
   type MuxFrameKind,
 } from '../call-mux.ts';
 import { isCallerDisconnect, errorResponses, type ServiceHandlerConfig } from './service-handler.ts';
+import { HandlerScope } from './unchecked-failures.ts';
 
 interface Call {
   readonly gone: AbortController;
@@ -55,7 +56,7 @@ async function runHandler(
 ): Promise<void> {
   const { signal } = gone;
   try {
-    const response = await handler(requestOf(payload, signal));
+    const response = await HandlerScope.run(() => handler(requestOf(payload, signal)));
     if (signal.aborted) return await response.body?.cancel();
     const head = [String(response.status), response.statusText, ...headersToLines(response.headers)];
     await reply.send(head, bodyChunks(response));

@@ -2,13 +2,14 @@ import { readFile } from 'node:fs/promises';
 import { types } from 'node:util';
 import type { MessageOutcome, TakenMessage as NodeMessage } from '../../../shared/contract/queues.ts';
 import { english } from '../../../shared/language/message.ts';
-import { takeMessages } from '../operations/take-messages.ts';
+import { removalHint, takeMessages } from '../operations/take-messages.ts';
 import type { Contract } from './contract.ts';
 import type { NodeLink } from './node-link.ts';
 import type { Skein, TakenMessage } from './skein.ts';
 import { reportsMissingProgram } from '../../../shared/domain/missing-program.ts';
 import { readMessageText } from '../operations/message-file.ts';
 import { SkeinError } from './skein-error.ts';
+import { HandlerScope } from './unchecked-failures.ts';
 
 const reasonCharsMax = 400;
 
@@ -23,6 +24,10 @@ export const createQueues = (api: Contract, link: NodeLink): Pick<Skein, 'enqueu
       const { outcome, fault } = await runHandler(() => work(withWholeBody(delivery.message)));
       const loss = await delivery.settle(outcome);
       if (loss !== null) link.warn(english(loss.message));
+      if (outcome.type === 'back' && outcome.lacksProgram === true) {
+        const { id } = delivery.message;
+        link.warn(`Message ${id} of “${queue}” needs a program or module that is missing. ${removalHint(queue, id)}`);
+      }
       if (fault !== undefined) throw fault;
     }
   },
@@ -52,11 +57,12 @@ function withWholeBody(message: NodeMessage): TakenMessage {
 /** `fault` is an error of the consumer rather than the message, which ends the consumer. */
 async function runHandler(work: () => unknown): Promise<{ readonly outcome: MessageOutcome; readonly fault?: Error }> {
   try {
-    if (!types.isGeneratorObject(await work())) return { outcome: { type: 'done' } };
+    if (!types.isGeneratorObject(await HandlerScope.run(work))) return { outcome: { type: 'done' } };
     const fault = new TypeError('the handler of take() is a generator, whose body would never run');
     return { outcome: { type: 'back' }, fault };
   } catch (error) {
-    if (error instanceof Error && lacksProgram(error)) return { outcome: { type: 'back' }, fault: error };
+    if (error instanceof Error && lacksProgram(error))
+      return { outcome: { type: 'back', lacksProgram: true }, fault: error };
     const reason = error instanceof Error ? error.message : String(error);
     return { outcome: { type: 'failed', reason: reason.slice(0, reasonCharsMax) } };
   }

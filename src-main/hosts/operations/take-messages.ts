@@ -1,4 +1,5 @@
 import type { MessageOutcome, TakenMessage } from '../../../shared/contract/queues.ts';
+import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Cancellation, sendReport } from './cancellation.ts';
@@ -86,3 +87,7 @@ const unconfirmed = ({ id, queue }: { readonly id: number; readonly queue: strin
   message: `Message ${id} of “${queue}” may go back to the queue: the node stopped or did not answer.`,
   hint: msg('messaging.mayBeProcessedTwice'),
 });
+
+/** For a consumer that stops because a program is missing, which the message may have named. */
+export const removalHint = (queue: string, id: number): string =>
+  `If the message is at fault, remove it: skein queue remove ${quoteShellArgument(queue)} ${id}`;

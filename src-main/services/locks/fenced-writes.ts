@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { fencedWrites } from '../../../shared/contract/writes.ts';
+import { isFenced } from '../../../shared/contract/writes.ts';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
 import type { Fence } from '../../../shared/domain/fence.ts';
 import { fencingToken, lockName, ownerOf, type SessionId } from '../../../shared/domain/ids.ts';
@@ -37,9 +37,9 @@ export function withFencedWrites(services: SkeinServices, holder: PeerHolder<Fen
         fences === undefined ? call : { ...call, fences: await checkFences(requirePeer(holder), fences, call.signal) },
       );
   const areas = { ...services } as unknown as Areas;
-  for (const [area, names] of Object.entries<readonly string[]>(fencedWrites)) {
-    const writes = Object.entries(areas[area] ?? {}).filter(([name]) => names.includes(name));
-    areas[area] = { ...areas[area], ...Object.fromEntries(writes.map(([name, write]) => [name, fenced(write)])) };
+  for (const [area, methods] of Object.entries(areas)) {
+    const writes = Object.entries(methods).filter(([name]) => isFenced([area, name]));
+    areas[area] = { ...methods, ...Object.fromEntries(writes.map(([name, write]) => [name, fenced(write)])) };
   }
   return areas as unknown as SkeinServices;
 }

@@ -7,7 +7,8 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import type { MessageOutcome, NewMessage } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
-import type { QueueMessage, QueueDelivery } from '../../core/queues/records.ts';
+import { missingProgramLevel } from '../../core/levels/feature-levels.ts';
+import { missingProgramReason, type QueueMessage, type QueueDelivery } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { expireSoon } from '../common/retention-periods.ts';
@@ -137,7 +138,7 @@ export function createQueuesService(
       const settled = settle(
         peer,
         { queue: queueName(queue), session, message: id, token: fencingToken(token) },
-        outcome,
+        outcomeAtLevel(outcome, peer.replica.state().levels.level),
         // Not the caller's signal: the outcome counts even if the client exits without waiting for the answer.
         new AbortController().signal,
       );
@@ -149,6 +150,15 @@ export function createQueuesService(
       const peer = requirePeer(holder);
       const by = nodeRef(peer.membership, peer.self).name;
       return proposeAndCount(peer, { type: 'queue-purged', queue: queueName(queue), failedOnly, by }, call);
+    },
+    remove: ({ queue, id }, call) => {
+      const peer = requirePeer(holder);
+      const by = nodeRef(peer.membership, peer.self).name;
+      return proposeAndCount(
+        peer,
+        { type: 'queue-purged', queue: queueName(queue), failedOnly: false, message: id, by },
+        call,
+      );
     },
     retry: ({ queue, ids }, call) =>
       proposeAndCount(
@@ -167,6 +177,12 @@ const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean => tries >
 
 const isConsumerLoss = (reason: string): boolean =>
   codeOf(reason) === 'stored.consumerExited' || codeOf(reason) === 'stored.consumerMachineLost';
+
+/** Where the log cannot postpone a message, a failed try is the only way to keep it from blocking its queue. */
+function outcomeAtLevel(outcome: MessageOutcome, level: number): MessageOutcome {
+  if (outcome.type !== 'back' || level >= missingProgramLevel) return outcome;
+  return outcome.lacksProgram === true ? { type: 'failed', reason: missingProgramReason } : { type: 'back' };
+}
 
 const settle = async (
   peer: QueuesDependencies,

@@ -57,8 +57,12 @@ const formatters: Formatters = {
       msg('log.queueMessage', { queue, message }),
       outcome.type === 'failed' ? outcome.reason : outcome.type === 'back' ? msg('log.messageReturned') : '',
     ),
-  'queue-purged': ({ queue, failedOnly, by }) =>
-    msg('log.queuePurged', { queue, detail: failedOnly ? phrase`, ${msg('log.failedOnly')}` : '', by }),
+  'queue-purged': ({ queue, failedOnly, by, message }) =>
+    msg('log.queuePurged', {
+      queue: message === undefined ? queue : msg('log.queueMessage', { queue, message }),
+      detail: failedOnly ? phrase`, ${msg('log.failedOnly')}` : '',
+      by,
+    }),
   'messages-retried': ({ queue, messages }) =>
     phrase`${queue}, ${messages === null ? msg('log.allFailed') : pluralize(messages.length, 'message')}`,
   'rest-ended': ({ queue, since }) => msg('log.sinceSlot', { queue, since }),

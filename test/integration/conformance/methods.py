@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import json
+import multiprocessing
 import pathlib
 import pickle
 import subprocess
@@ -13,6 +14,14 @@ from skein import Skein, SkeinError
 
 port = int(sys.argv.pop())
 skein = Skein()
+
+
+def put_in_child(value):
+    try:
+        skein.put("forked", value)
+        return "written"
+    except SkeinError as error:
+        return error.code
 
 
 class Methods(unittest.TestCase):
@@ -59,6 +68,31 @@ class Methods(unittest.TestCase):
                 self.fails("precondition-failed", skein.enqueue, "fenced", "stale")
                 self.fails("precondition-failed", skein.send, "ada", "fenced", "stale")
             self.assertTrue(pool.submit(skein.compare_and_set, "fenced", "held", "after").result())
+
+    def test_a_forked_pool_is_refused_only_after_a_loss(self):
+        forking = multiprocessing.get_context("fork")
+        with skein.lock("released"):
+            pool = forking.Pool(1)
+        with pool:
+            self.assertEqual(pool.apply(put_in_child, ["after"]), "written")
+        with self.assertRaisesRegex(SkeinError, "was lost"), skein.lock("lost") as lock:
+            pool = forking.Pool(1)
+            skein.ask("locks/forceRelease", name="lost", token=lock.token, reason="test")
+        with pool:
+            self.assertEqual(pool.apply(put_in_child, ["stale"]), "precondition-failed")
+
+    def test_a_handler_fails_with_its_unchecked_job(self):
+        job = skein.submit(["false"], only_named=True).id
+        for body, look in [("ignores", lambda done: done), ("checks", lambda done: done["state"])]:
+            stop = threading.Event()
+            skein.enqueue("unchecked", body, retries=0)
+            skein.take("unchecked", lambda _: (look(skein.job(job).done()), stop.set()), stop=stop)
+        self.assertEqual([(each["body"], each["state"]) for each in skein.ask("queues/show", queue="unchecked")["messages"]], [("ignores", "failed")])
+        skein.send("ada", "unchecked", "")
+        for mail in skein.receive("unchecked"):
+            _ = skein.job(job).done()
+            self.fails("task-failed", mail.confirm)
+            break
 
     def test_a_body_is_whole_or_raises(self):
         def take(content, read):

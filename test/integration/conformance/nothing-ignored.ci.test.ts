@@ -73,7 +73,7 @@ it('a message stays in its queue if the handler is a generator', async () => {
 const refused = { code: 'precondition-failed' };
 
 it('no write gets through once a lock around it is lost', async () => {
-  const { kv, locks, queues, table } = skein.api;
+  const { jobFiles, kv, locks, mail, plans, queues, table } = skein.api;
   const work = async ({ name, token }: HeldLock) => {
     await skein.put('stock', 'held');
     await locks.forceRelease({ name, token, reason: 'test' });
@@ -88,14 +88,32 @@ it('no write gets through once a lock around it is lost', async () => {
       () => skein.publish('stock', 'stale'),
       () => table.put({ name: 'stock', value: 'stale' }),
       () => skein.submit(['true']),
+      () =>
+        plans.add({ submission: { argv: ['true'], cwd: '/' }, when: { type: 'every', text: '1h', timeZone: 'UTC' } }),
+      () => jobFiles.save({ name: 'stale', text: 'run: "true"' }),
+      () => skein.job(1).cancel(),
+      () => mail.clear({ box: 'stock' }),
     ];
     for (const write of writes) outcomes.push(await skein.lock('inner', write).catch((error: unknown) => error));
     await kv.put({ key: 'note', value: 'lost', fences: [] });
   };
   const outcomes: unknown[] = [];
   await expect(skein.lock('stock', work, { mode: 'permit', permits: 2 })).rejects.toThrow('was lost');
-  expect(outcomes).toMatchObject(Array.from({ length: 10 }, () => refused));
+  expect(outcomes).toMatchObject(Array.from({ length: 14 }, () => refused));
   expect([await skein.get('stock'), await skein.get('note')]).toEqual(['held', 'lost']);
+});
+
+it('a program can cancel its own job after it has lost its lock', async () => {
+  const { cwd } = await folder();
+  const states: string[] = [];
+  const work = async ({ name, token }: HeldLock) => {
+    const job = await skein.submit(['sleep', '600'], { cwd });
+    await skein.api.locks.forceRelease({ name, token, reason: 'test' });
+    await job.cancel();
+    states.push((await job.done()).state);
+  };
+  await expect(skein.lock('own-job', work)).rejects.toThrow('was lost');
+  expect(states).toEqual(['cancelled']);
 });
 
 it('a release refuses neither a write that nobody has awaited nor a later one', async () => {
@@ -168,6 +186,58 @@ it('a consumer that lacks its program stops, and uses no try', async () => {
   expect(await sh('skein mail read lacks --follow -- sh -c not-installed || echo $?')).toBe('127');
   await expect(skein.take('lacks', () => execFileSync('not-installed'))).rejects.toMatchObject({ code: 'ENOENT' });
   expect(await sh('skein queue take lacks --until-empty -- printenv SKEIN_TRY')).toBe('1');
+});
+
+it('a message that names a missing program does not block its queue, and can be removed', async () => {
+  const { sh } = await folder();
+  for (const body of ['not-installed', 'echo good']) await skein.enqueue('typo', body);
+  const take = 'skein queue take typo --until-empty -- sh 2>&1 || true';
+  expect(await sh(`${take}; ${take}; ${take}`)).toMatch(/^good$.*skein queue remove typo 1$/ms);
+  await sh('skein queue remove typo 1');
+  expect((await skein.api.queues.show({ queue: 'typo' })).queue).toMatchObject({ ready: 0, failed: 0, done: 1 });
+
+  for (const body of ['not-installed', 'echo good']) await skein.send('ada', 'typo', body, { wait: true });
+  const [remove] = /skein mail clear .*/.exec(await sh('skein mail read typo -- sh 2>&1 || true')) ?? [];
+  expect(await sh(`${remove} >&2; skein mail read typo -- sh`)).toBe('good');
+});
+
+it('a handler fails if it has not looked at a failed job of its own', async () => {
+  const { id } = await skein.submit(['false'], { cwd: (await folder()).cwd });
+  const handle = async (body: string): Promise<string> => {
+    const job = await skein.job(id).done();
+    return body === 'checks' ? job.state : 'shipped';
+  };
+  for (const body of ['ignores', 'checks']) {
+    const stop = new AbortController();
+    await skein.enqueue('orders', body, { retries: 0 });
+    await skein.take('orders', () => handle(body).finally(() => stop.abort()), stop);
+  }
+  const { messages } = await skein.api.queues.show({ queue: 'orders' });
+  expect(messages).toMatchObject([
+    { body: 'ignores', state: 'failed', reason: expect.stringContaining('not succeeded') as string },
+  ]);
+
+  await skein.offer('orders', async (request) => new Response(await handle(await request.text())), {
+    onError: () => undefined,
+  });
+  for (const [body, status] of [
+    ['ignores', 500],
+    ['checks', 200],
+    ['ignores', 500],
+  ] as const)
+    expect((await skein.call('orders', { method: 'POST', body })).status).toBe(status);
+
+  await skein.send('ada', 'orders', '');
+  for await (const message of skein.receive('orders')) {
+    await handle('ignores');
+    await expect(message.confirm()).rejects.toMatchObject({ code: 'task-failed' });
+    break;
+  }
+  for await (const message of skein.receive('orders')) {
+    await handle('checks');
+    await message.confirm();
+    break;
+  }
 });
 
 it('the output of a failed task is only given to a program that knows of the failure', async () => {

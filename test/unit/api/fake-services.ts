@@ -432,6 +432,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       begin: notStubbed('queues.begin'),
       settle: notStubbed('queues.settle'),
       purge: notStubbed('queues.purge'),
+      remove: notStubbed('queues.remove'),
       retry: notStubbed('queues.retry'),
       ...fakes.queues,
     },

@@ -157,7 +157,12 @@ const machineFacts = fc.oneof(
   fc.record(factsFields),
   fc.record({ ...factsFields, wake: fc.oneof(fc.record(wake), fc.record({ ...wake, limits })) }),
 );
-const messageOutcome = fc.oneof(variant('done'), variant('back'), variant('failed', { reason }));
+const messageOutcome = fc.oneof(
+  variant('done'),
+  variant('back'),
+  variant('back', { lacksProgram: fc.boolean() }),
+  variant('failed', { reason }),
+);
 
 const command = fc.oneof(
   variant('session-opened', { session, node, name, ttlMs: count, capacity }),
@@ -187,7 +192,7 @@ const command = fc.oneof(
   }),
   variant('messages-put', { queue: name, by: node, messages: few(newMessage) }),
   variant('messages-put', { queue: name, by: node, messages: few(newMessage), fences: few(fence) }),
-  variant('queue-purged', { queue: name, failedOnly: fc.boolean(), by: name, fences: few(fence) }),
+  variant('queue-purged', { queue: name, failedOnly: fc.boolean(), by: name, fences: few(fence), message: count }),
   variant('messages-retried', { queue: name, messages: or(few(count)), fences: few(fence) }),
   variant('message-wanted', { queue: name, session, owner: name }),
   variant('messages-claimed', { queue: name, session, owner: name, most: count }),

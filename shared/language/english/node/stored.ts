@@ -66,6 +66,7 @@ export const stored = {
   'stored.queuesFull': 'the queues of this swarm hold {limit} at the most',
   'stored.takeOrPurge': 'Take some, or purge a queue.',
   'stored.consumerMachineLost': 'The machine that had it was lost.',
+  'stored.consumerLackedProgram': 'A program that it needs was missing.',
   'stored.consumerExited': 'The program that had it ended without finishing it.',
   'stored.formerMember': 'its machine is no longer a member',
   'stored.forcedBy': 'by {by}: {reason}',

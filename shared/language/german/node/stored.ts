@@ -66,6 +66,7 @@ export const stored: Record<keyof typeof english, string> = {
   'stored.queuesFull': 'die Warteschlangen dieses Schwarms fassen höchstens <t>{limit}</t>',
   'stored.takeOrPurge': 'Nimm einige heraus, oder leere eine Warteschlange.',
   'stored.consumerMachineLost': 'Der Rechner, der sie hatte, ging verloren.',
+  'stored.consumerLackedProgram': 'Ein Programm, das sie braucht, fehlte.',
   'stored.consumerExited': 'Das Programm, das sie hatte, endete, ohne sie zu erledigen.',
   'stored.formerMember': 'ihr Rechner ist kein Mitglied mehr',
   'stored.forcedBy': 'von {by}: {reason}',

@@ -16,10 +16,12 @@ const graceMs = 2_000;
 const outputDrainMs = 1_000;
 const reasonCharsMax = 400;
 
-/** The command, or a program that it calls, cannot be started here. No other message would fare better. */
+/** The command, or a program that it calls, cannot be started here. */
 interface MissingProgram {
   readonly type: 'missing-program';
   readonly reason: string;
+  /** If so, the message may have named the program. If not, no other message would fare better. */
+  readonly hasStarted: boolean;
   /** For the consumer to exit with. */
   readonly exitCode: number;
 }
@@ -82,6 +84,7 @@ const failed = (reason: string): MessageOutcome => ({ type: 'failed', reason: re
 const missingProgram = (code: number, problem: string): MissingProgram => ({
   type: 'missing-program',
   reason: problem === '' ? `the command lacks a program, or cannot execute it (exit code ${code})` : problem,
+  hasStarted: problem === '',
   exitCode: code === exitCodes.runCannotExecute ? code : exitCodes.runNotFound,
 });
 

@@ -170,6 +170,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'queue show': ['skein queue show photos'],
   'queue peek': ['skein queue peek mails'],
   'queue retry': ['skein queue retry photos'],
+  'queue remove': ['skein queue remove photos 17'],
   'queue purge': ['skein queue purge photos --failed'],
   topic: ['skein topic sub builds', "skein topic pub builds 'version 7 is ready'"],
   'topic list': ['skein topic list'],

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
+import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
@@ -68,6 +69,7 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
     .command('clear')
     .argument('<box>', 'mailbox name')
     .description('delete all messages in a mailbox')
+    .option('--message <number>', 'delete only this message')
     .action(run(clear));
   mail.command('outbox').description('list messages that have not been delivered yet').action(run(outbox));
   mail
@@ -191,6 +193,9 @@ async function readMessages(
       if (outcome.type === 'back') return undefined;
       if (outcome.type !== 'done') {
         context.note(`Message ${next.id} from ${next.from.name}: ${outcome.reason}. It stays first in “${box}”.`);
+        context.note(
+          `  If the message is at fault, remove it: skein mail clear ${quoteShellArgument(box)} --message ${next.id}`,
+        );
         return outcome.type === 'failed' ? exitCodes.error : outcome.exitCode;
       }
       state.handled = next.id;
@@ -264,9 +269,10 @@ async function peek(context: CliContext, _flags: object, box: string): Promise<n
   return exitCodes.done;
 }
 
-async function clear(context: CliContext, _flags: object, box: string): Promise<number> {
+async function clear(context: CliContext, { message }: { readonly message?: string }, box: string): Promise<number> {
+  const id = parseIntegerOption('--message', message, 1, Number.MAX_SAFE_INTEGER);
   const { client } = await context.node();
-  const { count } = await client.mail.clear({ box });
+  const { count } = await client.mail.clear({ box, id });
   if (!context.outJson('MailClear', { box, count }))
     context.note(`${formatCountOf(count, 'message')} deleted from “${box}”.`);
   return exitCodes.done;

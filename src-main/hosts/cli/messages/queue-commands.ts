@@ -3,6 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { Queue, QueueMessage } from '../../../../shared/contract/queues.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -84,6 +86,12 @@ export function addQueueCommands(program: Command, run: ActionFactory): void {
     .argument('[id...]', 'message ids (default: all failed messages)')
     .description('retry failed messages')
     .action(run(retry));
+  queue
+    .command('remove')
+    .argument('<name>', 'queue name')
+    .argument('<number>', 'message number, from skein queue show')
+    .description('delete one message that is not being processed')
+    .action(run(remove));
   queue
     .command('purge')
     .argument('<name>', 'queue name')
@@ -227,6 +235,20 @@ async function retry(context: CliContext, _flags: object, name: string, input: r
   const { count } = await client.queues.retry({ queue: name, ...(ids.length === 0 ? {} : { ids }) });
   if (!context.outJson('QueueRetry', { queue: name, count }))
     context.note(`Retrying ${count} of the messages in “${name}”.`);
+  return exitCodes.done;
+}
+
+async function remove(context: CliContext, _flags: object, name: string, input: string): Promise<number> {
+  const id = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
+  const { client } = await context.node();
+  const { count } = await client.queues.remove({ queue: name, id });
+  if (count === 0)
+    throw failureError(
+      'not-found',
+      `“${name}” has no message ${id}, or a consumer is processing it.`,
+      `See: skein queue show ${quoteShellArgument(name)}`,
+    );
+  if (!context.outJson('QueuePurge', { queue: name, count })) context.note(`Message ${id} deleted from “${name}”.`);
   return exitCodes.done;
 }
 

@@ -5,7 +5,7 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { catchUp } from '../../operations/resuming-link.ts';
-import { takeMessages, type Delivery } from '../../operations/take-messages.ts';
+import { removalHint, takeMessages, type Delivery } from '../../operations/take-messages.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../terminal/confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -107,9 +107,9 @@ async function runAll(
         taking.abort();
         exitCode = outcome.exitCode;
         consumer.context.note(`skein: ${outcome.reason}`);
-        consumer.context.note(
-          `  The message is back in “${consumer.queue}”, and has used no try. Install the program, and start again.`,
-        );
+        const { id } = delivery.message;
+        consumer.context.note(`  Message ${id} is back in “${consumer.queue}”. Install the program, and start again.`);
+        if (outcome.hasStarted) consumer.context.note(`  ${removalHint(consumer.queue, id)}`);
       });
   };
   const workers = Array.from({ length: jobs }, (_, at) => work(at === 0));
@@ -143,7 +143,9 @@ async function runOne(
     guard: mark === undefined ? undefined : { mark, watch: (pid) => delivery.begin({ pid }) },
   });
   if (outcome.type === 'failed') onFailure(id);
-  const loss = await delivery.settle(outcome.type === 'missing-program' ? { type: 'back' } : outcome);
+  const loss = await delivery.settle(
+    outcome.type === 'missing-program' ? { type: 'back', ...(outcome.hasStarted && { lacksProgram: true }) } : outcome,
+  );
   if (loss !== null) context.note(english(loss.message));
   else if (outcome.type === 'failed') context.note(`Message ${id} of “${queue}”: ${outcome.reason}`);
   return outcome;

@@ -97,7 +97,9 @@ async function follow(context: CliContext, id: number): Promise<number> {
   const done = new AbortController();
   const unanswered = Promise.withResolvers<null>();
   const unhook = context.world.onInterrupt(() => {
-    const cancelled = reconnectorOf(context).retry(done.signal, ({ client }) => client.sending.cancel({ id }));
+    const cancelled = reconnectorOf(context).retry(done.signal, ({ client }) =>
+      client.sending.cancel({ id, fences: [] }),
+    );
     unanswered.resolve(untilUnanswered(context, cancelled, done.signal));
   });
   try {

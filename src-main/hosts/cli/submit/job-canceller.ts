@@ -64,7 +64,8 @@ export class JobCanceller {
     const selector = String(this.#job);
     try {
       if (await this.#interrupt(reason)) return;
-      await reconnectorOf(context).retry(signal, ({ client }) => client.tasks.cancel({ selector, reason }));
+      // Whoever loses a lock must still be able to stop the work that they have started.
+      await reconnectorOf(context).retry(signal, ({ client }) => client.tasks.cancel({ selector, reason, fences: [] }));
     } catch (error) {
       if (signal.aborted) return;
       context.note(`Job ${selector} could not be cancelled: ${english(context.failureOf(error).message)}`);

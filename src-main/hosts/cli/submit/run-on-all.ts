@@ -54,7 +54,7 @@ async function follow(context: CliContext, selector: string): Promise<number> {
   let unread: Promise<unknown> | undefined;
   const unhook = context.world.onReaderGone(() => {
     // Errors are ignored: if the job has ended, there is nothing to cancel.
-    unread ??= client.tasks.cancel({ selector, reason: 'nobody reads its output' }).catch(() => null);
+    unread ??= client.tasks.cancel({ selector, reason: 'nobody reads its output', fences: [] }).catch(() => null);
     void unread.then(() => stop.abort());
   });
   try {

@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { contentHash, queueName, type FencingToken, type SessionId } from '../../../../shared/domain/ids.ts';
+import { assert } from '../../../../shared/assert.ts';
+import { Queue } from '../../../../src-main/core/queues/queue.ts';
+import {
+  contentHash,
+  queueName,
+  slot,
+  wallTime,
+  type FencingToken,
+  type SessionId,
+} from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
@@ -53,6 +62,49 @@ const takenIn = ({ events }: ApplyResult): readonly QueueDelivery[] =>
   events.flatMap((event) => (event.type === 'message-taken' ? [event] : []));
 
 const failed = { type: 'failed', reason: 'no stamp' } as const;
+
+describe('a message for which a program is missing', () => {
+  /** Takes `count` messages in turn, restoring the state from a snapshot each time. Those in `lacking` lack their program. */
+  function consume({ log }: Letters, count: number, lacking: string): string {
+    let current = log.state.queues.get(queue)?.toSnapshot();
+    return Array.from({ length: count }, (_, turn) => {
+      assert(current !== undefined, 'the queue exists');
+      const restored = Queue.restore(current);
+      const moment = { slot: slot(100 + turn), at: wallTime(0) };
+      restored.addWaiter({ session: run('a'), owner: '1' });
+      const [taken] = restored.deliver(moment);
+      assert(taken !== undefined, 'a message is ready');
+      const { body = '', tries } = restored.get(taken.message) ?? {};
+      expect(tries).toBe(1);
+      const outcome: MessageOutcome = lacking.includes(body) ? { type: 'back', lacksProgram: true } : { type: 'done' };
+      restored.settle(taken.message, taken.session, taken.token, outcome, moment);
+      current = restored.toSnapshot();
+      return body;
+    }).join('');
+  }
+
+  function abc(): Letters {
+    const letters = new Letters('a');
+    letters.put('a', { priority: 9, retries: 0 });
+    for (const body of 'bc') letters.put(body, { retries: 0 });
+    return letters;
+  }
+
+  it.each([
+    ['a', 'aabcaa'],
+    ['ab', 'aabbcabab'],
+    ['abc', 'aabbccabcabc'],
+  ])('keeps its place once, then lets the others pass, and uses no try: %s', (lacking, order) => {
+    expect(consume(abc(), order.length, lacking)).toBe(order);
+  });
+
+  it('can be removed by itself', () => {
+    const letters = abc();
+    letters.log.full({ type: 'queue-purged', queue, failedOnly: false, message: 1, by: 'ann' });
+    expect(letters.want('a').map((taken) => letters.body(taken))).toEqual(['b']);
+    expect(letters.log.state.queues.get(queue)?.size).toBe(2);
+  });
+});
 
 describe('a message whose machine is lost', () => {
   /** Sets up a queue in which machine a holds a message and machine b waits for one. */

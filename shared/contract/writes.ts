@@ -83,6 +83,7 @@ const unfencedWrites: { readonly [Area in keyof SkeinContract]?: 'all' | readonl
     'recoverObject',
     'recoverReview',
     'renew',
+    'keepKey',
   ],
   peers: ['connect', 'wake'],
   outages: 'all',

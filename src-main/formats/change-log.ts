@@ -182,6 +182,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     /** The patterns by which git ignores them. */
     patterns: patternsSchema,
   }),
+  /** A later `attempt` of the task is delivered. What its earlier ones have left undone is no longer wanted. */
+  z.object({ kind: z.literal('retried'), task: count, attempt: z.string() }),
   /** The task wrote a file that another had written. It is no conflict if both created the same content. */
   z.object({ kind: z.literal('collided'), ...ofTask, attempt: z.string(), isConflict: z.boolean() }),
   z.object({ kind: z.literal('withheld'), paths: z.array(z.string()), isIgnored: z.boolean() }),

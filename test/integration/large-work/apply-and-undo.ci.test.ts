@@ -34,6 +34,17 @@ describe('jobs with a lock', slow, () => {
     expect(numbers).toBe('100\n101\n102\n103');
   });
 
+  it('succeed when they are retried after a conflict, and leave nothing of the first attempt to apply', async () => {
+    const { sh, said, cwd } = await workIn({ next: '100\n', 'invoice.sh': 'n=$(cat next); echo mine > invoice-$n' });
+    const other = `test $n != 100 || { echo other > /.${cwd}/invoice-100; echo 101 > /.${cwd}/next; }`;
+    const script = `. ./invoice.sh; ${other}; echo $((n + 1)) > next`;
+    expect(await said(`submit --wait --project --on bob --lock invoices -- sh -c '${script}'`)).toMatch(/exit 10$/);
+    expect(await said('retry last')).not.toContain('old files');
+    expect(await said('wait last')).toMatch(/exit 0$/);
+    await said('apply last --force');
+    expect(await sh('cat invoice-100 invoice-101 next')).toBe('other\nmine\n102');
+  });
+
   it('show each task what the one before has created, moved and deleted', async () => {
     const { sh, list } = await workIn({ 'free/a': 'a', 'free/b': 'b', 'free/c': 'c', two: '1\n2\n' });
     await sh(`skein here --on bob --lock seats --each-line two -- sh -c '

@@ -55,6 +55,10 @@ export class FolderHistory {
   hasSucceeded = false;
   /** Why the job's copies were deleted early, if they were. */
   evictionCause: EvictionCause | undefined;
+  /** The paths of each task's `edits`. */
+  readonly #editedNames = new Map<number, string[]>();
+  /** The latest attempt of each task that was delivered more than once. */
+  readonly #retries = new Map<number, string>();
 
   get isEmpty(): boolean {
     return this.paths.size + this.edits.size + this.deletions.size + this.held.size === 0;
@@ -90,6 +94,8 @@ export class FolderHistory {
         this.deletions.set(line.task, line);
         this.arrived.delete(line.task);
         return;
+      case 'retried':
+        return this.#addRetried(line);
       case 'held':
         if (line.paths.length > 0) this.held.set(line.task, line);
         else this.held.delete(line.task);
@@ -138,8 +144,7 @@ export class FolderHistory {
 
   #addPlaced(line: LineOf<'placed'>): void {
     // A later attempt has written its result where an earlier one could not.
-    const edits = line.note === 'applied' || line.note === 'redone' ? undefined : this.edits.get(line.path);
-    if (edits?.delete(line.task) === true && edits.size === 0) this.edits.delete(line.path);
+    if (line.note !== 'applied' && line.note !== 'redone') this.#forgetEdit(line.path, line.task);
     const earlier = this.paths.get(line.path);
     if (earlier?.isApplied === true && line.note === undefined) this.#forgetDeletionsOf(line.path, line.task);
     const startsFrom = (version: Version | null): boolean => isSameVersion(version, line.before);
@@ -168,9 +173,26 @@ export class FolderHistory {
     }
   }
 
+  #addRetried({ task, attempt }: LineOf<'retried'>): void {
+    // Delivery is repeated after a crash.
+    if (this.#retries.get(task) === attempt) return;
+    this.#retries.set(task, attempt);
+    // Undo and redo need the edits that have been applied.
+    for (const name of this.#editedNames.get(task) ?? [])
+      if (this.paths.get(name)?.isApplied !== true) this.#forgetEdit(name, task);
+    this.deletions.delete(task);
+    this.held.delete(task);
+  }
+
   #addEdited(line: LineOf<'edited'>): void {
     const byTask = this.edits.get(line.path) ?? new Map<number, LineOf<'edited'>>();
     this.edits.set(line.path, byTask.set(line.task, line));
+    this.#editedNames.getOrInsert(line.task, []).push(line.path);
+  }
+
+  #forgetEdit(name: string, task: number): void {
+    const byTask = this.edits.get(name);
+    if (byTask?.delete(task) === true && byTask.size === 0) this.edits.delete(name);
   }
 
   #addAppended(line: LineOf<'appended'>): void {

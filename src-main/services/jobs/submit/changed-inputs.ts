@@ -50,7 +50,9 @@ export async function changedInputs(
 
   // The tasks' own inputs are not compared in two cases. A piece always differs from the file that it was cut from.
   // An input that is read in place has no old version: if it has changed, its task fails and says so.
-  const { splits = [], submittedAt: sentAt = Infinity } = (await peer.submissions.read(job.manifest)) ?? {};
+  const { splits = [], submittedAt: sentAt = Infinity, selection } = (await peer.submissions.read(job.manifest)) ?? {};
+  // A task with a lock gets its files anew.
+  if (selection !== undefined) return undefined;
   const isSplit = splits.length > 0;
   const taskInputs: StagedEntry[] = [];
   if (!isSplit && manifest.inPlace !== true)

@@ -58,6 +58,7 @@ export class ResultPlacer {
   async place(job: ResultsJob, task: EndedTask): Promise<PlacedResults> {
     const results = await readTaskResults(this.#context, job, task);
     const delivery = await prepareDelivery(this.#context, results);
+    await this.#logRetry(delivery);
     const held = await holdIgnoredResults(this.#context, delivery);
     await this.#writeAllExcept(delivery, held);
     const isLogged = await this.#logDeletionsAndMoves(delivery);
@@ -99,6 +100,13 @@ export class ResultPlacer {
   /** See `JobCaches.forget`. */
   forget(record: SubmissionHistory): void {
     this.#context.caches.forget(record);
+  }
+
+  /** Otherwise an earlier attempt's conflicts would fail the job again, and `skein apply` would carry out its outdated changes. */
+  async #logRetry({ job, task, changes }: TaskDelivery): Promise<void> {
+    const isRetry = job.record.delivered.ofTask(task.index).some((name) => name !== task.name);
+    if (isRetry && job.record.hasChanges === true)
+      await changes.report([{ kind: 'retried', task: task.index, attempt: task.name }]);
   }
 
   /** Leaves out the renamed inputs too, which are afterwards in `folder.postponed`. */

@@ -12,7 +12,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** Attempts whose outputs have arrived. */
   readonly received: Pick<AttemptNumberMap, 'has' | 'names' | 'ofTask' | 'size'>;
   /** Attempts whose outputs have been written to their folder. */
-  readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
+  readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'ofTask' | 'size'>;
   /** Attempts that are received and not delivered. */
   readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /**

@@ -54,6 +54,8 @@ export const jobSchema = z.object({
   /** Skein holds the job until a disk or folder is usable, so it cannot be released. */
   heldAutomatically: z.optional(z.boolean()),
   atOnce: z.optional(z.number()),
+  /** The queue whose messages the tasks process. */
+  queue: z.optional(z.string()),
   once: z.optional(z.boolean()),
   keepRunning: z.optional(z.boolean()),
   timeoutUsual: z.optional(z.number()),

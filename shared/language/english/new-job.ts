@@ -93,7 +93,7 @@ export const newJob = {
   'newJob.numbersPlaceholder': '1-100, 1-100:2 for every second, or 1,3,5',
   'newJob.isTheNumber': 'is the number.',
   'newJob.queueHint':
-    'Each message now in the queue becomes the standard input of a task. It is removed if the task succeeds and requeued otherwise.',
+    'Each message now in the queue becomes the standard input of a task. It is removed if the command succeeds and requeued otherwise.',
   'newJob.eachMachineHint': 'Once on every machine that may run it.',
   'newJob.eachMachineHintEnd': 'is its name. Machines that are offline run the task when they return.',
   'newJob.onceHint': 'One task, on one machine.',

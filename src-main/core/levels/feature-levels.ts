@@ -25,6 +25,9 @@ export const lineMessagesLevel = 41;
 /** A message whose consumer or task lacked a program uses no try, goes behind the others, and can be removed by itself. */
 export const missingProgramLevel = 41;
 
+/** A task of `--each-message` whose results were rejected can be retried with its message. */
+export const messageRetriesLevel = 41;
+
 /** An attempt can keep its job's lock beyond its end, until its results are delivered. */
 export const keptLocksLevel = 41;
 

@@ -13,7 +13,7 @@ import { applied, doneWith, endAttemptLocks, endedEvents, refused } from './appl
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
-import { bindMessages, checkClaimedMessages } from './job-messages.ts';
+import { bindMessages, checkClaimedMessages, retriableTasks } from './job-messages.ts';
 import { taskRulesOf } from './rules-in-force.ts';
 import { lockBlockerIn, workersIn } from './state.ts';
 
@@ -195,20 +195,11 @@ export function deleteJob({ state }: ApplyContext, { job, submitter }: CommandOf
 }
 
 export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retried'>): ApplyResult {
-  const { job, by } = command;
-  const messages = context.state.tasks.job(job)?.spec.messages;
-  if (messages !== undefined)
-    return refused(
-      makeFailure(
-        'precondition-failed',
-        msgToStore('stored.messagesRequeued', { queue: messages.queue }),
-        msgToStore('stored.submitMessagesAgain'),
-      ),
-    );
-  return toApplyResult(
-    context,
-    context.state.tasks.retry({ ...command, by: truncateReason(by) }, taskRulesOf(context.state), context.at),
-  );
+  const { state, at } = context;
+  const indices = retriableTasks(state, command);
+  if (!indices.ok) return refused(indices.failure);
+  const retry = { ...command, indices: indices.value, by: truncateReason(command.by) };
+  return toApplyResult(context, state.tasks.retry(retry, taskRulesOf(state), at));
 }
 
 function toApplyResult(context: ApplyContext, outcome: Result<TasksChanged>): ApplyResult {

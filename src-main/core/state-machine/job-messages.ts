@@ -1,17 +1,18 @@
-import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { fail, makeFailure, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobMessages } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import type { MessageOutcome } from '../queues/commands.ts';
 import { claimOwnerName, type QueueConsumer } from '../queues/records.ts';
 import type { Job, Task } from '../tasks/job.ts';
+import { unprocessedMessages } from '../tasks/message-tasks.ts';
 import type { ApplyContext } from './apply-result.ts';
 import { queueEvents } from './apply-queues.ts';
-import type { Command } from './command.ts';
+import type { Command, CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import type { SwarmState } from './state.ts';
 import { reportsMissingProgram } from '../../../shared/domain/missing-program.ts';
-import { missingProgramLevel } from '../levels/feature-levels.ts';
+import { messageRetriesLevel, missingProgramLevel } from '../levels/feature-levels.ts';
 
 const taskOwner = (job: JobId, index: number): string => `task:${job}.${index}`;
 
@@ -42,6 +43,24 @@ export function isHeldByOpenTask({ tasks }: SwarmState, session: SessionId, owne
   const id = jobId(Number(job));
   const task = job === undefined ? null : tasks.task(id, Number(index));
   return task !== null && !finalTaskStates.has(task.state) && tasks.job(id)?.spec.messages?.session === session;
+}
+
+/** Leaves out of a retry the tasks whose messages went back to their queue. Fails if there are only such tasks. */
+export function retriableTasks(
+  { tasks, levels }: SwarmState,
+  { job: id, indices }: CommandOf<'tasks-retried'>,
+): Result<readonly number[] | null> {
+  const job = tasks.record(id);
+  if (job?.spec.messages === undefined) return ok(indices);
+  if (levels.level >= messageRetriesLevel) {
+    const { kept, returned } = unprocessedMessages(job, indices);
+    if (kept.length > 0 || returned.length === 0) return ok(kept);
+  }
+  return fail(
+    'precondition-failed',
+    msgToStore('stored.messagesRequeued', { queue: job.spec.messages.queue }),
+    msgToStore('stored.submitMessagesAgain'),
+  );
 }
 
 /** Runs after each entry: completes or requeues the messages of the tasks that the entry finished. */

@@ -4,8 +4,10 @@ import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
+import { messageRetriesLevel } from '../../core/levels/feature-levels.ts';
 import type { Command } from '../../core/state-machine/command.ts';
 import { priorityOf, type Job } from '../../core/tasks/job.ts';
+import { unprocessedMessages } from '../../core/tasks/message-tasks.ts';
 import { nodeRef, type NodeRef } from '../common/name-resolution.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
 import { usesHandedFiles } from './submit/select/handed-files.ts';
@@ -40,6 +42,7 @@ export async function cancelTasks(
 export async function retryTasks(peer: TasksDependencies, selector: string): ReturnType<TasksApi['retry']> {
   const { job: selected, index, whose } = resolveControlled(peer, selector);
   const job = selected.id;
+  requireMessageRetries(peer, job, index);
   const reopened = await reopen(peer, job);
   const by = nodeRef(peer.membership, peer.self).name;
   // Checked before the retry, after which the tasks no longer count as failed.
@@ -118,6 +121,15 @@ function requireControl({ self, membership, replica }: TasksDependencies, { id, 
     msg('status.notYourJob', { id, name }),
     runsHere ? msg('status.stopItHere', { id }) : msg('status.askSubmitter', { name }),
   );
+}
+
+/** At a lower level, the log refuses every retry of a job over messages, and says that they are back in their queue. */
+function requireMessageRetries({ replica }: TasksDependencies, id: JobId, index: number | null): void {
+  const { tasks, levels } = replica.state();
+  const job = tasks.record(id);
+  if (job?.spec.messages === undefined || levels.level >= messageRetriesLevel) return;
+  if (unprocessedMessages(job, index === null ? null : [index]).kept.length > 0)
+    throw failureError('unsupported-version', msg('status.messageRetryNeedsUpdate'), msg('feature.updateOrRemove'));
 }
 
 /** Prepares a local job for a retry; null if there is nothing to prepare. Throws `not-found` if its files were evicted since it ended. */

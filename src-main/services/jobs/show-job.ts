@@ -11,6 +11,7 @@ import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts
 import {
   checkpointNotices,
   memoryNotices,
+  messageNotices,
   missingInputNotices,
   repeatNotices,
   unreturnedNotices,
@@ -66,6 +67,7 @@ export async function showJob(
     ...peer.hooks.failuresOf(job.manifest),
     ...unreturnedNotices(job, detail.tasks, submitted?.isStrict === true),
     ...memoryNotices(record),
+    ...messageNotices(record),
     ...(isBrief ? [] : repeatNotices(record, itemOf)),
     ...describeLeftOut(job, nameOf),
     ...describeSoleFailing(record, nameOf),

@@ -141,6 +141,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'status.seeDoctor': 'Run the check on the Peers page.',
   'status.turnOnOrRestart': 'Turn on {name}, or cancel the job and retry it.',
   'status.stopItHere': 'To stop only its tasks here, choose “Stop on this machine”.',
+  'status.messagesKept':
+    'The queue “{queue}” counts the messages of {count} of the failed tasks as done, because their commands had succeeded. This job keeps them. Retry it to process them again.',
   'status.retryTask': 'Run the job again.',
   'status.turnOnOrRetry': 'Turn on {name}, or run the job again.',
   'status.filesInWorkspace': 'Files that the command wrote stay on {name} until the next run there brings them back.',

@@ -48,7 +48,7 @@ export const reworded: Partial<Record<keyof typeof stored, string>> = {
     '{name} runs a version of Skein that is too old for this swarm (it supports feature level {supports}, not {level})',
   'stored.restartLeaseTimer': 'Measure its lease from the latest renewal.',
   'stored.staleAttemptToken': 'token {token} of attempt {attempt} is out of date: {status}',
-  'stored.messagesRequeued': 'the messages of the failed tasks are back in the queue {queue}',
+  'stored.messagesRequeued': 'the messages of the failed tasks went back to the queue {queue}',
   'stored.submitMessagesAgain': 'Submit a new job for them: skein submit --each-message QUEUE -- COMMAND',
   'stored.tooManyTasksInEntry': 'one log entry has {count} tasks; the limit is {max}',
   'stored.checkStateFirst': 'Check the current state before you try again.',

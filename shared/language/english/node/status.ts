@@ -91,6 +91,11 @@ export const status = {
   'status.memoryAllows': 'memory allows {limits}',
   'status.memoryTaken': 'too little memory is free on {machines}',
   'status.requeuedForMemory': 'Memory ran short, so {count} of the tasks went back to the queue. This used no retry.',
+  'status.messagesReturned': 'The messages of {count} of the tasks went back to the queue “{queue}”.',
+  'status.messagesKept':
+    'The queue “{queue}” counts the messages of {count} of the failed tasks as done, because their commands had succeeded. This job keeps them. To process them again: skein retry {id}',
+  'status.messageRetryNeedsUpdate':
+    'This job keeps the messages of the tasks that failed for their results, but cannot run them again while a machine has Skein 0.9.',
   'status.ranAgain': 'These tasks ran more than once: {tasks}.',
   'status.mayHaveRunAgain': 'These tasks may have run more than once, because a machine was lost: {tasks}.',
   'status.resourcesTaken': 'the memory, cores or graphics cards of {machines} are in use',

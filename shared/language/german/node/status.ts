@@ -99,6 +99,11 @@ export const status: Record<keyof typeof english, string> = {
   'status.memoryTaken': 'zu wenig Speicher ist frei (<t>{machines}</t>)',
   'status.requeuedForMemory':
     'Der Speicher wurde knapp, deshalb ging es für {count} der Aufgaben zurück in die Warteschlange. Das zählt nicht als Wiederholung.',
+  'status.messagesReturned': 'Die Nachrichten von {count} der Aufgaben gingen zurück in die Warteschlange „{queue}“.',
+  'status.messagesKept':
+    'Die Warteschlange „{queue}“ zählt die Nachrichten von {count} der gescheiterten Aufgaben als erledigt, weil ihre Befehle erfolgreich waren. Dieser Auftrag bewahrt sie auf. Wiederhole ihn, um sie noch einmal zu verarbeiten.',
+  'status.messageRetryNeedsUpdate':
+    'Dieser Auftrag bewahrt die Nachrichten der Aufgaben auf, die an ihren Ergebnissen gescheitert sind, kann sie aber nicht wiederholen, solange ein Rechner Skein 0.9 hat.',
   'status.ranAgain': 'Diese Aufgaben liefen mehr als einmal: {tasks}.',
   'status.mayHaveRunAgain': 'Diese Aufgaben liefen vielleicht mehr als einmal, weil ein Rechner ausfiel: {tasks}.',
   'status.resourcesTaken': 'Speicher, Kerne oder Grafikkarten sind belegt (<t>{machines}</t>)',

@@ -97,7 +97,7 @@ export const stored: Record<keyof typeof english, string> = {
   'stored.taskStatus': 'die Aufgabe ist <t>{state}</t>, ihr letzter Versuch ist <t>{attemptCount}</t>',
   'stored.staleAttemptToken': 'Token {token} von Versuch {attempt} gilt nicht mehr: <t>{status}</t>',
   'stored.cancelledBy': 'abgebrochen von {by}<t>{because}</t>',
-  'stored.messagesRequeued': 'die Nachrichten gescheiterter Aufgaben sind wieder in der Warteschlange {queue}',
+  'stored.messagesRequeued': 'die Nachrichten gescheiterter Aufgaben gingen zurück in die Warteschlange {queue}',
   'stored.submitMessagesAgain': 'Mache einen neuen Auftrag daraus.',
   'stored.tooManyTasksInEntry': '{count} Aufgaben in einem Eintrag; erlaubt sind {max}',
   'stored.splitRequest': 'Verteile sie auf mehrere Anfragen.',

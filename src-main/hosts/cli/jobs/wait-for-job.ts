@@ -92,10 +92,10 @@ export async function reportJobOutcome(
   const failures = await describeFailures(context, job);
   if (failures.length > 0) context.note(['Failed:', ...failures].join('\n  '));
   // The failure of a job that is unfinished names the command that finishes it.
-  if (delivery?.isUnfinished !== true)
-    context.note(
-      `Details: skein show ${job.id}; run them again: skein retry ${job.id}; with corrected files: skein again ${job.id} --failed`,
-    );
+  if (delivery?.isUnfinished === true) return;
+  const rerun = `; run them again: skein retry ${job.id}; with corrected files: skein again ${job.id} --failed`;
+  // The notices of a job over messages say where those are.
+  context.note(`Details: skein show ${job.id}${job.queue === undefined ? rerun : ''}`);
 }
 
 /** Reports where a job's result files are and which are missing. */

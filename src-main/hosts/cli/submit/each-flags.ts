@@ -19,7 +19,7 @@ export function addEachFlags(command: Command): Command {
     .option('--no-header', 'with --each-row: treat the first row as data; the columns are {1}, {2} and so on')
     .option(
       '--each-message <queue>',
-      'one task per message in a queue, passed on standard input; {} is its first line. If the task does not succeed, the message returns to the queue',
+      'one task per message in a queue, passed on standard input; {} is its first line. If the command does not succeed, the message returns to the queue',
     )
     .option(
       '--each-machine',

@@ -14,6 +14,7 @@ import { hasRunAndFailed } from '../../../core/tasks/describe-blame.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { type Job, type Task } from '../../../core/tasks/job.ts';
 import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
+import { unprocessedMessages } from '../../../core/tasks/message-tasks.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import type { TaskFiles } from '../../files/copies/task-files.ts';
 import { notFoundExitCode } from '../run/attempt/attempt-outcomes.ts';
@@ -54,6 +55,17 @@ export function memoryNotices(job: MutableJob | undefined): Text[] {
   let count = 0;
   for (const task of job.touched.values()) if (neededBytesOf(task) > 0) count += 1;
   return count === 0 ? [] : [msg('status.requeuedForMemory', { count })];
+}
+
+/** Says where the messages of the unsuccessful tasks of `--each-message` are. */
+export function messageNotices(job: MutableJob | undefined): Text[] {
+  if (job?.spec.messages === undefined || job.endedAt === null || job.counts.succeeded === job.taskCount) return [];
+  const { queue } = job.spec.messages;
+  const { returned, kept } = unprocessedMessages(job, null);
+  return [
+    ...(returned.length === 0 ? [] : [msg('status.messagesReturned', { count: returned.length, queue })]),
+    ...(kept.length === 0 ? [] : [msg('status.messagesKept', { count: kept.length, queue, id: job.id })]),
+  ];
 }
 
 /** A worker does not report the start of a very short task, but it reports the exit. */

@@ -135,6 +135,7 @@ export function loggedFields(
     priority: priorityOf(job),
     held: job.arranged?.held === true ? true : undefined,
     atOnce: job.spec.atOnce,
+    queue: job.spec.messages?.queue,
     keepRunning: job.spec.keepRunning,
     once: job.spec.once,
     timeoutUsual: job.spec.timeoutUsual,

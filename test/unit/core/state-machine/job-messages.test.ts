@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { jobId, queueName } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
+import { baseLevel, messageRetriesLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { Log, machine, run } from './harness.ts';
 
@@ -55,6 +56,50 @@ describe('a job over queue messages', () => {
     cancel(null);
     expect(log.state.queues.get(queue)?.get(2)).toMatchObject({ place: { type: 'ready' }, tries: 0 });
     expect(log.do({ type: 'tasks-retried', job: jobId(1), indices: null, by: 'ann' }).type).toBe('refused');
+  });
+
+  describe('with one success, one rejected result and one failed command', () => {
+    const job = jobId(1);
+    const rejected = { job, submitter: machine('a'), attempts: [{ index: 1, attempt: 1 }] };
+    const retry = (indices: readonly number[] | null = null) =>
+      log.do({ type: 'tasks-retried', job, indices, by: 'ann' });
+    const states = () => [0, 1, 2].map((index) => log.state.tasks.task(job, index)?.state);
+    const runWaiting = (exitCode: number) => {
+      for (const key of log.assignAll()) log.finish('b', key, { type: 'exited', exitCode });
+    };
+    const runAt = (level: number) => {
+      claim(3);
+      log.submit(3, { messages });
+      log.state.levels.raise(level, []);
+      for (const key of log.assignAll()) log.finish('b', key);
+      runWaiting(3);
+      log.do({ type: 'results-rejected', ...rejected, reason: 'conflict' });
+      expect(states()).toEqual(['succeeded', 'failed', 'failed']);
+    };
+
+    it('retries only the task whose message did not return, however often it fails', () => {
+      runAt(messageRetriesLevel);
+      expect(retry([2]).type).toBe('refused');
+      expect(retry([0])).toMatchObject({ count: 0 });
+      for (const exitCode of [3, 0]) {
+        expect(retry()).toMatchObject({ count: 1 });
+        runWaiting(exitCode);
+      }
+      expect(states()).toEqual(['succeeded', 'succeeded', 'failed']);
+      expect(log.state.queues.get(queue)).toMatchObject({ size: 1, done: 2 });
+    });
+
+    it('does not run a task again whose results were applied after all', () => {
+      runAt(messageRetriesLevel);
+      log.do({ type: 'results-accepted', ...rejected });
+      expect(retry([1])).toMatchObject({ count: 0 });
+      expect(states()).toEqual(['succeeded', 'succeeded', 'failed']);
+    });
+
+    it('retries nothing at the level of the last release', () => {
+      runAt(baseLevel);
+      expect(retry().type).toBe('refused');
+    });
   });
 
   it('returns all messages when a job it depends on does not succeed', () => {

@@ -117,6 +117,8 @@ class Report(Operation):
 class Messages(Client):
     def enqueue(self, queue: str, body: str, *, timeout: float | None = None, **more: Any) -> bool:
         """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs`, `isLine` or `file`. Returns False if the `key` is there already."""
+        if more.get("file") is not None:
+            more["file"] = pathlib.Path(more["file"]).absolute()
         return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}], timeout=timeout)["count"])
 
     def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None, timeout: float | None = None) -> None:
@@ -172,13 +174,15 @@ class Messages(Client):
         next(events, None)
         return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
-    def send(self, machine: str, box: str, body: str, *, wait: bool = False, is_line: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
-        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived. With `is_line`, a command reads it with a newline."""
+    def send(self, machine: str, box: str, body: str, *, key: str | None = None, wait: bool = False, is_line: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
+        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived. With `is_line`, a command reads it with a newline.
+        A second message from this machine to the same mailbox with the same `key` is not delivered.
+        """
         if timeout is None and not wait:
             timeout = 2 * RESTART_SECONDS if self.timeout is None else self.timeout
         operation = Operation(self._monitor, stop, timeout, f"the message to {machine}")
-        # With this key, a repeated call delivers the message only once.
-        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()), **({"isLine": True} if is_line else {}))
+        # With a key, a repeated call delivers the message only once.
+        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()) if key is None else key, **({"isLine": True} if is_line else {}))
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
     def receive(self, box: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Mail]:

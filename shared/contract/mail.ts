@@ -94,8 +94,8 @@ export const mail = {
         /** `body` is a line, so a command reads it with a newline at its end. */
         isLine: z.optional(z.boolean()),
         wait: z._default(z.boolean(), false),
-        /** Idempotency key: sending again with the same key does not create a second message. */
-        key: z.optional(z.uuid()),
+        /** Idempotency key: sending again to this mailbox with the same key does not create a second message. */
+        key: z.optional(unicodeText(200).check(z.minLength(1))),
         ...fencedFields,
       }),
     )

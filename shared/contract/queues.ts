@@ -118,7 +118,7 @@ export const queues = {
               body: z._default(unicodeText(1_048_576), ''),
               /** `body` is a line, so a command reads it with a newline at its end. */
               isLine: z.optional(z.boolean()),
-              /** Path of a local file to use as the message, up to 1 GiB of arbitrary bytes; `body` is then ignored. */
+              /** Absolute path of a local file to use as the message, up to 1 GiB of arbitrary bytes; `body` is then ignored. */
               file: z.optional(z.string().check(z.minLength(1), z.maxLength(4_096))),
               priority: z._default(z.int().check(z.gte(0), z.lte(9)), 0),
               key: z._default(z.string().check(z.maxLength(200)), ''),

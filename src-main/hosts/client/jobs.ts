@@ -20,6 +20,9 @@ const tasksPerPage = 100;
 
 export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' | 'job'> => ({
   async submit(command, { files, lines, cwd = '.', outputFolder, signal, ...more } = {}) {
+    // Only one list makes the tasks.
+    if (files !== undefined) link.warnOfUnused('submit', { lines });
+    if (files !== undefined || lines !== undefined) link.warnOfUnused('submit', { each: more.each });
     const each =
       files !== undefined
         ? { each: { type: 'files' as const, globs: [files].flat() } }
@@ -55,8 +58,8 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
   const selector = String(id);
   const following = createORPCClient<Contract>(createResumingLink(link.reconnector, warnings !== null));
   const check = new FailureCheck(id);
-  async function* follow({ signal }: Cancellable = {}): AsyncGenerator<Job, void, void> {
-    const until = link.withCloseSignal(signal);
+  async function* follow(options?: Cancellable): AsyncGenerator<Job, void, void> {
+    const until = link.withCloseSignal(link.signalOf('follow', options));
     const subscribe = () => following.tasks.watchOne({ selector, limit: 1 }, { signal: until });
     for await (const { view } of framesOf(subscribe, until)) {
       yield { ...view.job, state: selectedState(view, false) };
@@ -67,7 +70,8 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
     id,
     warnings: warnings ?? [],
     follow,
-    async done({ signal, waitMs } = {}) {
+    async done({ signal, waitMs, ...unused } = {}) {
+      link.warnOfUnused('done', unused);
       const waiting = new Cancellation(link.withCloseSignal(signal));
       waiting.abortAfter(
         waitMs,
@@ -75,7 +79,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       );
       let latest: Job | null = null;
       try {
-        for await (const shown of follow(waiting)) latest = shown;
+        for await (const shown of follow({ signal: waiting.signal })) latest = shown;
       } finally {
         waiting.detach();
       }
@@ -92,15 +96,17 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       check.expect(`job ${id} has not succeeded`);
       return observeReads(latest, ['state', 'counts'], () => check.confirm());
     },
-    async *results({ signal } = {}) {
+    async *results(options) {
+      const signal = link.signalOf('results', options);
       const until = link.withCloseSignal(signal);
-      for await (const task of finishedTasks(following, selector, until)) yield resultOf(api, task, check, until);
+      for await (const task of finishedTasks(following, selector, until)) yield resultOf(api, link, task, check, until);
       // Deletions, and changes that several tasks make to one file, are carried out only after the last task.
       if (!until.aborted) await job.done({ signal });
     },
-    async cancel(reason = '', options = {}) {
+    async cancel(reason = '', options) {
+      const signal = link.signalOf('cancel', options);
       // Whoever loses a lock must still be able to stop the work that they have started.
-      await api.tasks.cancel({ selector, reason, ...(warnings !== null && { fences: [] }) }, options);
+      await api.tasks.cancel({ selector, reason, ...(warnings !== null && { fences: [] }) }, { signal });
       check.confirm();
     },
   };

@@ -11,7 +11,10 @@ export function createKvMethods(
   link: NodeLink,
 ): Pick<Skein, 'get' | 'put' | 'compareAndSet' | 'delete' | 'watch' | 'changes'> {
   return {
-    get: async (key, options) => (await retryIdempotent(() => api.kv.get({ key }, options))).entry?.value ?? null,
+    async get(key, options) {
+      const signal = link.signalOf('get', options);
+      return (await retryIdempotent(() => api.kv.get({ key }, { signal }))).entry?.value ?? null;
+    },
     // Unknown options go to the node, which refuses those that look like a condition.
     async put(key, value, { lock, signal, ...options } = {}) {
       if (lock === undefined) await api.kv.put({ ...options, key, value }, { signal });
@@ -35,7 +38,7 @@ export function createKvMethods(
       const answer = await writeFenced(api, lock, { ...options, type: 'delete', key }, signal);
       return answer?.type === 'deleted' && answer.previous > 0;
     },
-    watch: (key, { signal } = {}) => watch(link, key, link.withCloseSignal(signal)),
+    watch: (key, options) => watch(link, key, link.withCloseSignal(link.signalOf('watch', options))),
     changes(prefix?: string | ChangesOptions, options: ChangesOptions = {}) {
       if (typeof prefix === 'object') return startChanges(api, link, prefix);
       return startChanges(api, link, prefix === undefined ? options : { ...options, prefix });

@@ -7,9 +7,9 @@ import type { MailReceipt, ReceivedMessage, Skein } from './skein.ts';
 import { HandlerScope } from './unchecked-failures.ts';
 
 export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 'receive'> => ({
-  send(machine, box, body, { signal, ...options } = {}): Promise<MailReceipt> {
+  send(machine, box, body, { signal, key = randomUUID(), ...options } = {}): Promise<MailReceipt> {
     // The idempotency key makes retries deliver the message only once.
-    const message = { ...options, to: machine, box, body, key: randomUUID() };
+    const message = { ...options, to: machine, box, body, key };
     const sent =
       options.wait === true
         ? link.reconnector.run(link.withCloseSignal(signal), ({ client }) =>
@@ -18,7 +18,8 @@ export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 
         : retryIdempotent(() => api.mail.send(message, { signal }));
     return sent.catch(unconfirmed('mail.send'));
   },
-  receive: (box, { signal } = {}) => enteringScopes(receive(api, link, box, link.withCloseSignal(signal))),
+  receive: (box, options) =>
+    enteringScopes(receive(api, link, box, link.withCloseSignal(link.signalOf('receive', options)))),
 });
 
 interface ScopedMessage {
@@ -64,7 +65,7 @@ async function* receive(
     const confirm = async (options: Cancellable = {}): Promise<void> => {
       scope.finish();
       // A reader that has been told to stop may still confirm its last message.
-      await sendReport(signal, options.signal, (limit) =>
+      await sendReport(signal, link.signalOf('confirm', options), (limit) =>
         link.reconnector.retry(limit, ({ client }) => client.mail.confirm({ id }, { signal: limit })),
       ).catch(unconfirmed('mail.confirm'));
       isConfirmed = true;

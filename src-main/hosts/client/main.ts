@@ -19,9 +19,17 @@ export type * from './skein.ts';
 export { NeedsAnswerError, SkeinError } from './skein-error.ts';
 
 /** Connects to the node running on this machine. Throws a `SkeinError` with code `not-running` if there is none. */
-export async function connect(options: ConnectOptions = {}): Promise<Skein> {
-  const link = new NodeLink(homeFolder(options.home, process.env), options);
-  await link.open(options.signal, 0).catch(async (error: unknown) => {
+export async function connect({
+  home,
+  signal,
+  waitMs,
+  onStatus,
+  onWarning,
+  ...unused
+}: ConnectOptions = {}): Promise<Skein> {
+  const link = new NodeLink(homeFolder(home, process.env), { waitMs, onStatus, onWarning });
+  link.warnOfUnused('connect', unused);
+  await link.open(signal, 0).catch(async (error: unknown) => {
     await link.close();
     throw error;
   });

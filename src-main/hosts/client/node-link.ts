@@ -32,6 +32,7 @@ export class NodeLink implements ClientLink<ClientContext> {
   readonly home: string;
   readonly reconnector: Reconnector;
   readonly warn: (warning: string) => void;
+  readonly #warnOnce: (warning: string) => void;
   readonly #waitMs: number;
   readonly #closing = new AbortController();
   readonly #resuming: ClientLink<ClientContext>;
@@ -41,6 +42,7 @@ export class NodeLink implements ClientLink<ClientContext> {
   constructor(home: string, { waitMs = waitMsDefault, onStatus, onWarning = emitWarning }: ConnectOptions) {
     this.home = home;
     this.warn = onWarning;
+    this.#warnOnce = once(onWarning);
     this.#waitMs = waitMs;
     this.reconnector = new Reconnector({
       connect: (signal) => this.open(signal),
@@ -60,6 +62,21 @@ export class NodeLink implements ClientLink<ClientContext> {
   /** Returns a signal that aborts when `signal` aborts or the link is closed. */
   withCloseSignal(signal: AbortSignal | undefined): AbortSignal {
     return anySignal(this.closed, signal);
+  }
+
+  /** Warns of the options that a method neither uses nor passes on to the node, which would warn of them itself. */
+  warnOfUnused(method: string, options: object): void {
+    // A held lock may be passed for its signal.
+    const lockFields = 'token' in options ? ['name', 'token'] : [];
+    for (const [name, value] of Object.entries(options))
+      if (value !== undefined && !lockFields.includes(name))
+        this.#warnOnce(`${method}() ignores the option “${name}”.`);
+  }
+
+  /** Returns the signal of a method that has no other option, and warns of any others. */
+  signalOf(method: string, { signal, ...unused }: Cancellable = {}): AbortSignal | undefined {
+    this.warnOfUnused(method, unused);
+    return signal;
   }
 
   /** Resolves when the connection is closed and its pending calls have ended. */

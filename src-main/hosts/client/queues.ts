@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { types } from 'node:util';
 import type { MessageOutcome, TakenMessage as NodeMessage } from '../../../shared/contract/queues.ts';
 import { english } from '../../../shared/language/message.ts';
@@ -14,8 +15,10 @@ import { HandlerScope } from './unchecked-failures.ts';
 const reasonCharsMax = 400;
 
 export const createQueues = (api: Contract, link: NodeLink): Pick<Skein, 'enqueue' | 'take'> => ({
-  enqueue: async (queue, body, { signal, ...fields } = {}) =>
-    (await api.queues.put({ queue, messages: [{ ...fields, body }] }, { signal })).count > 0,
+  async enqueue(queue, body, { signal, file, ...fields } = {}) {
+    const message = { ...fields, body, ...(file !== undefined && { file: resolve(file) }) };
+    return (await api.queues.put({ queue, messages: [message] }, { signal })).count > 0;
+  },
   async take(queue, work, { signal, ...unknown } = {}) {
     // A held lock may be passed for its signal.
     const input = { ...unknown, queue, name: undefined, token: undefined };

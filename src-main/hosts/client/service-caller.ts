@@ -35,9 +35,10 @@ export class ServiceCaller {
 
   async #send(
     service: string,
-    { path = '/', method, headers, body = null, timeoutMs, on, policy, signal }: CallOptions,
+    { path = '/', method, headers, body = null, timeoutMs, on, policy, signal, ...unused }: CallOptions,
     onWholeResponse?: () => void,
   ): Promise<Response> {
+    this.#link.warnOfUnused('call', unused);
     const url = new URL(encodeTarget(path.replace(/^\/*/, '/')), 'http://localhost');
     const request = new Request(url, {
       method: method ?? (body === null ? 'GET' : 'POST'),

@@ -153,6 +153,8 @@ export interface TakenMessage {
 }
 
 export interface SendOptions extends Cancellable {
+  /** A second message from this machine to the same mailbox with this key is not delivered. */
+  readonly key?: string | undefined;
   /** Makes a command read the message with a newline at its end. */
   readonly isLine?: boolean | undefined;
   /** Resolves only once the message has arrived, even if the recipient is currently offline. */

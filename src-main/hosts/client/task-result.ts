@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { setTimeout as pause } from 'node:timers/promises';
 import { anySignal } from '../operations/cancellation.ts';
-import type { Cancellable, Contract, Failure, Task } from './contract.ts';
-import { retryIdempotent } from './node-link.ts';
+import type { Contract, Failure, Task } from './contract.ts';
+import { retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { TaskResult } from './skein.ts';
 import { observeReads, type FailureCheck } from './unchecked-failures.ts';
@@ -13,19 +13,25 @@ const outputRetryMs = 500;
 const outputTimeoutMs = 30_000;
 
 /** The standard output of a task that has not succeeded is only given to a program that has looked at its outcome. */
-export function resultOf(api: Contract, task: Task, check: FailureCheck, signal: AbortSignal): TaskResult {
+export function resultOf(
+  api: Contract,
+  link: NodeLink,
+  task: Task,
+  check: FailureCheck,
+  signal: AbortSignal,
+): TaskResult {
   const { job, index, label, state, reason, attempts } = task;
   const selector = `${job}.${index}`;
   const last = attempts.at(-1);
   let isUnchecked = state !== 'succeeded';
-  const read = async (stream: Output['stream'], options: Cancellable): Promise<WholeOutput> => {
+  const read = async (stream: Output['stream'], cancelled: AbortSignal | undefined): Promise<WholeOutput> => {
     if (isUnchecked && stream === 'stdout') {
       check.confirm();
       throw new SkeinError(notSucceeded(task));
     }
     // A task that was cancelled before it started has no output.
     if (last === undefined) return { bytes: Buffer.alloc(0), codePage: undefined };
-    return readOutput(api, { selector, attempt: last.number, stream }, anySignal(signal, options.signal));
+    return readOutput(api, { selector, attempt: last.number, stream }, anySignal(signal, cancelled));
   };
   const result: TaskResult = {
     index,
@@ -34,9 +40,9 @@ export function resultOf(api: Contract, task: Task, check: FailureCheck, signal:
     reason,
     exitCode: last?.exitCode ?? null,
     machine: last?.node.name ?? null,
-    bytes: async (stream = 'stdout', options = {}) => (await read(stream, options)).bytes,
-    async text(stream = 'stdout', options = {}) {
-      const output = await read(stream, options);
+    bytes: async (stream = 'stdout', options) => (await read(stream, link.signalOf('bytes', options))).bytes,
+    async text(stream = 'stdout', options) {
+      const output = await read(stream, link.signalOf('text', options));
       // Standard error is for people, who are better served by a replaced character.
       if (stream === 'stdout' && output.codePage === undefined && !isUtf8(output.bytes))
         throw new SkeinError(notText(selector));

@@ -23,6 +23,7 @@ import { requireNonObserver } from './require-non-observer.ts';
 import type { ServiceRegistrar } from './service-registrar.ts';
 import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 import { callWithText } from './text-call.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 export interface ServicesDependencies {
   readonly self: NodeId;
@@ -50,6 +51,7 @@ export function createServicesService(
   return {
     ...listAndWatch(holder, changes, view),
     offer: ({ name, callers, checkPath, target, ...settings }, { signal }) => {
+      if ('path' in target) requireAbsolute(target.path);
       const { self, membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
       const isSingleServer = 'port' in target && !settings.isRepeatable;

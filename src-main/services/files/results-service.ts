@@ -23,6 +23,7 @@ import { JobResults } from './results/records/job-results.ts';
 import type { RemoteResults } from './results/transport/remote-results.ts';
 import type { FileManager } from '../../ports/file-manager.ts';
 import type { InputFilesDependencies } from './results/records/input-files.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 /** Lifetime of a download ticket: long enough for a browser that asks where to save the file. */
 const ticketLifetimeMs = 10 * 60_000;
@@ -50,8 +51,10 @@ export function createResultsService(
   fileManager: FileManager | null,
   withoutSwarm: ChangesWithoutSwarm,
 ): SkeinServices['results'] {
-  const change = (action: ChangeAction) => (request: ChangeRequestInput) =>
-    holder.current === null ? withoutSwarm.run(action, request) : changeFolder(holder.current, action, request);
+  const change = (action: ChangeAction) => (request: ChangeRequestInput) => {
+    requireAbsolute(request.cwd);
+    return holder.current === null ? withoutSwarm.run(action, request) : changeFolder(holder.current, action, request);
+  };
   return {
     list: async ({ selector, from }) => {
       const peer = requirePeer(holder);

@@ -15,6 +15,7 @@ import { selectWholeFolder } from './submit/questions/whole-folder.ts';
 import { selectInputs } from './submit/select/input-files.ts';
 import { locateSubmission } from './submit/stages/resolve-submission.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 export async function openQuestions(
   peer: TasksDependencies,
@@ -60,6 +61,7 @@ async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): 
 
 /** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
+  requireAbsolute(given.cwd);
   const located = await locateSubmission(given);
   const project = located.project ?? (await sendsWholeFolder(peer, located));
   const submission = await locateSubmission({ ...located, project });

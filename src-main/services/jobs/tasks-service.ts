@@ -42,6 +42,7 @@ import { JobChangeTracker, JobListCache, type JobChanges } from './views/job-lis
 import { jobsView } from './views/job-list.ts';
 import type { AbsenceDependencies } from './views/unreachable-reason.ts';
 import { findProjectRoot } from './submit/select/project-files.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 /** The interval between the frames of a watcher that has asked for `brief` ones. */
 const briefFrameMs = 1_000;
@@ -113,7 +114,10 @@ export function createTasksService(
     submit,
     submitPrivate: (input, call) => submit({ ...input, private: true }, call),
     watchSubmission: ({ ticket }, { signal }) => watchers.watch(ticket, signal),
-    findProject: async ({ cwd }) => ({ root: await findProjectRoot(cwd) }),
+    findProject: async ({ cwd }) => {
+      requireAbsolute(cwd);
+      return { root: await findProjectRoot(cwd) };
+    },
     inputWanted: ({ job }, call) => stdinRequests(requirePeer(holder), jobId(job), call.signal),
     feed: async ({ job, offset, base64, ended }) => {
       await requirePeer(holder).stdinStreams.feed(jobId(job), { offset, bytes: Buffer.from(base64, 'base64'), ended });

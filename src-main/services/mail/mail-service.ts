@@ -14,6 +14,7 @@ import type { InboxMessage, OutboxMessage } from './mail-state.ts';
 import type { MailStore } from './mail-store.ts';
 import type { Mail } from './mail.ts';
 import { Mailboxes } from './mailboxes.ts';
+import { mailKey } from './mail-key.ts';
 
 export interface MailDependencies {
   readonly membership: MembershipSet;
@@ -55,7 +56,11 @@ export function createMailService(
     send: ({ to, box, body, isLine, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
       const machine = unwrapResult(resolveMember(membership, to));
-      return mail.outgoing.send(machine, { key, box, body, isLine }, { waitsIndefinitely: wait, signal });
+      return mail.outgoing.send(
+        machine,
+        { key: mailKey(box, key), box, body, isLine },
+        { waitsIndefinitely: wait, signal },
+      );
     },
     withdraw: async ({ id }) => {
       const { peer } = await ready();

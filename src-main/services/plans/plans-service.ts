@@ -26,6 +26,7 @@ import type { NewPlan } from './plan-times.ts';
 import { dependenciesOf, jobNameOf, resolveStepDependencies } from './step-dependencies.ts';
 import { checkStepInputs } from './step-handover.ts';
 import type { NewWorkflow } from './workflow-steps.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 const timesShown = 3;
 
@@ -182,6 +183,7 @@ async function asWatch({
   when,
 }: Pick<NewPlan, 'submission' | 'when'>): Promise<Pick<NewPlan, 'submission' | 'when'>> {
   const { cwd, each } = submission;
+  requireAbsolute(cwd);
   refuseTogether('--watch', { '--each-…': each.type !== 'once' && each.type !== 'files' });
   const isFolder = (path: string): Promise<boolean> =>
     stat(path).then(

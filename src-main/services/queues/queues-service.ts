@@ -27,6 +27,7 @@ import { takeMessages } from './take-messages.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
 import { proposeFenced, type FencedCommand } from '../replica/propose-fenced.ts';
 import { lineMark } from '../../core/state-machine/queue-schema.ts';
+import { requireAbsolute } from '../common/require-absolute.ts';
 
 export interface QueuesDependencies {
   readonly self: NodeId;
@@ -73,6 +74,7 @@ export function createQueuesService(
       return watchIfChanged(changes, build, signal);
     },
     put: async ({ queue, messages: inputs }, call) => {
+      for (const { file } of inputs) requireAbsolute(file);
       const peer = requirePeer(holder);
       using hold = peer.store.hold();
       const bodies = await peer.largeBodies.store(inputs, hold, call.signal);

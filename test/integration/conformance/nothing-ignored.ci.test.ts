@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { pythonSingleFile, renderPythonSingleFile } from '../../../scripts/reference/python-single-file.ts';
 import { connect, type HeldLock, type Skein, type TakenMessage } from '../../../src-main/hosts/client/main.ts';
@@ -42,6 +42,52 @@ it('a misspelt or misplaced guard writes nothing, and another unknown field is r
   });
   await expect(skein.delete('k', { lock })).rejects.toMatchObject({ code: 'precondition-failed' });
   expect(await skein.get('k')).toBe('good');
+});
+
+it('an option that never reaches the node is reported too', async () => {
+  for (const _ of [1, 2]) await skein.get('k', { stale: true } as never);
+  await skein.lock('k', (held) => skein.get('k', held));
+  const job = await skein.submit(['true'], { cwd: (await folder()).cwd });
+  await job.done({ timeoutMs: 1 } as never);
+  expect(warnings.splice(0)).toEqual(['get() ignores the option “stale”.', 'done() ignores the option “timeoutMs”.']);
+});
+
+it('mail with a key is delivered once to each mailbox, whichever client sends it', async () => {
+  const { sh } = await folder({ 'skein.py': renderPythonSingleFile() });
+  for (const box of ['bills', 'bills', 'parcels']) await skein.send('ada', box, 'first', { key: 'order 7' });
+  await sh(`skein mail send ada bills again --key 'order 7'`);
+  await sh(`python3 -c 'import skein; skein.Skein().send("ada", "bills", "again", key="order 7")'`);
+  for (const box of ['bills', 'parcels'])
+    expect((await skein.api.mail.show({ box })).messages).toMatchObject([{ body: 'first' }]);
+});
+
+it('a relative path starts at the program’s folder, and never at the node’s', async () => {
+  const { cwd, sh } = await folder({ 'skein.py': renderPythonSingleFile(), attachment: 'right' });
+  await skein.enqueue('paths', '', { file: relative('.', join(cwd, 'attachment')) });
+  await sh(`python3 -c 'import skein; skein.Skein().enqueue("paths", "", file="attachment")'`);
+  expect(await sh('skein queue take paths --until-empty -- cat')).toBe('rightright');
+  const job = await skein.submit(['cat'], { cwd, onlyNamed: true, stdin: { type: 'file', path: 'attachment' } });
+  expect(await Array.fromAsync(job.results(), (task) => task.text())).toEqual(['right']);
+  for (const call of [
+    () => skein.api.queues.put({ queue: 'paths', messages: [{ file: 'attachment' }] }),
+    () => skein.api.tasks.findProject({ cwd: '.' }),
+    () => skein.api.results.undo({ selector: String(job.id), cwd: '.' }),
+  ])
+    await expect(call()).rejects.toMatchObject({ code: 'bad-input', message: expect.stringContaining('absolute') });
+});
+
+it('a message whose results conflict stays with its job, and a retry processes it again', async () => {
+  const { sh } = await folder({ counter: '0' });
+  for (const body of ['a', 'b']) await skein.enqueue('conflicts', body);
+  const outcome = await sh(
+    `skein submit --project --each-message conflicts --wait -- sh -c 'tee invoice' 2>&1 || true`,
+  );
+  expect(outcome).toContain('This job keeps them');
+  expect(await sh('skein retry last 2>&1')).toContain('Running 1 task');
+  await sh('skein wait last || true');
+  const { view } = await skein.api.tasks.show({ selector: 'last' });
+  const { index } = view.tasks.find(({ attempts }) => attempts.length === 2)!;
+  expect(await sh(`skein logs ${view.job.id}.${index}`)).toBe('ab'[index]);
 });
 
 it('a service gets the caller’s Authorization, but never the node’s token', async () => {

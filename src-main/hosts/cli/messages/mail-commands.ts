@@ -48,6 +48,7 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
     .argument('[text]', 'message text; “-” reads it from standard input', '-')
     .description('send a message and confirm its delivery')
     .option('--each-line', 'send each line as a separate message as soon as it is read')
+    .option('--key <text>', 'deduplication key; later messages with the same key are ignored')
     .option('--wait', 'wait until the message is delivered, even if the machine is offline')
     .addHelpText('after', sendHelp)
     .action(run(send));
@@ -83,14 +84,17 @@ export function addMailCommands(program: Command, run: ActionFactory): void {
 interface SendFlags {
   readonly wait?: boolean;
   readonly eachLine?: boolean;
+  readonly key?: string;
 }
 
 async function send(context: CliContext, flags: SendFlags, to: string, box: string, input: string): Promise<number> {
+  if (flags.eachLine === true && flags.key !== undefined)
+    throw usage('--key and --each-line cannot be used together', 'Every line would have the same key.');
   if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, input);
   const read = () => readStdin(context, 'the message', inputBytesMax);
   const text = input === '-' ? { body: await withEachLineHint(context, read) } : { body: input, isLine: true };
-  const { wait } = flags;
-  const message = { to, box, ...text, key: randomUUID() };
+  const { wait, key = randomUUID() } = flags;
+  const message = { to, box, ...text, key };
   let code: number = exitCodes.interrupted;
   await untilInterrupted(context, async (signal) => {
     const { client } = await context.node();

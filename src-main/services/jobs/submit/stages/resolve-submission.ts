@@ -24,7 +24,9 @@ export async function resolveSubmission(
   given: CheckedSubmission,
 ): Promise<ResolvedSubmission> {
   if (!isAbsolute(given.cwd)) throw failureError('bad-input', msg('jobFile.folderNotAbsolute', { folder: given.cwd }));
-  const submission = await locateSubmission(await withListFileRead(await withCurrentList(peer, given)));
+  const submission = await locateSubmission(
+    await withListFileRead(await withCurrentList(peer, withStdinLocated(given))),
+  );
 
   if (submission.argv.length === 0) throw usageError(msg('submit.noCommand'), msg('submit.giveCommand'));
   checkAssignOption(submission);
@@ -41,6 +43,12 @@ export async function resolveSubmission(
 export async function locateSubmission(given: CheckedSubmission): Promise<ResolvedSubmission> {
   const defaults = await defaultsFor(given);
   return inShards(await inProject(decideScope(given, defaults), defaults));
+}
+
+/** Like a submission's other paths, that of its standard input starts at `cwd`. */
+function withStdinLocated(submission: CheckedSubmission): CheckedSubmission {
+  const { cwd, stdin } = submission;
+  return stdin?.type === 'file' ? { ...submission, stdin: { ...stdin, path: resolve(cwd, stdin.path) } } : submission;
 }
 
 async function defaultsFor(submission: CheckedSubmission): Promise<ProjectDefaults | null> {

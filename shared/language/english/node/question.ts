@@ -7,7 +7,7 @@ export const question = {
   'question.folderSize': 'The whole folder is {folder} ({size}).',
   'question.folderIsHome': '{folder} is never sent whole, since it is a home folder or a whole disk.',
   'question.folderFlags':
-    'Add --project to send the whole folder, or --only-named to send only the files that the command names. To answer once for this folder: skein answers',
+    'Add --project to send the whole folder, or --only-named to send only the files that the command names. To answer once for this folder: skein answers --send . (or --keep .)',
   'question.homeFlags':
     'Name the files that the command needs with --input, or add --only-named if it needs no others.',
   'question.hasIgnored': 'Git ignores some files in {folder}, but the command may need them.',

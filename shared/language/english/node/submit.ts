@@ -230,7 +230,7 @@ export const submit = {
     'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
   'submit.upstreamBeside':
     'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
-  'submit.sendingFolder': 'Sending the folder {folder} ({count} files, {size}).',
+  'submit.sendingFolder': 'Sending the folder {folder} ({size}).',
   'submit.itemsGoEverywhere':
     'The items are large or many, and every machine gets all of them. If a task needs only its own, this is faster: skein submit --only-named',
   'submit.itemsStayApart': 'The items are large or many, so each task gets only its own.',

@@ -252,7 +252,7 @@ export const submit: Record<keyof typeof english, string> = {
     'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
   'submit.upstreamBeside':
     'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder lass die Schritte vorhandene Dateien ersetzen.',
-  'submit.sendingFolder': 'Der Ordner {folder} wird gesendet ({count} Dateien, <t>{size}</t>).',
+  'submit.sendingFolder': 'Der Ordner {folder} wird gesendet (<t>{size}</t>).',
   'submit.itemsGoEverywhere':
     'Die Elemente sind groß oder zahlreich, und jeder Rechner bekommt alle. Braucht eine Aufgabe nur ihr eigenes, geht es schneller, wenn du den Ordner nicht als Projekt sendest.',
   'submit.itemsStayApart': 'Die Elemente sind groß oder zahlreich, daher bekommt jede Aufgabe nur ihr eigenes.',

@@ -52,7 +52,8 @@ function folderRemark(tasks: Tasks, inputBytes: number): readonly Text[] {
   const { mode, submission } = tasks.job;
   if (!mode.sendsFolder || submission.isFollowed === true) return [];
   const count = new Set(filesOfPlan(tasks).map(({ path }) => path)).size;
-  return [msg('submit.sendingFolder', { folder: readableName(submission.cwd), count, size: byteAmount(inputBytes) })];
+  const size = msg(count === 1 ? 'question.sizeOfOne' : 'question.size', { count, size: byteAmount(inputBytes) });
+  return [msg('submit.sendingFolder', { folder: readableName(submission.cwd), size })];
 }
 
 /** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */

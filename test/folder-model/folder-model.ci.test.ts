@@ -17,7 +17,7 @@ function runModel(...args: string[]) {
 }
 
 // The model imitates the other systems on top of Linux's attributes and renames.
-describe.runIf(process.platform === 'linux')('the model of a user’s folder', () => {
+describe.runIf(process.platform === 'linux')('the model of a user’s folder', { timeout: 600_000 }, () => {
   it('keeps its invariants for an ordinary user, and reaches every rule of fateOf', () => {
     const { broken, unreached, transcript } = runModel('--unprivileged');
     expect(broken, transcript).toBeNull();

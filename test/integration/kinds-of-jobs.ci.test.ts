@@ -293,7 +293,7 @@ steps:
 it('a job of a million lines is accepted immediately, its first tasks run, and the rest can be cancelled', async () => {
   const [ada, ben] = machines();
   const lines = Array.from({ length: 1_000_000 }, (_, at) => `line ${at}`);
-  const task = { argv: ['echo', '{}'], cwd: swarm.folder, each: { type: 'lines' as const, lines } };
+  const task = { argv: ['echo', '{}'], cwd: swarm.folder, repeatable: true, each: { type: 'lines' as const, lines } };
   const { job, taskCount } = await ada.api.tasks.submit(task);
   expect(taskCount).toBe(1_000_000);
   const selector = String(job);

@@ -2,7 +2,8 @@ import type * as z from 'zod/mini';
 import type { MessageType } from '../../src-main/formats/request-type.ts';
 import fc from '../seeded-check.ts';
 
-const texts = ['', 'a', 'a#1', '..', '__proto__', 'sh', 'f'.repeat(64), '0'.repeat(36), 'ü'.repeat(300)];
+const uuid = '00000000-0000-4000-8000-000000000000';
+const texts = ['', 'a', 'a#1', '..', '__proto__', 'sh', uuid, 'f'.repeat(64), '0'.repeat(36), 'ü'.repeat(300)];
 const numbers = [0, 1, 1, 2, 30_000, -1, 0.5, 2 ** 31, 2 ** 53 - 1];
 const anything = fc.oneof(fc.constantFrom([], {}), fc.jsonValue({ maxDepth: 2 }));
 

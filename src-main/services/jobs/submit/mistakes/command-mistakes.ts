@@ -1,5 +1,6 @@
 /** Finds misspelt placeholders, lists that the command does not use, and GNU Parallel's syntax. */
 import { findClosestWord } from '../../../../../shared/domain/did-you-mean.ts';
+import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { pathPlaceholders, placeholdersIn } from '../../../common/placeholders.ts';
 import type { FilePlaceholder } from '../../../programs/planning.ts';
@@ -13,9 +14,12 @@ import { namesInCode } from './names-in-code.ts';
 export function commandMistakes(job: ResolvedJob, ofPrograms: readonly FilePlaceholder[]): readonly Mistake[] {
   const { asked, submission } = job;
   const isForElements = submission.each.type !== 'once' && submission.each.type !== 'machines';
+  // A program that plans the tasks brings placeholders of its own, which are not known yet.
+  const hasKnownPlaceholders =
+    (isForElements || submission.matrix !== undefined) && projectProgramOf(submission) === undefined;
   return [
     ...argumentLists(asked.argv),
-    ...(isForElements || submission.matrix !== undefined ? unknownPlaceholders(job, ofPrograms) : []),
+    ...(hasKnownPlaceholders ? unknownPlaceholders(job, ofPrograms) : []),
     ...unusedLists(job),
   ];
 }

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { chmod, chown, mkdir, mkdtemp, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
@@ -9,6 +8,7 @@ import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { Job } from '../../shared/contract/job-views.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
 import { createdFilesLimits, deferredMs } from '../../shared/domain/created-files.ts';
+import { launcher } from '../launcher.ts';
 
 let swarm: LocalSwarm;
 let ada: NodeProcess;
@@ -172,11 +172,10 @@ it('a dry run lists every task with its command and files, and submits nothing',
 it.skipIf(process.platform === 'win32')(
   'run exits when its job ends while a new file on standard input is still settling',
   async () => {
-    const skein = fileURLToPath(new URL('../../scripts/skein.cjs', import.meta.url));
     const script =
       '(for n in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do echo $n; sleep 0.1; done) > list & "$@" < list; wait';
     await writeFile(join(cwd, 'list'), '');
-    const command = [process.execPath, skein, '--home', ada.home, 'run', '--', 'echo', 'done'];
+    const command = [process.execPath, launcher, '--home', ada.home, 'run', '--', 'echo', 'done'];
     const { stdout } = await promisify(execFile)('sh', ['-c', script, 'sh', ...command], { cwd });
     expect(stdout).toBe('done\n');
   },

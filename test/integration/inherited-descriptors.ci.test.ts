@@ -5,20 +5,20 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defaultProgram } from '../../scripts/swarm/node-process.ts';
 import { waitFor } from '../wait-for.ts';
+import { launcher } from '../launcher.ts';
 
-const cli = process.env['SKEIN_TEST_LAUNCHER'] ?? join(import.meta.dirname, '../../scripts/skein.cjs');
 /** Node itself protects the descriptors up to the first gap above 15, so there are some on each side of one. */
 const openDescriptors = 'exec 5>>private 16>>private 17<private 40>>private 200<private 999< <(true)';
 
 describe.runIf(process.platform === 'linux').each([
-  { how: 'in the background', start: [cli, 'daemon', 'start'], isByCli: true },
-  { how: 'in the foreground', start: [cli, 'daemon', 'run'], isByCli: true },
+  { how: 'in the background', start: [launcher, 'daemon', 'start'], isByCli: true },
+  { how: 'in the foreground', start: [launcher, 'daemon', 'run'], isByCli: true },
   { how: 'directly, as by a service manager', start: [defaultProgram], isByCli: false },
 ])('a node that was started $how with open files', ({ start, isByCli }) => {
   let folder: string;
   const options = () => ({ cwd: folder, env: { ...process.env, SKEIN_HOME: join(folder, 'home') } });
   const skein = (...args: string[]) =>
-    spawnSync(process.execPath, [cli, ...args], { ...options(), encoding: 'utf8', timeout: 60_000 });
+    spawnSync(process.execPath, [launcher, ...args], { ...options(), encoding: 'utf8', timeout: 60_000 });
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'skein-descriptors-'));

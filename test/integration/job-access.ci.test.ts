@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
@@ -12,8 +11,8 @@ import type { Role } from '../../shared/domain/member.ts';
 import { english } from '../../shared/language/message.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
+import { launcher } from '../launcher.ts';
 
-const cliProgram = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 const waitMs = 30_000;
 /** The machines by name. The first founds the swarm, `author` submits every job, and `runner` runs it. */
 const roles = {
@@ -287,7 +286,7 @@ describe.each(kinds)('a $kind job', ({ kind, options, readers }) => {
       const cwd = await mkdtemp(join(swarm.folder, 'fetched'));
       await writeFile(join(cwd, `job-${finished}.zip`), 'earlier');
       const { home } = swarm.nodes.find(({ name }) => name === 'observer') ?? expect.unreachable();
-      await promisify(execFile)(process.execPath, [cliProgram, '--home', home, 'fetch', finished], { cwd });
+      await promisify(execFile)(process.execPath, [launcher, '--home', home, 'fetch', finished], { cwd });
       expect(await readFile(join(cwd, `job-${finished}.zip`), 'utf8')).toBe('earlier');
       // The archive is not compressed.
       expect(await readFile(join(cwd, `job-${finished}-2.zip`), 'latin1')).toMatch(`${result.path}${secret}`);

@@ -2,14 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { joinSwarm } from '../../shared/contract/client.ts';
 import { connect } from '../../src-main/hosts/client/main.ts';
+import { launcher } from '../launcher.ts';
 
-const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 let swarm: LocalSwarm;
 let ada: NodeProcess;
 let ben: NodeProcess;
@@ -24,7 +23,9 @@ beforeAll(async () => {
 afterAll(() => swarm.dispose(), 30_000);
 
 async function mail(node: NodeProcess, ...args: string[]): Promise<[number, string, string]> {
-  const child = spawn(process.execPath, [program, 'mail', ...args], { env: { ...process.env, SKEIN_HOME: node.home } });
+  const child = spawn(process.execPath, [launcher, 'mail', ...args], {
+    env: { ...process.env, SKEIN_HOME: node.home },
+  });
   child.stdin.end();
   const [exit, out, error] = await Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
   return [Number(exit[0]), out, error];

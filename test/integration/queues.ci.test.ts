@@ -4,13 +4,12 @@ import { once } from 'node:events';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { failureOf } from '../../shared/contract/client.ts';
+import { launcher } from '../launcher.ts';
 
-const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 const waitMs = 30_000;
 let swarm: LocalSwarm;
 let ends: (() => unknown)[] = [];
@@ -35,7 +34,7 @@ const nodeAt = (at: number): NodeProcess => {
 };
 
 function skein(node: NodeProcess, ...args: string[]): ChildProcessWithoutNullStreams {
-  const child = spawn(process.execPath, [program, 'queue', ...args], {
+  const child = spawn(process.execPath, [launcher, 'queue', ...args], {
     env: { ...process.env, SKEIN_HOME: node.home },
   });
   ends.push(() => child.exitCode ?? child.signalCode ?? (child.kill('SIGINT') && once(child, 'exit')));
@@ -185,7 +184,7 @@ it('a job runs one task per message of any size, posts each result to another qu
     check,
     '{}',
   ];
-  const child = spawn(process.execPath, [program, 'submit', ...job], {
+  const child = spawn(process.execPath, [launcher, 'submit', ...job], {
     cwd: join(ada.home, 'out'),
     env: { ...process.env, SKEIN_HOME: ada.home },
   });

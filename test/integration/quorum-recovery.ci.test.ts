@@ -1,14 +1,13 @@
 import { execFile } from 'node:child_process';
 import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until, sourceProgram } from '../../scripts/swarm/node-process.ts';
 import type { ConsensusView } from '../../shared/contract/consensus.ts';
+import { launcher } from '../launcher.ts';
 
 const waitMs = 40_000;
-const cliProgram = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 let swarm: LocalSwarm | null = null;
 
 afterEach(async () => {
@@ -27,7 +26,7 @@ interface CliResult {
 function skein(node: NodeProcess, args: readonly string[], heard?: (text: string) => void): Promise<CliResult> {
   return new Promise((resolve) => {
     const env = { ...process.env, SKEIN_HOME: node.home };
-    const child = execFile(process.execPath, [cliProgram, ...args], { env }, (_error, _out, err) =>
+    const child = execFile(process.execPath, [launcher, ...args], { env }, (_error, _out, err) =>
       resolve({ code: child.exitCode ?? -1, err }),
     );
     if (heard !== undefined) child.stderr?.on('data', heard);

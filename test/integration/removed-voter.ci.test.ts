@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
+import { launcher } from '../launcher.ts';
 
-const launcher = join(import.meta.dirname, '../../scripts/skein.cjs');
 let swarm: LocalSwarm;
 afterEach(() => swarm.dispose());
 

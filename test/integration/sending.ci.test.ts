@@ -16,14 +16,13 @@ import {
 } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import type { UserTransfer } from '../../shared/contract/sending.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
+import { launcher } from '../launcher.ts';
 
-const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 const waitMs = 30_000;
 let swarm: LocalSwarm;
 let ada: NodeProcess;
@@ -89,7 +88,7 @@ interface Command {
 }
 
 function skein(node: NodeProcess, ...args: string[]): Command {
-  const child = spawn(process.execPath, [program, ...args], {
+  const child = spawn(process.execPath, [launcher, ...args], {
     env: { ...process.env, SKEIN_HOME: node.home },
     cwd: userHomeOf(node),
   });

@@ -13,9 +13,9 @@ import { failureOf } from '../../shared/contract/client.ts';
 import { connect as connectClient, type Skein } from '../../src-main/hosts/client/main.ts';
 import { findSystemTool } from '../../scripts/tools/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
+import { launcher } from '../launcher.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 
-const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 const waitMs = 20_000;
 let swarm: LocalSwarm;
 let ends: (() => unknown)[] = [];
@@ -36,7 +36,7 @@ const nodeAt = (at: number): NodeProcess => {
 };
 
 function skein(node: NodeProcess, ...args: string[]): ChildProcessWithoutNullStreams {
-  const child = spawn(process.execPath, [program, ...args], { env: { ...process.env, SKEIN_HOME: node.home } });
+  const child = spawn(process.execPath, [launcher, ...args], { env: { ...process.env, SKEIN_HOME: node.home } });
   ends.push(() => child.exitCode ?? child.signalCode ?? (child.kill('SIGINT') && once(child, 'exit')));
   return child;
 }

@@ -2,13 +2,12 @@ import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
+import { launcher } from '../launcher.ts';
 
-const program = fileURLToPath(new URL('../../src-main/hosts/cli/main.ts', import.meta.url));
 const run = promisify(execFile);
 let swarm: LocalSwarm;
 let toolbox: string;
@@ -34,7 +33,7 @@ afterAll(async () => {
 /** Runs the CLI in the user's working folder, and returns its stdout. */
 async function skein(...words: readonly string[]): Promise<string> {
   const env = { ...process.env, SKEIN_HOME: swarm.nodes[0]?.home ?? '' };
-  return (await run(process.execPath, [program, ...words], { cwd: folder, env })).stdout;
+  return (await run(process.execPath, [launcher, ...words], { cwd: folder, env })).stdout;
 }
 
 async function write(files: Readonly<Record<string, string>>): Promise<void> {

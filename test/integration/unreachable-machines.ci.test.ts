@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
+import { launcher } from '../launcher.ts';
 
 let swarm: LocalSwarm;
 /** The founder of the swarm and its only voter. */
@@ -23,7 +24,7 @@ const soon = <Value>(read: () => Value) => expect.poll(read, { timeout: 30_000 }
 const show = async (node: NodeProcess, selector: string) => (await node.api.tasks.show({ selector })).view;
 
 function skein({ home }: NodeProcess, flags: string, script?: string) {
-  const args = [join(import.meta.dirname, '../../scripts/skein.cjs'), '--home', home, ...flags.split(' ')];
+  const args = [launcher, '--home', home, ...flags.split(' ')];
   const child = spawn(process.execPath, script === undefined ? args : [...args, '--', 'sh', '-c', script], {
     cwd: swarm.folder,
     stdio: ['ignore', 'pipe', 'pipe'],

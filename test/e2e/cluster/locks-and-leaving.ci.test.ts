@@ -1,12 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf, joinSwarm } from '../../../shared/contract/client.ts';
 import { eventually, overviewOf, ThreeNodeCluster, type ClusterNode } from './node-processes.ts';
 import { canOpenTerminal, openTerminal, type Terminal } from './terminal.ts';
 import { readProcessInfo } from '../../../src-main/adapters/process/process-tree.ts';
+import { launcher } from '../../launcher.ts';
 
 const ttlMs = 4_000;
 const flags = ['--session-ttl-ms', String(ttlMs)];
@@ -74,8 +74,7 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       };
       for (const [name, text] of Object.entries(scripts))
         await writeFile(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-      const skein = fileURLToPath(new URL('../../../scripts/skein.cjs', import.meta.url));
-      terminal = openTerminal(folder, { NODE: process.execPath, SKEIN: skein, NODE_HOME: three.of(0).home });
+      terminal = openTerminal(folder, { NODE: process.execPath, SKEIN: launcher, NODE_HOME: three.of(0).home });
     });
 
     afterAll(() => terminal.close());

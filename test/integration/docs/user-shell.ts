@@ -5,9 +5,9 @@ import { mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { launcher } from '../../launcher.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
-const launcher = process.env['SKEIN_TEST_LAUNCHER'] ?? join(root, 'scripts', 'skein.cjs');
 
 /** What scripts can call: `on MACHINE COMMAND…` and `eventually COMMAND…`. */
 const prelude = `set -eo pipefail

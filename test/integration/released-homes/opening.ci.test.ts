@@ -10,7 +10,6 @@ import { filesIn, lookalikes, plant } from '../../user-files.ts';
 import {
   commandLine,
   extract,
-  launcher,
   poll,
   release8,
   startWithJobs,
@@ -18,6 +17,7 @@ import {
   untilNewestLevel,
   contentsOf,
 } from './released-home.ts';
+import { launcher } from '../../launcher.ts';
 
 /** Where a job in the home of Skein 0.1 had delivered its results, as its submission record says. */
 const originalResultsFolder = '/tmp/oldhome/out';

@@ -9,8 +9,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { pathKey } from '../../../src-main/services/files/ledger/runs.ts';
 import { folderFingerprint } from '../../../src-main/services/swarm/folder-fingerprint.ts';
 import type { ClusterProcesses } from '../../e2e/cluster/node-processes.ts';
-
-export const launcher = join(import.meta.dirname, '../../../scripts/skein.cjs');
+import { launcher } from '../../launcher.ts';
 
 /** Where the user's folder was when 0.8 and 0.9 wrote their homes. */
 const originalWork = '/tmp/skein-home/work';

@@ -102,8 +102,15 @@ describe("a task's changes", slow, () => {
   it('stay the same files on the worker once they have come back', async () => {
     const { sh } = await folder({ '.gitignore': 'build\n' });
     const stamps = 'stat -c "%i %h %y" build/*';
-    const first = await sh(here(`mkdir build; echo 1 > build/a; ln build/a build/b; ${stamps}`));
+    const first = await sh(here(`mkdir build; echo 1 > build/a; echo 2 > build/b; ${stamps}`));
     expect(await sh(here(stamps))).toBe(first);
+  });
+
+  it('are linked on the worker as they are here', async () => {
+    const { sh } = await folder({ '.gitignore': 'build\n' });
+    const links = 'stat -c %h build/*';
+    await sh(here('mkdir build; echo 1 > build/a; ln build/a build/b'));
+    expect(await sh(here(links))).toBe(await sh(links));
   });
 
   it('are made again after undo, as they would be locally', async () => {

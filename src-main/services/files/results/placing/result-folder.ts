@@ -212,7 +212,8 @@ export class ResultFolder {
   }
 
   #fateOf(findings: Findings): ResultFate {
-    const fate = fateOf(findings.facts);
+    const isOwnChange = this.#linkedAppends.hasChanged(findings, this.#source);
+    const fate = fateOf(isOwnChange ? { ...findings.facts, isStaleEdit: false } : findings.facts);
     const isRepeated = fate.action === 'append' && this.#linkedAppends.isAddedUnderOtherName(findings, this.#source);
     return isRepeated ? { action: 'none' } : fate;
   }

@@ -43,7 +43,10 @@ function unusedLists({ submission, template }: ResolvedJob): readonly Mistake[] 
       problem: msg('submit.listUnused', { placeholder: `{${name}}` }),
       remedy: msg('submit.useListOrArray', { placeholder: `{${name}}` }),
     }));
-  if (unusedElement === undefined || argv.some((word) => word.includes('SKEIN_INDEX'))) return mistakes;
+  // A task over files is given only its own, so its script can find it without its name.
+  const namesItsResults = submission.each.type === 'files' && placeholdersIn(outputs).length > 0;
+  const readsIndex = argv.some((word) => word.includes('SKEIN_INDEX'));
+  if (unusedElement === undefined || namesItsResults || readsIndex) return mistakes;
   const remedy = msg('submit.useListOrArray', { placeholder: unusedElement });
   return [...mistakes, { problem: msg('submit.elementUnused', { element: unusedElement }), remedy }];
 }

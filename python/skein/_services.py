@@ -121,6 +121,7 @@ def _own_group(caller: str) -> str:
     counts because the script may be only a launcher. Code without a file, as at the prompt or in a notebook, matches no other.
     """
     script, *arguments = sys.argv or [""]
+    parts: list[str | None]
     if script == "-c" and hasattr(sys, "orig_argv"):
         parts = [_source_of(caller) or "", *sys.orig_argv[1:]]
     else:

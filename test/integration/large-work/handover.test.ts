@@ -44,7 +44,7 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
     const { sh } = await folder();
     const slots = (await machine('bob').api.policy.get()).slots;
     const wait = (name: string) => `for n in 1 2 3 4; do head -c 1M /dev/urandom > $n.${name}; done
-      skein submit --wait --on bob --slots ${slots} --each-file '*.${name}' -- sh -c "${untilGo}" > /dev/null 2> ${name}.err &
+      skein submit --wait --on bob --slots ${slots} --each-file '*.${name}' -- sh -c "${untilGo}" {} > /dev/null 2> ${name}.err &
       eventually grep -q 'Keep this machine on: while you wait.*skein handover' ${name}.err`;
     const mayClose = async () => (await machine().api.tasks.show({ selector: 'last' })).view.job.handover?.state;
     await sh(`${wait('a')}; kill -9 $!`);

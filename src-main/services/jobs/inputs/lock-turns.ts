@@ -34,6 +34,8 @@ export interface LockTurnsOptions {
 const polling = { firstMs: 5, longestMs: 200, triesMax: Infinity };
 /** How long a task waits for earlier results that are still on other machines, as after an absence of the submitter. */
 const arrivalWaitMs = 30_000;
+/** How long a request waits for its attempt to appear here. The worker is often slightly ahead in the log. */
+const catchUpWaitMs = 10_000;
 
 export class LockTurns {
   readonly #options: LockTurnsOptions;
@@ -106,9 +108,9 @@ export class LockTurns {
 
   /** The attempt's job, if this machine has submitted it, it has a lock, and the attempt is that worker's. */
   async #ownJobOf(key: AttemptKey, worker: NodeId, signal: AbortSignal): Promise<Job | null> {
-    const { self, replica } = this.#options;
-    // The worker is often slightly ahead in the log.
-    if (!(await this.#waitUntil(() => replica.hasReached(key), signal))) return null;
+    const { self, replica, clock } = this.#options;
+    const deadline = clock.now() + catchUpWaitMs;
+    if (!(await this.#waitUntil(() => replica.hasReached(key) || clock.now() > deadline, signal))) return null;
     const job = replica.state().tasks.job(key.job);
     return job?.submitter === self && job.spec.lock !== null && this.#attemptOf(key)?.node === worker ? job : null;
   }

@@ -119,7 +119,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   it('moves a line into a fresh long form, where it means the same', async () => {
     await window.go('#/tasks/new');
     await window.click('Add option');
-    await window.page.getByRole('option', { name: 'Numbers' }).click();
+    await window.page.getByRole('option', { name: 'Numbers', exact: true }).click();
     await type('boris', 'echo row {index} | cat');
     await window.click(/^More$/);
     await window.sees('1 task');

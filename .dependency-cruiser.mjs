@@ -89,7 +89,7 @@ const modules = {
       ...contract,
       ...framing,
       '^src-main/(runtime|ports|store|formats|swarm|core)/',
-      '^src-main/windows/(cmd-quoting|code-page)\\.ts$',
+      '^src-main/windows/(cmd-quoting|code-page|known-folders)\\.ts$',
       '^src-main/(api/service-interfaces\\.ts$|os/)',
       npm('@exodus/bytes', 'chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'mediabunny', 'yaml', 'zod'),
     ],

@@ -43,7 +43,10 @@ export const files = {
     ),
   /** The remembered answers about which files travel, for every folder that has some. */
   answers: procedure.output(z.object({ folders: z.array(folderAnswersSchema) })),
-  /** Remembers answers for a folder. They replace earlier answers about the same subjects. */
+  /**
+   * Remembers answers for a folder. They replace earlier answers about the same subjects. Fails with `precondition-failed` for the
+   * answer that a wide folder, such as Downloads, travels whole.
+   */
   storeAnswers: procedure.input(folderAnswersSchema).output(z.object({})),
   /** Forgets a folder's answers, so that Skein asks again. */
   forgetAnswers: procedure.input(z.object({ folder: pathSchema })).output(z.object({})),

@@ -5,8 +5,11 @@ import { text } from './submission-fields.ts';
 
 /** What an answer is about. Paths are relative to the folder of the question. */
 const subjectSchema = z.discriminatedUnion('type', [
-  /** The whole folder. If it stays, only the files that are named travel. */
-  z.object({ type: z.literal('folder') }),
+  /**
+   * The whole folder. If it stays, only the files that are named travel, and that answer holds only for `program`: an installed
+   * one, or a script such as `./build.sh`. Without `program`, it only withdraws the answer that the folder travels.
+   */
+  z.object({ type: z.literal('folder'), program: z.optional(text(4_096)) }),
   /** The files that one line of git's ignore rules matches. `folder` is where the line applies, `.` for the top one. */
   z.object({ type: z.literal('pattern'), folder: text(4_096), line: text(4_096) }),
   /** The repository's `.git`. */
@@ -50,6 +53,11 @@ export const questionSchema = z.object({
   /** Why Skein asks, in a sentence that names no flags. */
   reason: textSchema,
   items: z.array(itemSchema),
+  /**
+   * The folder collects unrelated files, as Downloads does, so the answer that it travels is not remembered. Give that answer by
+   * submitting with `project: true`.
+   */
+  isWide: z.optional(z.boolean()),
 });
 export type Question = z.infer<typeof questionSchema>;
 

@@ -1,9 +1,11 @@
 /** Names the subjects of answers. It stands apart from the schemas because clients do not load those. */
-import type { Answer, QuestionItem, Subject } from './questions.ts';
+import type { Answer, Question, QuestionItem, Subject } from './questions.ts';
+import type { Submission } from './submission.ts';
 
 /** Equal for equal subjects. */
 export function subjectKey(subject: Subject): string {
   if (subject.type === 'pattern') return `pattern\0${subject.folder}\0${subject.line}`;
+  if (subject.type === 'folder' && subject.program !== undefined) return `folder\0${subject.program}`;
   return subject.type === 'secret' ? `secret\0${subject.path}` : subject.type;
 }
 
@@ -11,7 +13,7 @@ export function subjectKey(subject: Subject): string {
 export function subjectLabel(subject: Subject): string {
   if (subject.type === 'pattern') return subject.folder === '.' ? subject.line : `${subject.folder}/: ${subject.line}`;
   if (subject.type === 'secret') return subject.path;
-  return subject.type === 'git' ? '.git' : '.';
+  return subject.type === 'git' ? '.git' : (subject.program ?? '.');
 }
 
 /** `.git` is only offered. Passing it over is no answer, so a task that asks git for the repository still fails with the remedy. */
@@ -23,3 +25,14 @@ export function answersTo(
     .map((item, index) => ({ subject: item.subject, travels: travels(item, index) }))
     .filter((answer) => answer.travels || answer.subject.type !== 'git');
 }
+
+export const sendsWholeFolder = ({ subject, travels }: Answer): boolean => subject.type === 'folder' && travels;
+
+/** Whether the answers hold only for the submission that raised the question. They are then given by `withWholeFolder`. */
+export const holdsOnce = ({ isWide }: Question, answers: readonly Answer[]): boolean =>
+  isWide === true && answers.some(sendsWholeFolder);
+
+export const withWholeFolder = <Step extends { readonly submission: Submission }>(step: Step): Step => ({
+  ...step,
+  submission: { ...step.submission, project: true },
+});

@@ -1,15 +1,20 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import type { Question } from '../../shared/contract/questions.ts';
+import { withWholeFolder } from '../../shared/contract/subjects.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
 
 interface Step {
   readonly submission: Submission;
 }
 
+/** `once`: the whole folder travels with this job, and that is not remembered. */
+export type Answered = 'remembered' | 'once';
+
 /** A question that is on the screen. */
 interface OpenQuestion {
   readonly question: Question;
-  readonly close: (isAnswered: boolean) => void;
+  /** Null if the user has not answered. */
+  readonly close: (answered: Answered | null) => void;
 }
 
 /** Puts the node's questions about which files travel to the user, when a job cannot be submitted without an answer. */
@@ -18,25 +23,35 @@ export class FileQuestions {
   /** Counts the changes of remembered answers, so that previews can follow them. */
   revision = $state(0);
 
-  /** Runs `submit` again for as long as it fails for lack of an answer, and the user gives one. */
-  async around(client: SkeinClient, steps: readonly Step[], submit: () => Promise<void>): Promise<void> {
+  /**
+   * Runs `submit` again for as long as it fails for lack of an answer, and the user gives one. The steps that it gets carry the
+   * answers that are not remembered.
+   */
+  async around<const Steps extends readonly Step[]>(
+    client: SkeinClient,
+    asked: Steps,
+    submit: (steps: Steps) => Promise<void>,
+  ): Promise<void> {
+    let steps: readonly Step[] = asked;
     for (;;) {
       try {
-        return await submit();
+        return await submit(steps as Steps);
       } catch (error) {
-        const question = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, steps) : null;
-        if (question === null) throw error;
-        if (!(await this.#ask(question))) return;
+        const found = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, steps) : null;
+        if (found === null) throw error;
+        const answered = await this.#ask(found.question);
+        if (answered === null) return;
+        if (answered === 'once') steps = steps.map((step) => (step === found.step ? withWholeFolder(step) : step));
       }
     }
   }
 
-  async #ask(question: Question): Promise<boolean> {
-    this.open?.close(false);
+  async #ask(question: Question): Promise<Answered | null> {
+    this.open?.close(null);
     return new Promise((resolve) => {
-      const close = (isAnswered: boolean): void => {
+      const close = (answered: Answered | null): void => {
         if (this.open?.close === close) this.open = null;
-        resolve(isAnswered);
+        resolve(answered);
       };
       this.open = { question, close };
     });
@@ -44,10 +59,13 @@ export class FileQuestions {
 }
 
 /** One at a time, because an answer can raise or settle other questions. */
-export async function firstQuestion(client: SkeinClient, steps: readonly Step[]): Promise<Question | null> {
-  for (const { submission } of steps) {
-    const [question] = (await client.tasks.questions(submission)).questions;
-    if (question !== undefined) return question;
+export async function firstQuestion(
+  client: SkeinClient,
+  steps: readonly Step[],
+): Promise<{ readonly step: Step; readonly question: Question } | null> {
+  for (const step of steps) {
+    const [question] = (await client.tasks.questions(step.submission)).questions;
+    if (question !== undefined) return { step, question };
   }
   return null;
 }

@@ -9,6 +9,7 @@ import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
 import { filesOfPlan } from './submit/plan/planned-files.ts';
 import { blindMachineFor, blindMachineForLater } from './submit/plan/possible-workers.ts';
+import { answersForPlan } from './submit/questions/folder-answer.ts';
 import { scopeIfUnwatched, scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
@@ -29,7 +30,7 @@ export async function openQuestions(
 export async function withAnswers(peer: TasksDependencies, submission: CheckedSubmission): Promise<CheckedSubmission> {
   const error = await findOpenQuestion(peer, submission);
   if (error !== null) throw error;
-  return { ...submission, answers: (await Answers.for(peer, submission)).all };
+  return { ...submission, answers: await answersForPlan(await Answers.for(peer, submission), submission) };
 }
 
 /** Null if there is none. Whatever else is wrong with the submission is reported when it is submitted. */
@@ -62,7 +63,7 @@ async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): 
 /** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   requireAbsolute(given.cwd);
-  const located = await locateSubmission(given);
+  const located = expandOnAll(peer, await locateSubmission(given));
   const project = located.project ?? (await sendsWholeFolder(peer, located));
   const submission = await locateSubmission({ ...located, project });
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
@@ -80,6 +81,6 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
 async function sendsWholeFolder(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
   const scope = await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] });
   if (scope !== 'assumed' && scope !== 'complete') return scope === 'folder';
-  const blindMachine = blindMachineForLater(peer, expandOnAll(peer, submission));
+  const blindMachine = blindMachineForLater(peer, submission);
   return (await scopeIfUnwatched(peer, submission, { blindMachine, sendsFiles: true })) === 'folder';
 }

@@ -124,8 +124,9 @@
         resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd ?? resultsIn,
       });
       if (watch !== null) await addPlan(app, ...watch);
-      await app.questions.around(app.client, now.steps, async () => {
-        await submitJobs(app, allowDamaged ? allowingDamage(now) : now, { tab: 'progress' });
+      await app.questions.around(app.client, now.steps, async (steps) => {
+        const answered = { ...now, steps };
+        await submitJobs(app, allowDamaged ? allowingDamage(answered) : answered, { tab: 'progress' });
         rememberChoices(job, values);
         app.savedJobFiles.clear();
       });

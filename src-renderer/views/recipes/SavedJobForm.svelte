@@ -64,8 +64,8 @@
 
   async function submit({ name, steps, later }: ParsedRecipe): Promise<void> {
     await operation.run(() =>
-      app.questions.around(app.client, steps, async () => {
-        await submitJobs(app, { name, steps, later });
+      app.questions.around(app.client, steps, async (answered) => {
+        await submitJobs(app, { name, steps: answered, later });
         files.clear();
       }),
     );

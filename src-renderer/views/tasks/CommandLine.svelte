@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Submission } from '../../../shared/contract/submission.ts';
   import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
   import { t } from '../../../shared/language/i18n.ts';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -32,11 +33,11 @@
     const [problem] = line.problems;
     operation.failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
     if (operation.failure !== null || operation.busy) return;
-    await operation.run(() => app.questions.around(app.client, [line], submitLine));
+    await operation.run(() => app.questions.around(app.client, [{ submission: line.submission }], ([{ submission }]) => submitLine(submission)));
   }
 
-  async function submitLine(): Promise<void> {
-    const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
+  async function submitLine(submission: Submission): Promise<void> {
+    const named = await withoutShellLess(app, line, { ...submission, name: nameOfLine(line.command) });
     await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
     line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
     line.command = '';

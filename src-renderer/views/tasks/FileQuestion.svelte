@@ -8,14 +8,15 @@
 
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import { answersTo, subjectKey } from '../../../shared/contract/subjects.ts';
+  import { answersTo, holdsOnce, subjectKey, subjectLabel } from '../../../shared/contract/subjects.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { Answered } from '../../state/file-questions.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
 
-  /** One question about which files travel. The node remembers the answer for the folder. */
-  const { question, onanswered }: { question: Question; onanswered?: () => void } = $props();
+  /** One question about which files travel. The node remembers the answer for the folder, unless it holds only once. */
+  const { question, onanswered }: { question: Question; onanswered: (answered: Answered) => void } = $props();
   const app = useApp();
   const operation = new Operation();
   const ticked = new SvelteSet<string>();
@@ -33,9 +34,18 @@
 
   async function answer(travels: (item: QuestionItem) => boolean): Promise<void> {
     const answers = answersTo(question.items, travels);
+    if (holdsOnce(question, answers)) return onanswered('once');
     if (!(await operation.run(() => app.client.files.storeAnswers({ folder: question.folder, answers })))) return;
     app.questions.revision += 1;
-    onanswered?.();
+    onanswered('remembered');
+  }
+
+  function whatIsRemembered({ kind, isWide, items: [first] }: Question): string {
+    if (kind !== 'folder' || first === undefined) return t('newJob.answerIsRemembered');
+    const program = subjectLabel(first.subject);
+    if (!first.canTravel) return t('newJob.namedIsRemembered', { program });
+    const whole = isWide === true ? t('newJob.wholeHoldsOnce') : t('newJob.wholeIsRemembered');
+    return `${whole} ${t('newJob.namedIsRemembered', { program })}`;
   }
 </script>
 
@@ -68,7 +78,7 @@
   </ul>
   {#if operation.failure}<FailureCard title={t('newJob.answerFailed')} failure={operation.failure} />{/if}
   <div class="flex flex-wrap items-center justify-end gap-2">
-    <p class="hint me-auto">{t('newJob.answerIsRemembered')}</p>
+    <p class="hint me-auto">{whatIsRemembered(question)}</p>
     {#if question.kind === 'folder'}
       <button type="button" class="button" disabled={operation.busy} onclick={() => void answer(() => false)}>
         {t('newJob.sendOnlyNamed')}

@@ -10,13 +10,15 @@
   const app = useApp();
 
   function sentences({ answers }: FolderAnswers): string {
-    const whole = answers.find(({ subject }) => subject.type === 'folder');
-    const parts = answers.filter((answer) => answer !== whole);
+    const { true: aboutFolder = [], false: parts = [] } = Object.groupBy(answers, ({ subject }) => `${subject.type === 'folder'}` as const);
+    const forPrograms = aboutFolder.filter(({ subject }) => 'program' in subject);
+    const whole = aboutFolder.find((answer) => !forPrograms.includes(answer));
     const names = (some: readonly Answer[]): string =>
       formatNameSummary(some.map(({ subject }) => subjectLabel(subject)));
     const { true: travelling, false: staying } = Object.groupBy(parts, ({ travels }) => `${travels}` as const);
     return [
-      ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredOnlyNamed')] : []),
+      ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredAskEach')] : []),
+      ...(forPrograms.length > 0 ? [t('newJob.answeredOnlyNamed', { names: names(forPrograms) })] : []),
       ...(travelling ? [t('newJob.answeredTravels', { names: names(travelling) })] : []),
       ...(staying ? [t('newJob.answeredStays', { names: names(staying) })] : []),
     ].join(' ');

@@ -12,7 +12,7 @@
   import SubmitPreview from './SubmitPreview.svelte';
   import SubmitSteps from './SubmitSteps.svelte';
   import TrialCard from './TrialCard.svelte';
-  import { submitJobs, withoutShellLess } from './submit-jobs.ts';
+  import { submitJobs, withoutShellLess, type JobsToSubmit } from './submit-jobs.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
@@ -33,13 +33,17 @@
   async function submit(): Promise<void> {
     tried = true;
     if ((problems.length > 0 && draft.steps === null) || operation.busy) return;
-    await operation.run(() => app.questions.around(app.client, draft.steps?.steps ?? [draft], submitDraft));
+    const steps = draft.steps?.steps ?? [{ name: '', submission: draft.submission }];
+    await operation.run(() => app.questions.around(app.client, steps, submitDraft));
   }
 
-  async function submitDraft(): Promise<void> {
-    const submission = draft.steps ? draft.submission : await withoutShellLess(app, draft, draft.submission);
-    const alone = { name: '', steps: [{ name: '', submission }], later: draft.plan };
-    await submitJobs(app, draft.steps ?? alone);
+  async function submitDraft(steps: JobsToSubmit['steps']): Promise<void> {
+    const [first] = steps;
+    if (draft.steps) await submitJobs(app, { ...draft.steps, steps });
+    else if (first !== undefined) {
+      const submission = await withoutShellLess(app, draft, first.submission);
+      await submitJobs(app, { name: '', steps: [{ name: '', submission }], later: draft.plan });
+    }
     // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
     draft.clear();
     app.trial.clear();
@@ -53,7 +57,7 @@
     app.trial.leave(app.client);
     const trialName = t('newJob.trialName', { name: name.trim() || command }).slice(0, 120);
     void app.notices.attempt(() =>
-      app.questions.around(app.client, [{ submission }], () => app.trial.run(app.client, trialName, submission)),
+      app.questions.around(app.client, [{ submission }], ([answered]) => app.trial.run(app.client, trialName, answered.submission)),
     );
   }
 

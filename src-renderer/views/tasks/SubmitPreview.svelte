@@ -9,7 +9,7 @@
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { firstQuestion } from '../../state/file-questions.svelte.ts';
+  import { firstQuestion, type Answered } from '../../state/file-questions.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import FileQuestion, { questionTitle } from './FileQuestion.svelte';
@@ -64,10 +64,14 @@
     try {
       return { preview: await client.tasks.preview(submission, { signal }) };
     } catch (error) {
-      const question = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, [{ submission }]) : null;
-      if (question === null) throw error;
-      return { question };
+      const found = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, [{ submission }]) : null;
+      if (found === null) throw error;
+      return { question: found.question };
     }
+  }
+
+  function onanswered(answered: Answered): void {
+    if (answered === 'once') draft.project = true;
   }
 </script>
 
@@ -77,7 +81,7 @@
     </p>
   {:else if 'question' in shown}
     <h3>{questionTitle(shown.question)}</h3>
-    {#key shown.question}<FileQuestion question={shown.question} />{/key}
+    {#key shown.question}<FileQuestion question={shown.question} {onanswered} />{/key}
   {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
       class="caution"
     >

@@ -40,7 +40,7 @@ export function editedSubmission(stored: StoredSchedule, edited: Submission): Su
     // These were derived from what has changed, and would override it.
     ...(hasChanged('each', 'matrix') && { origin: undefined, list: undefined }),
     ...(hasChanged('argv') && { recipe: undefined, isHarmless: undefined }),
-    ...(hasChanged('cwd') && { answers: undefined }),
+    ...(hasChanged('cwd', 'argv') && { answers: undefined }),
     ...(hasChanged('env') && surroundings && { surroundings: { ...surroundings, env: {} } }),
   };
 }

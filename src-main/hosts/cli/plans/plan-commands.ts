@@ -78,16 +78,13 @@ export async function scheduleJob(
   const submission = withCallerEnv(context, first.submission);
   const named = namingPlan(name || submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
   const times = { when: { ...when, timeZone }, missed, overlap };
-  const steps = stepsToSend(context, [first, ...others]);
-  const add = () =>
+  const adding =
     first.name === ''
-      ? client.plans.add({ submission, ...times })
-      : client.plans.addWorkflow({ name, steps, ...times });
-  const { plan, warnings, existing } = await withAnswers(
-    context,
-    steps.map((step) => step.submission),
-    add,
-  ).catch(named);
+      ? withAnswers(context, [{ submission }], ([answered]) => client.plans.add({ ...answered, ...times }))
+      : withAnswers(context, stepsToSend(context, [first, ...others]), (steps) =>
+          client.plans.addWorkflow({ name, steps, ...times }),
+        );
+  const { plan, warnings, existing } = await adding.catch(named);
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (hasInlineList(submission)) context.note('The list is saved as it is now; files are read again for each run.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;

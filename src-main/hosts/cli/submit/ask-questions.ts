@@ -1,6 +1,6 @@
 /** Asks the node's questions about which files travel on the terminal, and has the node remember the answers. */
 import type { Answer, Question, QuestionItem } from '../../../../shared/contract/questions.ts';
-import { answersTo } from '../../../../shared/contract/subjects.ts';
+import { answersTo, holdsOnce, subjectLabel, withWholeFolder } from '../../../../shared/contract/subjects.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
@@ -9,45 +9,62 @@ import { formatCountOf } from '../terminal/format.ts';
 import { formatTable } from '../terminal/format-table.ts';
 import { openTerminal, type Terminal } from '../terminal/prompt.ts';
 
-/** Runs `work`, and again after the user has answered, if it fails for a question. Without a terminal that failure is thrown. */
-export async function withAnswers<Value>(
+interface Step {
+  readonly submission: Submission;
+}
+
+/**
+ * Runs `work`, and again after the user has answered, if it fails for a question. Without a terminal that failure is thrown. The
+ * steps that `work` gets carry the answers that are not remembered.
+ */
+export async function withAnswers<const Steps extends readonly Step[], Value>(
   context: CliContext,
-  submissions: readonly Submission[],
-  work: () => Promise<Value>,
+  steps: Steps,
+  work: (steps: Steps) => Promise<Value>,
 ): Promise<Value> {
   try {
-    return await work();
+    return await work(steps);
   } catch (error) {
-    if (context.failureOf(error).code !== 'needs-answer' || !(await askQuestions(context, submissions))) throw error;
-    return work();
+    const answered = context.failureOf(error).code === 'needs-answer' ? await askQuestions(context, steps) : null;
+    if (answered === null) throw error;
+    return work(answered as Steps);
   }
 }
 
-/** Returns whether anything was answered. */
-async function askQuestions(context: CliContext, submissions: readonly Submission[]): Promise<boolean> {
+/** Returns null if nothing was answered. */
+async function askQuestions(context: CliContext, asked: readonly Step[]): Promise<readonly Step[] | null> {
   const { client } = await context.node();
   const terminal = context.format === 'json' ? null : openTerminal(context);
-  if (terminal === null) return false;
+  if (terminal === null) return null;
+  const steps: Step[] = [];
   let hasAnswered = false;
+  let hasRemembered = false;
   try {
-    for (const submission of submissions)
+    for (let step of asked) {
       for (;;) {
         // An answer can lead to the next question.
-        const [question] = (await client.tasks.questions(submission)).questions;
+        const [question] = (await client.tasks.questions(step.submission)).questions;
         if (question === undefined) break;
-        await client.files.storeAnswers({ folder: question.folder, answers: await ask(context, terminal, question) });
+        const answers = await ask(context, terminal, question);
+        if (holdsOnce(question, answers)) step = withWholeFolder(step);
+        else {
+          await client.files.storeAnswers({ folder: question.folder, answers });
+          hasRemembered = true;
+        }
         hasAnswered = true;
         context.note('');
       }
+      steps.push(step);
+    }
   } finally {
     terminal.close();
   }
-  if (hasAnswered) context.note(context.paint('quiet', 'Remembered for this folder. To change it: skein answers'));
-  return hasAnswered;
+  if (hasRemembered) context.note(context.paint('quiet', 'Remembered for this folder. To change it: skein answers'));
+  return hasAnswered ? steps : null;
 }
 
 async function ask(context: CliContext, terminal: Terminal, question: Question): Promise<Answer[]> {
-  const { kind, folder, reason, items } = question;
+  const { kind, folder, reason, items, isWide } = question;
   const askYesOrNo = (prompt: string): Promise<boolean> =>
     askUntilClear(terminal, `${prompt} [y/n]`, 'Type y or n.', parseYesOrNo);
   const [first] = items;
@@ -59,8 +76,9 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
     throw failureError('bad-input', 'nothing was submitted', 'Name the files that the command needs with --input.');
   }
   if (first !== undefined && kind === 'folder') {
-    context.note(`  y  send the whole folder ${folder} (${formatSize(first)})`);
-    context.note('  n  send only the files that the command names');
+    const when = isWide === true ? 'for this job only' : 'from now on';
+    context.note(`  y  send the whole folder ${folder} (${formatSize(first)}), ${when}`);
+    context.note(`  n  send only the files that the command names, whenever you run ${subjectLabel(first.subject)} here`);
     const travels = await askYesOrNo('Send the whole folder?');
     return answersTo(items, () => travels);
   }

@@ -16,7 +16,7 @@ type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 export async function dryRun(context: CliContext, steps: readonly RequestedStep[]): Promise<number> {
   const listed = [];
   for (const step of steps)
-    listed.push({ step, job: await withAnswers(context, [step.submission], () => previewStep(context, step)) });
+    listed.push({ step, job: await withAnswers(context, [step], ([answered]) => previewStep(context, answered)) });
   const jobs = listed.map(({ step, job }) => ({ name: step.name, argv: step.submission.argv, ...job }));
   if (context.outJson('DryRun', { jobs })) return exitCodes.done;
   for (const { step, job } of listed) {

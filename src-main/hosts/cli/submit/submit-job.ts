@@ -62,7 +62,7 @@ export async function withCallerVariables(context: CliContext, asked: Submission
 
 /** Submits a job, asking its questions if there is a terminal. */
 export const submitWithProgress = (context: CliContext, submission: Submission): Promise<Submitted> =>
-  withAnswers(context, [submission], () => submitOnce(context, submission));
+  withAnswers(context, [{ submission }], ([answered]) => submitOnce(context, answered.submission));
 
 /** Meanwhile shows how much of the job's programs has been downloaded, and of its input read. */
 async function submitOnce(context: CliContext, asked: Submission): Promise<Submitted> {

@@ -29,11 +29,8 @@ export async function submitWorkflow(
   const { client } = await context.node();
   const steps = stepsToSend(context, [first, ...others]);
   const named = namingPlan(name || first.name || first.submission.argv.join(' '), (error) => context.failureOf(error));
-  const follow = () => client.plans.follow({ name, steps, overlap: flags.overlap === true }).catch(named);
-  const { plans, warnings, going } = await withAnswers(
-    context,
-    steps.map(({ submission }) => submission),
-    follow,
+  const { plans, warnings, going } = await withAnswers(context, steps, (answered) =>
+    client.plans.follow({ name, steps: answered, overlap: flags.overlap === true }).catch(named),
   );
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (going)

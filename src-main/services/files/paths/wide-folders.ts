@@ -4,7 +4,7 @@
  */
 import { stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
-import { dirname, isAbsolute, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { knownFolders } from '../../../windows/known-folders.ts';
 import { isMountPoint } from './mount-points.ts';
@@ -18,11 +18,13 @@ const iCloudDrive = 'Library/Mobile Documents/com~apple~CloudDocs';
 
 /**
  * Whether a folder is wide by its place: the home, Desktop, Documents, Downloads or a folder above one of them, a disk's root,
- * or a temporary folder. Their subfolders are not wide. The answer is not cached, and takes a few dozen system calls.
+ * a temporary folder, or any other `Downloads`. Their subfolders are not wide. The answer is not cached, and takes a few dozen system calls.
  */
 export async function isWideFolder(path: string, env: Variables = process.env, home = homedir()): Promise<boolean> {
   const folder = await realFolder(path);
   if (folder === dirname(folder) || (await isMountPoint(folder).catch(() => false))) return true;
+  // A browser is easily told to save to another disk, and the system does not know of that.
+  if (basename(folder) === 'Downloads') return true;
   const personal = await Promise.all((await personalFolders(env, home)).map(realFolder));
   const temporary = await Promise.all([tmpdir(), '/tmp', '/var/tmp'].map(realFolder));
   const places = new Set([...personal.flatMap(withAncestors), ...temporary]);

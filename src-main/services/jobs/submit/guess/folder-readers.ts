@@ -6,7 +6,7 @@ import type { Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { isAbsolute, resolve, sep } from 'node:path';
 import { toFsPath } from '../../../../os/fs-path.ts';
-import { programName } from '../../../common/shell-scripts.ts';
+import { isPosixShell, programName } from '../../../common/shell-scripts.ts';
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { candidatePaths, type CommandWord } from '../../../common/command-words/command-tokenizer.ts';
@@ -32,6 +32,8 @@ const wrappers = new Set([...wrapperPrograms, ...setOf('wine uv poetry pipenv co
 const inlineCode = /^(-[a-z]{0,4}[ceE]|-p|-r|--eval|--print)$/;
 /** Interpreters to which those options mean something else. The tokenizer has already taken out the script of `sh -c`. */
 const withoutInlineCode = /sh$|^(java|pytest|uv|latexmk)$/;
+/** The words between a wrapper and its program: options, their numbers, variables and subcommands. */
+const beforeOperand = /^(-|\d|\w+=|run$|exec$)/;
 /** Programs that never read a folder that their arguments name. The shell still expands wildcards for them. */
 const nonReaders = setOf('echo printf mkdir jq yq');
 
@@ -77,6 +79,24 @@ export class FolderReaders {
     const scripts: (string | null)[] = [];
     for (const command of simpleCommandsOf(words)) scripts.push(await this.#scriptOf(command));
     return scripts.filter((script) => script !== null);
+  }
+
+  /** What the user would call each of the things that the command runs. */
+  async programsOf(words: readonly CommandWord[]): Promise<readonly string[]> {
+    const names: string[] = [];
+    for (const command of simpleCommandsOf(words)) {
+      const script = await this.#scriptOf(command);
+      const name = script === null ? installedProgramOf(command) : await this.scriptName(script);
+      if (name !== null) names.push(name);
+    }
+    return names;
+  }
+
+  /** The same however a command spells the script's path, and in whichever subfolder it runs. */
+  async scriptName(path: string): Promise<string> {
+    const absolute = resolve(this.#cwd, path);
+    const inside = pathWithin(this.#root, absolute) ?? pathWithin(this.#root, await realFolder(absolute));
+    return inside === null ? absolute : `./${inside}`;
   }
 
   /** The folder's file that one simple command runs. */
@@ -166,6 +186,17 @@ function simpleCommandsOf(words: readonly CommandWord[]): readonly (readonly Com
   return commands;
 }
 
+/** A wrapper or an interpreter may run anything, so its first operand tells what it runs. Null for a shell that has none. */
+function installedProgramOf([program, ...args]: readonly CommandWord[]): string | null {
+  if (program?.role !== 'program') return null;
+  const name = nameOf(program);
+  const at = args.findIndex(({ text }) => !beforeOperand.test(text));
+  const operand = args[at];
+  if (operand === undefined) return isPosixShell(name) ? null : programName(program.text);
+  if (wrappers.has(name)) return installedProgramOf([{ ...operand, role: 'program' }, ...args.slice(at + 1)]);
+  return interpreters.has(name) ? `${name} ${operand.text}` : programName(program.text);
+}
+
 /** The code that the command hands to interpreters in its arguments, as in `python -c CODE`. */
 export const inlineCodeOf = (words: readonly CommandWord[]): readonly { option: string; code: string }[] =>
   simpleCommandsOf(words).flatMap((command) => {
@@ -183,4 +214,4 @@ const nameOf = (word: CommandWord | undefined): string => programName(word?.text
 const isProgramLike = (word: CommandWord, at: number, words: readonly CommandWord[]): boolean =>
   [interpreters, wrappers, scriptOptions].some((names) => names.has(nameOf(word))) ||
   // A path is the program only if no other program comes before it.
-  (/[\\/]/.test(word.text) && words.slice(0, at).every(({ text }) => /^(-|\d|\w+=|run$|exec$)/.test(text)));
+  (/[\\/]/.test(word.text) && words.slice(0, at).every(({ text }) => beforeOperand.test(text)));

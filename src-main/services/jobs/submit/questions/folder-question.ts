@@ -1,10 +1,9 @@
 /** The first question: the whole folder, or only what is named? */
-import { basename, relative, resolve, sep } from 'node:path';
+import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Answer } from '../../../../../shared/contract/questions.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -18,8 +17,11 @@ import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { candidatePaths, expandWords, tokenizeCommand } from '../../../common/command-words/command-tokenizer.ts';
+import { candidatePaths, expandWords, tokenizeCommand, type CommandWord } from '../../../common/command-words/command-tokenizer.ts';
 import { containsHome } from '../../../files/paths/contains-home.ts';
+import { isWideFolder } from '../../../files/paths/wide-folders.ts';
+import { readsOnlyNamedFiles } from '../../../programs/named-file-programs.ts';
+import { folderAnswerFor, type FolderAnswer } from './folder-answer.ts';
 import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.ts';
 import { isDelivered } from './delivered-files.ts';
 import { FolderReaders, type FolderReader } from '../guess/folder-readers.ts';
@@ -54,7 +56,7 @@ export interface NamedJob {
 /**
  * `folder`: the whole folder travels. `named`: the named files are all that the command needs, or that the user wants to send.
  * `assumed`: the named files travel and nobody was asked, so a task that lists its folder must fail. `complete`: the same, with the
- * folders that the command names, after which the folder holds nothing else. `declared`: `--input` says what travels, so only a task
+ * folders that the command names, after which the folder holds nothing else, or for a job on every machine. `declared`: `--input` says what travels, so only a task
  * that lists a folder of which it got nothing must fail.
  */
 export type Scope = 'folder' | 'named' | 'declared' | 'assumed' | 'complete';
@@ -68,12 +70,15 @@ export async function scopeOf(
   if (rulesOutFolder(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
   const hasInputs = submission.inputs.length > 0;
-  const isFolderChosen = hasChosenFolder(submission.answers ?? answers.all) && !(await containsHome(answers.folder));
-  const travels = answers.travels({ type: 'folder' });
+  const isStored = submission.answers !== undefined;
+  const answer = await folderAnswerFor(answers, submission);
+  const { travels } = answer;
+  // Once the whole folder travels, `--input` adds files that would stay, and does not take the others away.
+  const isFolderChosen = (isStored ? answer.ofPlan?.travels : travels) === true && !(await containsHome(answers.folder));
   const withInputs = travels === false ? 'named' : 'declared';
   if (hasInputs && !isFolderChosen) return withInputs;
-  const reader = await findReader(answers, job);
-  if (reader === null && isFolderChosen && runsInFolder(submission)) return 'folder';
+  const reader = await findReader(answers, submission, job);
+  if (reader === null && isFolderChosen && takesFolderAlong(submission, answer)) return 'folder';
   if (reader === null) return hasInputs ? withInputs : 'assumed';
   // The folders and wildcards of such a job are about the results that it is given.
   const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
@@ -85,7 +90,6 @@ export async function scopeOf(
   const isSent = await sentFilesOf(answers, submission, job, reader);
 
   // Nobody is there to ask when a stored plan runs again, so its own results must not raise the question.
-  const isStored = submission.answers !== undefined;
   const others: string[] = [];
   let hasResults = false;
   for await (const [path] of files.below([''])) {
@@ -98,12 +102,15 @@ export async function scopeOf(
   if (others.length === 0) return canTravel && submission.each.type === 'once' ? 'folder' : 'named';
   if (travels === true && canTravel) return 'folder';
   if (hasInputs) return withInputs;
+  if (submission.each.type === 'machines') return 'complete';
+  // A plan that has run on such an answer, which names no program, goes on without a new question.
+  if (isStored && answers.travels({ type: 'folder' }) === false) return 'named';
 
   // The user is least likely to have meant hidden files.
   others.sort((one, other) => Number(one.startsWith('.')) - Number(other.startsWith('.')));
   const examples = others.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
   const reason = msg(reasons[reader.kind], { word: readableName(reader.word), names: formatNameList(examples) });
-  throw await folderQuestion(files, { folder, canTravel, reason, examples });
+  throw await folderQuestion(files, { subject: answer.subject, folder, canTravel, reason, examples });
 }
 
 interface UnaskedJob {
@@ -122,18 +129,22 @@ export async function scopeIfUnwatched(
   { blindMachine, sendsFiles }: UnaskedJob,
 ): Promise<'folder' | 'named' | null> {
   const answers = await Answers.for(peer, submission);
-  const travels = answers.travels({ type: 'folder' });
+  const answer = await folderAnswerFor(answers, submission);
+  const { subject, travels } = answer;
   if (travels === false) return 'named';
   const { folder } = answers;
   const canTravel = !(await containsHome(folder));
   // Such a command, like `hostname`, is about the machine that runs it.
-  if (!sendsFiles && (!canTravel || submission.each.type === 'machines')) return 'named';
+  const isOnEveryMachine = submission.each.type === 'machines';
+  if (!sendsFiles && (!canTravel || isOnEveryMachine)) return 'named';
   if (blindMachine === undefined) return null;
-  if (travels === true && canTravel) return 'folder';
+  const needsNoFolder = isOnEveryMachine || needsOnlyNamedFiles(submission);
+  if (travels === true && canTravel && (isOfOldPlan(answer) || !needsNoFolder)) return 'folder';
+  if (needsNoFolder) return 'named';
   // Nobody is there to ask when a stored plan runs again. That machine refuses its tasks, and others can run them.
   if (submission.answers !== undefined) return null;
   const reason = msg('question.cannotWatch', { machine: blindMachine });
-  throw await folderQuestion(localFilesOf(peer, submission, folder), { folder, canTravel, reason, examples: [] });
+  throw await folderQuestion(localFilesOf(peer, submission, folder), { subject, folder, canTravel, reason, examples: [] });
 }
 
 function localFilesOf(peer: FolderQuestionDependencies, submission: CheckedSubmission, folder: string): LocalFiles {
@@ -143,6 +154,7 @@ function localFilesOf(peer: FolderQuestionDependencies, submission: CheckedSubmi
 }
 
 interface FolderQuestion {
+  readonly subject: FolderAnswer['subject'];
   readonly folder: string;
   readonly canTravel: boolean;
   readonly reason: Text;
@@ -151,15 +163,18 @@ interface FolderQuestion {
 
 async function folderQuestion(
   files: LocalFiles,
-  { folder, canTravel, reason, examples }: FolderQuestion,
+  { subject, folder, canTravel, reason, examples }: FolderQuestion,
 ): Promise<OpenQuestionError> {
-  const size = await itemOf({ type: 'folder' }, canTravel ? files.below(['']) : []);
+  const size = await itemOf(subject, canTravel ? files.below(['']) : []);
   const item = { ...size, label: readableName(basename(folder)), examples, canTravel };
   const values = { folder: readableName(folder), size: sizeOf(item) };
+  const question = { kind: 'folder', folder, reason, items: [item] } satisfies OpenQuestionError['question'];
+  if (!canTravel) return new OpenQuestionError(question, msg('question.folderIsHome', values), msg('question.homeFlags'));
+  const isWide = await isWideFolder(folder);
   return new OpenQuestionError(
-    { kind: 'folder', folder, reason, items: [item] },
-    canTravel ? msg('question.folderSize', values) : msg('question.folderIsHome', values),
-    canTravel ? msg('question.folderFlags') : msg('question.homeFlags'),
+    { ...question, ...(isWide && { isWide }) },
+    msg('question.folderSize', values),
+    msg(isWide ? 'question.wideFolderFlags' : 'question.folderFlags', { flag: flagsFor('--only-named', [subject.program]) }),
   );
 }
 
@@ -169,13 +184,22 @@ const reasons = {
   wildcard: 'question.hasWildcard',
 } as const;
 
-/** Once the whole folder travels, `--input` adds files that would stay, and does not take the others away. */
-const hasChosenFolder = (answers: readonly Answer[]): boolean =>
-  answers.some(({ subject, travels }) => subject.type === 'folder' && travels);
+/** Whether a command that shows no sign of reading the folder gets it all the same, once the user has said that it travels. */
+function takesFolderAlong(submission: CheckedSubmission, answer: FolderAnswer): boolean {
+  const { each, gather = [], eachResult, noCopy } = submission;
+  // A job over messages, machines or earlier results has a subject of its own.
+  if (each.type === 'messages' || each.type === 'machines') return false;
+  if (gather.length > 0 || (eachResult ?? noCopy) !== undefined) return false;
+  return isOfOldPlan(answer) ? each.type !== 'files' : !needsOnlyNamedFiles(submission);
+}
 
-/** Whether the user means this folder. A job over files, messages, machines or earlier results has a subject of its own. */
-const runsInFolder = ({ each, gather = [], eachResult, noCopy }: CheckedSubmission): boolean =>
-  !['files', 'messages', 'machines'].includes(each.type) && gather.length === 0 && (eachResult ?? noCopy) === undefined;
+/** A schedule or watch that release 0.9 has stored goes on sending what it sent there, no more and no less. */
+const isOfOldPlan = ({ ofPlan }: FolderAnswer): boolean =>
+  ofPlan?.subject.type === 'folder' && ofPlan.subject.program === undefined;
+
+/** A set-up reads files too, and may install another program of the same name. */
+const needsOnlyNamedFiles = ({ argv, setup }: CheckedSubmission): boolean =>
+  setup === undefined && readsOnlyNamedFiles(argv);
 
 function rulesOutFolder(submission: CheckedSubmission): boolean {
   const { namedFiles, onlyNamed, unasked, recipe, uses, split, isPiece } = submission;
@@ -189,9 +213,9 @@ function rulesOutFolder(submission: CheckedSubmission): boolean {
   );
 }
 
-async function findReader({ workdir, folder }: Answers, { argv, tasks }: NamedJob): Promise<FolderReader | null> {
+async function findReader({ workdir, folder }: Answers, { each }: CheckedSubmission, { argv, tasks }: NamedJob): Promise<FolderReader | null> {
   const readers = new FolderReaders(workdir, folder);
-  const words = tokenizeCommand(argv);
+  const words = each.type === 'machines' ? withoutAbsolutePaths(tokenizeCommand(argv)) : tokenizeCommand(argv);
   const [first] = tasks;
   if (first === undefined) return readers.find(words, true);
   const varies = words.some(({ text }) => expandPlaceholders(text, first) !== text);
@@ -205,6 +229,10 @@ async function findReader({ workdir, folder }: Answers, { argv, tasks }: NamedJo
   }
   return null;
 }
+
+/** In a job on every machine they mean that machine's own files. */
+const withoutAbsolutePaths = (words: readonly CommandWord[]): readonly CommandWord[] =>
+  words.map((word) => (candidatePaths(word).some(isAbsolute) ? { ...word, text: '' } : word));
 
 /** Returns a test for whether a path in the folder is sent anyway, or is none that a task could miss. */
 async function sentFilesOf(

@@ -53,7 +53,9 @@ export async function stayingSecrets(
   const answeredAt = Math.max(...answers.all.map(({ subject, at = 0 }) => (subject.type === 'secret' ? at : 0)), 0);
   const isStored = (submission.answers ?? submission.unasked) !== undefined;
   const open = unanswered.filter(([, { changedMs }]) => answeredAt === 0 || changedMs < answeredAt);
-  if (open.length > 0 && !isStored) throw await questionAbout(answers, open);
+  // A job on every machine asks nothing, unless it sends a project.
+  const isAboutMachines = submission.each.type === 'machines' && !submission.project;
+  if (open.length > 0 && !isStored && !isAboutMachines) throw await questionAbout(answers, open);
 
   const stayingPaths = new Set(secrets.map(([path]) => path).filter((path) => answerFor(path) !== true));
   const names = unanswered.map(([path]) => answers.typed(path));

@@ -214,6 +214,9 @@ export interface AbsentEntry {
   readonly place?: string;
 }
 
+/** The `place` of a deleted input that the task may have put anywhere on the worker. */
+export const unknownPlace = '…';
+
 /** An entry of the difference between what a task was given and what it left. */
 export type ResultEntry = StagedEntry | AbsentEntry;
 
@@ -284,6 +287,8 @@ export interface JobManifest {
    * Absent in jobs of releases up to 0.8, whose submitters expect only the kinds of results that those releases had.
    */
   readonly roots?: readonly string[] | undefined;
+  /** The submitter's home, if a command on every machine names it. The user's shell has put it in the place of `~`. */
+  readonly submitterHome?: string | undefined;
   /**
    * The folders of a task, `.` for the top one, that have more entries on the submitter. A task that lists one of them fails.
    * Absent if the user has declared the inputs, or was asked.

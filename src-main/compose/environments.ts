@@ -56,6 +56,7 @@ export function createEnvironmentParts(
       accepts,
       inventory,
       connected,
+      isSandboxed: (id) => sandboxPolicy.appliesTo(id),
       mayStart: (program, id) =>
         effectivePolicy(policy.current, clock.wall()).slots > 0 &&
         mayProbeVersion(policy.current.limits, id, program) &&

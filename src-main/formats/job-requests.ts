@@ -55,6 +55,14 @@ export const jobRequests = {
     // The executable has to be started.
     timeoutMs: 5_000,
   }),
+  /** Whether the asking machine's tasks run in the sandbox. */
+  checkSandbox: defineRequest({
+    service: 'sandbox',
+    who: anyMember,
+    request: message(256, z.object({})),
+    response: message(256, z.object({ isSandboxed: z.boolean() })),
+    timeoutMs: 2_000,
+  }),
   /** Whether the submitter sees the files that a task has written outside its folder. `folder` identifies the one that holds a file. */
   outsideResults: defineRequest({
     service: 'outside-results',

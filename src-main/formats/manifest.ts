@@ -47,6 +47,7 @@ export const manifestSchema = z.object({
   returnsEdits: ifValid(z.boolean()),
   isProjectList: ifValid(z.boolean()),
   roots: z.optional(z.array(z.string())),
+  submitterHome: ifValid(z.string()),
   partialFolders: z.optional(z.array(z.string())),
   mayRunUnwatched: ifValid(z.boolean()),
   unsentFolders: z.optional(z.array(z.string())),

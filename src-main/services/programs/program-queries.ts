@@ -24,6 +24,7 @@ export interface ProgramQueriesOptions {
   readonly accepts: (submitter: NodeId) => boolean;
   /** Whether this machine may start the executable for the submitter, even just to read its version. */
   readonly mayStart: (program: string, submitter: NodeId) => boolean;
+  readonly isSandboxed: (submitter: NodeId) => boolean;
 }
 
 /** Reads the inventories of machines, and answers from this one's. Machines that are offline, time out or refuse are left out. */
@@ -32,13 +33,14 @@ export class ProgramQueries {
 
   constructor(options: ProgramQueriesOptions) {
     this.#options = options;
-    const { rpc, programs, inventory, accepts, mayStart } = options;
+    const { rpc, programs, inventory, accepts, mayStart, isSandboxed } = options;
     rpc.serve(requests.findProgram, async ({ program }, { peer }) =>
       accepts(peer) ? { has: await this.#has(program) } : null,
     );
     rpc.serve(requests.programVersion, ({ program }, { peer }) =>
       accepts(peer) && mayStart(program, peer) ? this.#version(program) : null,
     );
+    rpc.serve(requests.checkSandbox, async (_, { peer }) => (accepts(peer) ? { isSandboxed: isSandboxed(peer) } : null));
     rpc.serve(requests.checkPrograms, async ({ uses }, { peer }) =>
       accepts(peer) ? { missing: await inventory.missing(uses.map(programs.parseUse)) } : null,
     );
@@ -69,6 +71,15 @@ export class ProgramQueries {
       nodes,
       () => inventory.missing(uses),
       async (node) => (await rpc.ask(requests.checkPrograms, node, { uses: uses.map(formatProgramUse) })).missing,
+    );
+  }
+
+  /** Whether each machine runs this one's programs in a sandbox. */
+  askSandboxed(nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>> {
+    return this.#collect(
+      this.#reachable(nodes),
+      async () => false,
+      async (node) => (await this.#options.rpc.ask(requests.checkSandbox, node, {})).isSandboxed,
     );
   }
 

@@ -310,7 +310,7 @@ export class TaskExecutor {
     return {
       prepare: this.#prepareContext(common, attempt, memory, isolation),
       resources: this.#resourceContext(common, attempt, memory),
-      execute: this.#executeContext(common, attempt),
+      execute: this.#executeContext(common, attempt, isolation),
       finish: this.#finishContext(common, work, isolation.isConfined),
     };
   }
@@ -399,7 +399,7 @@ export class TaskExecutor {
     };
   }
 
-  #executeContext(common: AttemptContext, { work: { key, spec }, isLeased }: SupervisedAttempt): ExecuteContext {
+  #executeContext(common: AttemptContext, { work: { key, spec }, isLeased }: SupervisedAttempt, { isConfined }: Isolation): ExecuteContext {
     const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles, runTool } = this.#options;
     const timeLimit = () => timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job));
     return {
@@ -407,6 +407,7 @@ export class TaskExecutor {
       admission: this.#admission,
       programs,
       isLeased,
+      isConfined,
       timeLimit,
       stdin,
       attachedTasks,

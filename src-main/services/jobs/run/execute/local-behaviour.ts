@@ -1,20 +1,24 @@
 /** Adapts a task's process so that it behaves as it would in the submitter's folder. */
 import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { ProcessRequest } from '../../../../ports/process-runner.ts';
-import { rootPathsOf } from '../attempt/root-paths.ts';
+import { RootPaths, rootPathsOf } from '../attempt/root-paths.ts';
 import { taskCommand } from '../attempt/task-command.ts';
 import { pathInTask } from '../prepare/folder/task-folder.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 
-/** Paths into the submitter's folder lead to the task's copy, and the reverse in its output. Late writers are waited for. */
+/**
+ * Paths into the submitter's folder lead to the task's copy, and the reverse in its output. In a job on every machine,
+ * the submitter's home means this machine's. Late writers are waited for.
+ */
 export async function withLocalBehaviour(
   spec: JobSpec,
   { manifest, item, jobEnv, folder }: PreparedTask,
   request: ProcessRequest,
-  { mapsRoots }: { readonly mapsRoots: boolean },
+  { mapsRoots, isConfined }: { readonly mapsRoots: boolean; readonly isConfined: boolean },
 ): Promise<ProcessRequest> {
   if (!expectsEveryChange(manifest)) return request;
   const real = await pathInTask(folder);
@@ -28,6 +32,12 @@ export async function withLocalBehaviour(
     env: { ...(manifest.lacksGit === true && { GIT_CEILING_DIRECTORIES: dirname(real) }), ...request.env },
     awaitsWritersIn: real,
   };
+  const { submitterHome } = manifest;
+  // Where that path exists, it may be meant as it stands.
+  if (submitterHome !== undefined && mapsRoots && !isConfined && spec.eachMachine === true && !existsSync(submitterHome)) {
+    const home = { roots: new RootPaths([submitterHome]), folder: homedir() };
+    return { ...adapted, argv: taskCommand(spec.argv, item, process.platform, home) };
+  }
   const [mountedAt] = folder.submitterPaths;
   if (!mapsRoots || manifest.roots?.every((path) => folder.submitterPaths.includes(path)) === true) return adapted;
 

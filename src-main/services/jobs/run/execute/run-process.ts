@@ -52,6 +52,8 @@ export interface ExecuteContext extends AttemptContext {
   readonly runTool: RunTool;
   /** Whether the process helper kills the process when this machine's lease runs out. */
   readonly isLeased: boolean;
+  /** Whether the process runs in the sandbox. */
+  readonly isConfined: boolean;
   /** How long the process may run, in milliseconds; null without a limit. */
   readonly timeLimit: () => number | null;
   readonly stdin: Pick<StdinStreams, 'of'>;
@@ -114,7 +116,7 @@ export async function runProcess(
     yields: hasIdlePriority,
   };
   const prepared = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
-  const asLocal = await withLocalBehaviour(spec, task, prepared, { mapsRoots: context.admission.mayMapRoots(work) });
+  const asLocal = await withLocalBehaviour(spec, task, prepared, { mapsRoots: context.admission.mayMapRoots(work), isConfined: context.isConfined });
   const request = { ...asLocal, argv: await context.programs.adaptCommand(asLocal.argv, launcher.versionOf) };
 
   // These matter for a task that converts a piece of a split file. `isWhole` says that it got the whole file after all.

@@ -67,7 +67,7 @@ export class AppendTargets {
       if (/^(\/dev\/|nul$)/i.test(path)) continue;
       if (read.includes(path)) this.#read.add(path);
       if (isAbsolute(path) || /^(\.\.|~)\//.test(path)) {
-        this.#outside.add(path);
+        if (this.#options.ignoresAbsolutePaths !== true || path.startsWith('../')) this.#outside.add(path);
         continue;
       }
       if (path.includes('*')) {

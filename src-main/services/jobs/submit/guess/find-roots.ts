@@ -6,11 +6,12 @@ import { candidatePaths, tokenizeWithTargets } from '../../../common/command-wor
 
 /**
  * The absolute paths that mean the folder: its own, its real one, and those by which the command reaches it through a link, as
- * `$PWD` may. The top of a disk has none, since every path lies in it.
+ * `$PWD` may. The top of a disk has none, since every path lies in it. Nor has a job on every machine, whose paths are about that
+ * machine.
  */
 export async function findRoots({ cwd, argv, each }: ResolvedSubmission): Promise<readonly string[]> {
   const real = await realFolder(cwd);
-  if (real === dirname(real)) return [];
+  if (real === dirname(real) || each.type === 'machines') return [];
   const roots = new Set([resolve(cwd), real]);
   const firstLine = each.type === 'lines' ? each.lines.slice(0, 1) : [];
   const texts = tokenizeWithTargets([...argv, ...firstLine]).flatMap(candidatePaths);

@@ -1,18 +1,21 @@
 /** Plans jobs that run one task on every machine (`--each-machine`, or `--on all` for a single command). */
+import { homedir } from 'node:os';
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
 import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { MembershipSet } from '../../../../swarm/membership-set.ts';
-import { resolveMember } from '../../../common/name-resolution.ts';
+import { nodeRef, resolveMember } from '../../../common/name-resolution.ts';
 import type { PeerHints } from '../../../common/peer-hints.ts';
 import { namesInBraces } from '../../../common/placeholders.ts';
 import { unavailableMessage } from '../../../common/unavailability.ts';
+import type { ProgramQueries } from '../../../programs/program-queries.ts';
 import type { JobManager } from '../../assign/job-manager.ts';
 import { whyNotOn } from '../../views/job-obstacle.ts';
 import { workersOf } from '../../views/jobs-view.ts';
@@ -119,6 +122,24 @@ export function forEachMachine(
     remarks: [...plan.remarks, ...remarks],
   };
 }
+
+export interface SandboxRemarkDependencies {
+  readonly membership: MembershipSet;
+  readonly programQueries: Pick<ProgramQueries, 'askSandboxed'>;
+}
+
+/** Names the machines on which the job sees a sandbox, where it would otherwise seem to report on the machine itself. */
+export async function sandboxRemark(peer: SandboxRemarkDependencies, spec: JobSpec): Promise<readonly Text[]> {
+  const { eachMachine, among = [] } = spec;
+  if (eachMachine !== true) return [];
+  const answers = await peer.programQueries.askSandboxed(among);
+  const names = among.filter((node) => answers.get(node) === true).map((node) => nodeRef(peer.membership, node).name);
+  return names.length === 0 ? [] : [msg('submit.machinesSandboxed', { names: joined(names, ', ') })];
+}
+
+/** The shell has expanded `~` before Skein sees the command, so a machine with another home needs to know which path it was. */
+export const homeNamedIn = (argv: readonly string[], home = homedir()): Pick<JobManifest, 'submitterHome'> =>
+  argv.some((word) => word.includes(home)) ? { submitterHome: home } : {};
 
 /** Keeps each remaining task on its machine after some tasks were dropped from the plan. */
 export function realignMachines(plan: Tasks): Tasks {

@@ -4,6 +4,7 @@ import { readableName } from '../../../../../shared/domain/file-name-encoding.ts
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { isWideFolder } from '../../../files/paths/wide-folders.ts';
 import { selectStdinFile } from '../../inputs/task-stdin.ts';
 import { unreturnedAppends } from '../guess/append-targets.ts';
 import { findNamedFiles, noNamedFiles, type TaskExtras } from '../guess/files-named-in-command.ts';
@@ -120,12 +121,16 @@ async function readCommandOf(
     },
     selecting,
   );
-  const sendsFolders = rules.isStrict && !rules.declaresInputs;
+  const sendsFolders = rules.isStrict && !rules.declaresInputs && !(await keepsFoldersHere(submission, folder.root));
   const named = sendsNamedFiles
     ? await findNamedFiles({ ...command, entries, written, sendsFolders }, selecting)
     : noNamedFiles;
   return { written, named };
 }
+
+/** A job on every machine asks nothing, and `du -s *` in the home must not send the home to all of them. */
+const keepsFoldersHere = async ({ each, onlyNamed }: ResolvedJob['submission'], root: string): Promise<boolean> =>
+  each.type === 'machines' && onlyNamed !== true && (await isWideFolder(root));
 
 function withoutPaths(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
   if (entries.length === 0) return [];

@@ -21,6 +21,8 @@ export interface InputOptions extends ExclusionOptions {
   readonly cwd: string;
   /** The absolute paths that mean that directory in a command. Without them, such paths mean the worker's own disk. */
   readonly roots?: readonly string[] | undefined;
+  /** The command's absolute paths are meant to be each worker's own, so nothing is said about those that exist here. */
+  readonly ignoresAbsolutePaths?: boolean;
   /** Whether patterns may match nothing. */
   readonly allowsNoMatch?: boolean;
 }

@@ -9,12 +9,13 @@ import { holdsSecret } from '../../../common/secret-text.ts';
 import { checkOpenDatabases } from '../check/open-databases.ts';
 import { planDependencies, type JobLookupDependencies } from '../reuse/job-dependencies.ts';
 import { isRecipeOrPool } from '../resolve/side-effects.ts';
+import { sandboxRemark, type SandboxRemarkDependencies } from '../plan/each-machine.ts';
 import { planEvidence } from '../plan/evidence.ts';
 import { filesOfPlan, inputBytesOf } from '../plan/planned-files.ts';
 import type { ProgramPlanningDependencies } from '../plan/program-planning.ts';
 import { taskCountOf, type SubmissionPlan, type Tasks } from '../plan/submission-plan.ts';
 
-export type FinishDependencies = JobLookupDependencies & ProgramPlanningDependencies;
+export type FinishDependencies = JobLookupDependencies & ProgramPlanningDependencies & SandboxRemarkDependencies;
 
 /** Throws a FailureError. */
 export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promise<SubmissionPlan> {
@@ -39,6 +40,7 @@ export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promis
       ...(await checkOpenDatabases(tasks, peer.store.userFiles)),
       // Other members can read the command. One that certainly has a credential was refused.
       ...(holdsSecret([...submission.argv, submission.setup ?? ''].join(' ')) ? [msg('jobFile.secretShared')] : []),
+      ...(await sandboxRemark(peer, spec)),
       ...folderRemark(tasks, inputBytes),
       ...tasks.remarks,
       ...dependencies.remarks,

@@ -83,6 +83,7 @@ export async function resolveJob(
       statReader: peer.store.statReader,
       cwd: folder.root,
       roots: rules.mapsPaths ? await findRoots(submission) : undefined,
+      ignoresAbsolutePaths: each.type === 'machines',
       exclude,
       gitignore: await gitRulesFor(peer.runTool, submission),
     },

@@ -34,6 +34,7 @@ import { storeEntries, waitForEntriesToSettle } from '../../../files/manifests/s
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
+import { homeNamedIn } from '../plan/each-machine.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { filesOfItem, type SharedInput, type SubmissionPlan, type InputSet } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
@@ -166,6 +167,7 @@ export async function storePlan(
     isFollowed: submission.isFollowed === true,
     ...(rules.apply && { returnsEdits: true }),
     ...(selecting.roots && { roots: selecting.roots }),
+    ...(submission.each.type === 'machines' && selecting.roots && homeNamedIn(submission.argv)),
     ...plan.evidence,
     ...(mode.sharesTaskFiles && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),

@@ -270,6 +270,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.notWritten': 'Some changes could not be made here: {names}. <t>{why}</t> Apply finishes them.',
   'changes.becauseTwins':
     'Different tasks deleted files with the same content, each without seeing that the others did. Apply deletes them all the same.',
+  'changes.becauseTaken': 'The command ran without a sandbox and returned nothing in their place, so it may have moved them elsewhere on the other machine. Move them within the job’s folder, or run it on this machine. Apply deletes them all the same.',
   'changes.becauseMovedOutside':
     'The command may have moved them to {causes} on the other machine, from where nothing comes back. Move them within the job’s folder, or run it on this machine. Apply deletes them all the same.',
   'changes.findFolder': 'If the folder is on another disk, connect that. If it was renamed or moved, put it back.',

@@ -4,6 +4,7 @@
  */
 import { flagsForAll, formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
+import { unknownPlace } from '../../../../shared/domain/task.ts';
 import { sentences, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ChangeNotice, EvictionCause, LeftReason, Settlement, Unfinished } from '../../../formats/change-log.ts';
@@ -82,6 +83,8 @@ export function describeLeft(
   evictionCause?: EvictionCause,
 ): Text {
   if (reason === 'expired' && evictionCause !== undefined) return msg(evictionMessages[evictionCause]);
+  if (reason === 'moved-outside' && causes.length > 0 && causes.every((cause) => cause.startsWith(`${unknownPlace}/`)))
+    return msg('changes.becauseTaken', { job });
   return msg(reasonMessages[reason], { job, causes: formatNameList(causes), days: undoDays });
 }
 

@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path';
 import { ctrlCReason } from '../../../../../shared/domain/attach.ts';
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { saveStateMs } from '../../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -15,7 +16,7 @@ import { filesOf } from '../../../../formats/staged-entries.ts';
 import { removeFile } from '../../../../os/single-files.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
-import type { ProcessExit, ProcessRequest, RunningProcess } from '../../../../ports/process-runner.ts';
+import type { ProcessRequest, RunningProcess } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { succeeds } from '../../../common/succeeds.ts';
@@ -31,6 +32,7 @@ import type { AttemptContext, AttemptEnd, Launcher, TaskLock, Variables } from '
 import { broken, notStarted } from '../attempt/attempt-outcomes.ts';
 import { Cancellation } from '../attempt/cancellation.ts';
 import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
+import { TakenInputs } from '../attempt/taken-inputs.ts';
 import { taskCommand } from '../attempt/task-command.ts';
 import { fenceVariable, taskEnvironment } from '../attempt/task-environment.ts';
 import { watchForEvidence, type EvidenceWatch } from '../evidence/watch-evidence.ts';
@@ -160,7 +162,7 @@ async function supervise(
   request: ProcessRequest,
   context: ExecuteContext,
   { attemptStopped, stoppedOrLockLost }: StopSignals,
-): Promise<ProcessExit | AttemptEnd> {
+): Promise<VerifiedExit | AttemptEnd> {
   const { manifest, item, lock, hold: blobPin, folder, launcher } = task;
   const { spec } = work;
   const { argv } = request;
@@ -188,6 +190,7 @@ async function supervise(
     client !== null && interactive !== undefined
       ? connectedTo(client, stoppedOrLockLost, evidenceWatch)
       : { input: stdin };
+  using takenInputs = watchInputs(work, task, argv, context);
   const started = await launcher.runner.start({
     ...(evidenceWatch?.request ?? request),
     ...streams,
@@ -226,7 +229,8 @@ async function supervise(
   const checkpointing = checkpoints?.follow(forCheckpoints, stoppedOrLockLost);
   const stopTracking = launcher.trackProcess(forMachineOwner, argv);
   evidenceWatch?.onEvidence(kill);
-  const exit = await started.value.exit;
+  const exit = { ...(await started.value.exit), ...(takenInputs && { takenInputs }) };
+  takenInputs?.[Symbol.dispose]();
   const evidence = (await evidenceWatch?.finish()) ?? null;
 
   // The task's status now shows that its results are being sent back.
@@ -265,6 +269,17 @@ async function supervise(
     return finalFailure(stdinSource.failure.message);
   // A task that its client interrupted counts as ended by SIGINT.
   return wasInterrupted && exit.type === 'killed' ? { ...exit, type: 'signalled', signal: 'SIGINT' } : exit;
+}
+
+/** Null where a file that the task moves cannot get lost, or nothing is deleted on the submitter. */
+function watchInputs(
+  { spec, submitter, taskCount }: AttemptWork,
+  { manifest: { shared }, own, folder }: ReadyTask,
+  argv: readonly string[],
+  { self, isConfined }: ExecuteContext,
+): TakenInputs | null {
+  if (isConfined || submitter === self || !returnsFiles(spec)) return null;
+  return new TakenInputs(folder.path, { argv, shared, own, taskCount });
 }
 
 const retryableFailure = (reason: Text): AttemptEnd => broken(reason, true);

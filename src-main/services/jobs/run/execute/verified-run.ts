@@ -24,6 +24,7 @@ import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttemptEnd, Launcher } from '../attempt/attempt-context.ts';
 import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
 import { wrapNonUtf8Arguments } from '../attempt/non-utf8-arguments.ts';
+import type { TakenInputs } from '../attempt/taken-inputs.ts';
 import { quotedCommand } from '../attempt/task-command.ts';
 
 export type VerifiedExit = ProcessExit & {
@@ -32,6 +33,8 @@ export type VerifiedExit = ProcessExit & {
   readonly remarks?: readonly Text[];
   /** None of the task's files is returned. */
   readonly hasNoResult?: boolean;
+  /** Set if the process could write outside its folder, on another machine than its submitter. */
+  readonly takenInputs?: Pick<TakenInputs, 'among'>;
 };
 
 /** The limit for a probe's output. It is large enough for a list of all packets in a film of many hours. */

@@ -48,7 +48,9 @@ export async function collectResults(
   };
   // A file that was left in the home may be an input that the task has moved there.
   const deleted = exit.leftInHome === undefined ? changes.deleted : [];
-  const staying = [...changes.staying, ...(await strayEntriesOf(exit, deleted, runTool))];
+  const strays = await strayEntriesOf(exit, deleted, runTool);
+  const taken = strays.length > 0 ? [] : (exit.takenInputs?.among({ ...changes, deleted }) ?? []);
+  const staying = [...changes.staying, ...strays, ...taken];
   const results = await storeResults({ ...changes, deleted, staying }, rules, { store, hold });
   const { statReader } = store;
   return withWrittenAbove(results, { folder: folder.path, attempt, startedAt, returnsCreated, statReader });

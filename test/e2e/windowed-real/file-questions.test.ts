@@ -100,5 +100,27 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     await window.click('Only the named files', dialog);
     await expect.poll(() => seenIn(folder), patiently).toContain('list.sh');
     expect(await seenIn(folder)).not.toContain('notes.txt');
+    await fillForm(folder);
+    await window.sees('Send only the named files for ./list.sh.');
+  });
+
+  it.each(['form', 'dialog'])('for each job in a wide folder, in the %s', async (place) => {
+    const folder = join(home, `wide-${place}`, 'Downloads');
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, 'list.sh'), 'ls > seen.txt\n');
+    await writeFile(join(folder, 'letter.txt'), 'private\n');
+    await fillForm(folder);
+    await window.sees('it is sent whole only for this job');
+    if (place === 'form') {
+      await window.click(/^Send the whole folder$/);
+      await window.sees('Can run on anna');
+      await window.click(/^Run/);
+    } else {
+      await window.click(/^Run/);
+      await window.click(/^Send the whole folder$/, window.page.getByRole('dialog'));
+    }
+    await expect.poll(() => seenIn(folder), patiently).toContain('letter.txt');
+    await fillForm(folder);
+    await window.sees('it is sent whole only for this job');
   });
 });

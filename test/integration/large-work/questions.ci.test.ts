@@ -58,6 +58,21 @@ describe('the questions about which files travel', slow, () => {
     expect(await sh(`skein answers --forget > /dev/null; ${list} 2> /dev/null || echo $?`)).toBe('2');
   });
 
+  it('send a wide folder whole only once, and remember the named files for one script', async () => {
+    const { sh, cwd, env } = await folder({ 'Downloads/list.sh': lab['list.sh'], 'Downloads/letter': '' });
+    const terminal = spawn('bash', ['-c', `cd Downloads; ${list} < /dev/null | cat; sleep 60`], { cwd, env, cols: 100 });
+    onTestFinished(() => terminal.kill());
+    let screen = '';
+    terminal.onData((text) => (screen += text));
+    await expect.poll(() => screen, { timeout: 40_000 }).toMatch(/for this job only.*Send the whole folder\?/s);
+    terminal.write('y\r');
+    await expect.poll(() => screen, { timeout: 40_000 }).toContain('./letter ./list.sh');
+    expect(await sh('cd Downloads; skein answers --send . --only-named list.sh 2>&1')).toMatch(
+      /does not remember.*whole folder +none yet\n\.\/list\.sh .*only the named files/s,
+    );
+    expect(await sh(`cd Downloads; ${list} 2> /dev/null`)).toBe('./list.sh');
+  });
+
   it('send no folder that the user has declined, or that the command only prints', async () => {
     const { sh } = await folder({ 'letters/a': '', taxes: '' });
     expect(await sh('skein run --on bob --only-named -- find . -type f')).toBe('');

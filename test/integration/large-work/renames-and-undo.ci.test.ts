@@ -72,6 +72,14 @@ describe('a deletion that is doubtful', slow, () => {
     expect(await sh('skein apply last > /dev/null; ls')).toBe('b.log.gz');
   });
 
+  it('is one if a script without a sandbox has moved the file away, but not if it has only removed it', async () => {
+    const archive = await folder();
+    const scripts = { 'move.sh': `mv a.pdf '${archive.cwd}'`, 'clean.sh': 'rm b.pdf' };
+    const { sh } = await workIn({ 'a.pdf': 'a', 'b.pdf': 'b', ...scripts });
+    expect(await sh('! skein here --on bob -- sh move.sh 2>&1')).toMatch(/kept here: a\.pdf\. .*without a sandbox/);
+    expect(await sh('skein here --on bob -- sh clean.sh; ls *.pdf')).toBe('a.pdf');
+  });
+
   it('is also one if that folder does not exist here', async () => {
     const { said } = await workIn({ 'a.pdf': 'a' });
     expect(await said(`run --apply -- sh -c 'rm a.pdf; test ! -d /archive'`)).toContain(

@@ -88,7 +88,7 @@ it('a task gets a part of a folder only after the user has answered', async () =
   const { code, output } = await swarm.onWin(...command);
   expect([code === 0, output]).toEqual([false, expect.stringContaining('may run on win')]);
   expect(await succeed(swarm.lin('run', '--on', 'lin', '--', 'cat', 'a.txt'))).toBe('a');
-  await succeed(swarm.lin('answers', '--keep', '.'));
+  await succeed(swarm.lin('answers', '--only-named', 'node 1'));
   expect(await succeed(swarm.onWin(...command))).toBe('1');
 });
 

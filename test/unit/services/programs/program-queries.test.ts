@@ -25,6 +25,7 @@ it('reports whether each machine that responds in time has an executable, and om
           connected: () => nodes.filter((node) => node !== 'away'),
           accepts: (submitter) => submitter === 'ada' && name !== 'unwilling',
           mayStart: (program) => program === 'ffmpeg',
+          isSandboxed: () => name !== 'ben',
         }),
     );
   // A machine that hangs must not delay the result.
@@ -40,6 +41,7 @@ it('reports whether each machine that responds in time has an executable, and om
     ['cleo', { has: true, version: '6.1' }],
     ['ben', { has: false, version: null }],
   ]);
+  expect([...((await ada?.askSandboxed([...asked, nodeId('ada'), nodeId('older')])) ?? [])]).toEqual([['cleo', true], ['ben', false], ['ada', false]]);
   // Finding the version would mean running an executable that is not allowed.
   expect((await ada?.askVersions('python3', asked))?.size).toBe(0);
   expect([...((await ada?.askMissing([{ program: 'ffmpeg', features: [] }], asked)) ?? [])]).toEqual([

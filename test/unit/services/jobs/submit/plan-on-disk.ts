@@ -40,6 +40,7 @@ export function peerOnDisk(
     programs: { get: () => undefined, placeholders: [], assumedPeakBytes: () => 0 },
     ledger: { files: { resultsAt: async () => new Map() }, disks: { unpluggedMountOf: async () => undefined } },
     projectIndexes: new ProjectIndexes(testFileStats, systemClock),
+    programQueries: { askSandboxed: async () => new Map() },
     answers: { of: async () => [] },
     replica: { state: () => ({ levels: { level }, inventory: { attributesOf: () => null } }) },
     runTool,

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
+import { english } from '../../../../../../shared/language/message.ts';
 import { supportedLevel } from '../../../../../../src-main/core/levels/feature-levels.ts';
 import { openQuestions } from '../../../../../../src-main/services/jobs/open-questions.ts';
 import { locateSubmission } from '../../../../../../src-main/services/jobs/submit/stages/resolve-submission.ts';
@@ -135,16 +136,16 @@ describe('a member that cannot notice listings', () => {
       },
       replica: { state: () => ({ levels: { level: supportedLevel }, inventory }) },
       jobs: { view: { workers: () => [] } },
-      answers: { of: async () => (travels === undefined ? [] : [{ subject: { type: 'folder' }, travels }]) },
+      answers: { of: async () => (travels === undefined ? [] : [{ subject: { type: 'folder', ...(!travels && { program: 'pandoc' }) }, travels }]) },
     };
   }
 
   const planWith = (os: string, change: Change = {}, travels?: boolean) =>
-    planOnDisk({ argv: ['cat', 'a'], cwd, ...change }, undefined, undefined, swarmWith(os, travels));
+    planOnDisk({ argv: ['pandoc', 'a'], cwd, ...change }, undefined, undefined, swarmWith(os, travels));
 
   async function questionsOfPlan(change: Change) {
     const peer = peerOnDisk(undefined, undefined, swarmWith('win32')) as Parameters<typeof openQuestions>[0];
-    const questions = await openQuestions(peer, submissionSchema.parse({ argv: ['cat', 'a'], cwd, ...change }));
+    const questions = await openQuestions(peer, submissionSchema.parse({ argv: ['pandoc', 'a'], cwd, ...change }));
     return questions.map(({ kind }) => kind);
   }
 
@@ -174,16 +175,16 @@ describe('a member that cannot notice listings', () => {
 
   it('raises no question in the home folder, unless the command gets one of its files', async () => {
     await write('a', 'b');
-    await expect(planWith('win32', { argv: ['hostname'] })).rejects.toMatchObject({ question: { kind: 'folder' } });
+    await expect(planWith('win32', { argv: ['hostnamectl'] })).rejects.toMatchObject({ question: { kind: 'folder' } });
     vi.stubEnv('HOME', cwd);
     vi.stubEnv('USERPROFILE', cwd);
-    expect((await planWith('win32', { argv: ['hostname'] })).evidence).toMatchObject({ mayRunUnwatched: true });
+    expect((await planWith('win32', { argv: ['hostnamectl'] })).evidence).toMatchObject({ mayRunUnwatched: true });
     await expect(planWith('win32')).rejects.toMatchObject({ question: { kind: 'folder' } });
   });
 
   it('raises no question for a command without files on each machine', async () => {
     await write('a', 'b');
-    expect(await questionsOfPlan({ argv: ['hostname'], each: { type: 'machines' } })).toEqual([]);
+    expect(await questionsOfPlan({ argv: ['hostnamectl'], each: { type: 'machines' } })).toEqual([]);
   });
 
   it('raises it for a schedule, although its folder holds nothing else yet', async () => {
@@ -193,12 +194,12 @@ describe('a member that cannot notice listings', () => {
 
   it.each<[Change, string[]]>([
     [{}, ['folder']],
-    [{ on: 'all' }, ['folder']],
+    [{ on: 'all' }, []],
     [{ on: 'here' }, []],
     [{ needs: 'os=linux' }, []],
   ])('raises it for a job whose files do not exist yet only if that member may run it: %j', async (change, kinds) => {
     await write('b');
-    const later: Change = { argv: ['cat', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
+    const later: Change = { argv: ['pandoc', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
     expect(await questionsOfPlan({ ...later, ...change })).toEqual(kinds);
   });
 
@@ -209,9 +210,51 @@ describe('a member that cannot notice listings', () => {
 
   it('gets the whole folder if that is the answer, also for a job over files', async () => {
     await write('a', 'b');
-    const change: Change = { argv: ['cat', '{file}'], each: { type: 'files', globs: ['a'] } };
+    const change: Change = { argv: ['pandoc', '{file}'], each: { type: 'files', globs: ['a'] } };
     expect((await planWith('win32', change, true)).job.mode.sendsFolder).toBe(true);
-    expect((await planWith('linux', change, true)).job.mode.sendsFolder).toBe(false);
+    expect((await planWith('linux', change, true)).job.mode.sendsFolder).toBe(true);
+  });
+
+  it.each([undefined, true])('needs neither a question nor the folder for gzip, with the answer %s', async (travels) => {
+    await write('a', 'b');
+    const argv = ['gzip', 'a'];
+    expect((await planWith('win32', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'], mayRunUnwatched: true });
+    expect((await planWith('linux', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'] });
+  });
+
+  it('raises the question for another program than the one that was answered for', async () => {
+    await write('a', 'b');
+    await expect(planWith('win32', { argv: ['black', 'a'] }, false)).rejects.toMatchObject({ question: { kind: 'folder' } });
+  });
+
+  describe('among the machines of a job on every machine', () => {
+    const onAll = (argv: string[], travels?: boolean) => {
+      const swarm = swarmWith('win32', travels);
+      const programQueries = { askSandboxed: async () => new Map([['here', false], ['there', true]]) };
+      return planOnDisk({ argv, cwd, each: { type: 'machines' } }, undefined, undefined, { ...swarm, programQueries });
+    };
+    const sentToAll = async (argv: string[], travels?: boolean) =>
+      (await onAll(argv, travels)).shared.flatMap(({ type, path }) => (type === 'file' ? path : [])).sort();
+
+    it('gets the named files and folders without a question, but no secret', async () => {
+      await write('install.sh', 'conf/a', '.env', 'taxes');
+      expect(await sentToAll(['sh', 'install.sh', 'conf', '.env'])).toEqual(['conf/a', 'install.sh']);
+    });
+
+    it('gets no folder and no wildcard’s matches from a wide folder', async () => {
+      cwd = join(root, 'Downloads');
+      await write('letter.pdf', 'scans/a', 'list');
+      expect(await sentToAll(['sh', '-c', 'du -s *.pdf scans list'])).toEqual(['list']);
+    });
+
+    it.each([undefined, true])('gets nothing for an absolute path, with the answer %s', async (travels) => {
+      await write('backup.log', 'logs/a', 'taxes');
+      const { shared, job, remarks } = await onAll(['du', join(cwd, 'backup.log'), join(cwd, 'logs')], travels);
+      expect([shared, job.selecting.roots]).toEqual([[], []]);
+      expect(remarks.map((text) => english(text)).filter((text) => !text.includes('offline'))).toEqual([
+        expect.stringMatching(/^On there the command runs in a sandbox/),
+      ]);
+    });
   });
 });
 

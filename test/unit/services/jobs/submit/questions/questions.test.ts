@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Answer } from '../../../../../../shared/contract/questions.ts';
+import { answersTo } from '../../../../../../shared/contract/subjects.ts';
 import { submissionSchema, type Submission } from '../../../../../../shared/contract/submission.ts';
 import { unwrapResult } from '../../../../../../shared/domain/failure.ts';
 import { english } from '../../../../../../shared/language/message.ts';
@@ -18,7 +19,8 @@ import { emptyingOf } from '../../../../../../src-main/services/files/projects/e
 import { ProjectIndexes } from '../../../../../../src-main/services/files/projects/project-indexes.ts';
 import { ProjectLogs } from '../../../../../../src-main/services/files/projects/project-logs.ts';
 import { RememberedAnswers } from '../../../../../../src-main/services/files/projects/remembered-answers.ts';
-import { OpenQuestionError } from '../../../../../../src-main/services/jobs/submit/questions/answers.ts';
+import { Answers, OpenQuestionError } from '../../../../../../src-main/services/jobs/submit/questions/answers.ts';
+import { answersForPlan } from '../../../../../../src-main/services/jobs/submit/questions/folder-answer.ts';
 import { scopeOf } from '../../../../../../src-main/services/jobs/submit/questions/folder-question.ts';
 import { stayingSecrets } from '../../../../../../src-main/services/jobs/submit/questions/secret-question.ts';
 import { selectWholeFolder } from '../../../../../../src-main/services/jobs/submit/questions/whole-folder.ts';
@@ -184,18 +186,91 @@ describe('the whole folder, or only what is named', () => {
 
   it('follows the remembered answer, unless a flag or a stored plan has its own', async () => {
     await write(clutter);
-    const answer = (travels: boolean): Answer[] => [{ subject: { type: 'folder' }, travels }];
-    await peer.answers.add(cwd, answer(true));
+    const given = (travels: boolean): Answer[] => [{ subject: { type: 'folder' }, travels }];
+    await peer.answers.add(cwd, given(true));
     expect(await scope('./run.sh')).toBe('folder');
     expect(await scope('make')).toBe('folder');
-    expect(await scope('gzip a.csv', { each: { type: 'files', globs: ['a.csv'] } })).toBe('assumed');
     expect(await scope('make', { answers: [] })).toBe('assumed');
     expect(await scope('./run.sh', { inputs: ['a.csv'] })).toBe('folder');
     expect(await scope('./run.sh', { inputs: ['a.csv'], answers: [] })).toBe('declared');
     expect(await scope('./run.sh', { onlyNamed: true })).toBe('named');
-    expect(await scope('./run.sh', { answers: answer(false) })).toBe('named');
+    expect(await scope('./run.sh', { answers: given(false) })).toBe('named');
     await peer.answers.forget(cwd);
     await questionOf(scope('./run.sh'));
+  });
+
+  const wholeFolder: Answer = { subject: { type: 'folder' }, travels: true };
+  const eachFile: Partial<Submission> = { each: { type: 'files', globs: ['a.csv'] } };
+
+  async function answer(line: string, travels: boolean): Promise<void> {
+    const { question } = await questionOf(scope(line));
+    await peer.answers.add(question.folder, answersTo(question.items, () => travels));
+  }
+
+  it('gives the whole folder to a job over files too, but not to a program that reads only what it names', async () => {
+    await write(clutter);
+    await answer('./run.sh', true);
+    expect(await scope('black {file}', eachFile)).toBe('folder');
+    expect(await scope('gzip {file}', eachFile)).toBe('assumed');
+    expect(await scope('$ sort a.csv | uniq')).toBe('assumed');
+    expect(await scope('gzip -r letters')).toBe('folder');
+    expect(await scope('cat a.csv', { setup: 'make' })).toBe('folder');
+  });
+
+  it.each([
+    ['tar cf a.tar letters', '$ tar c letters | gzip', 'zip -r a.zip letters', 'tar'],
+    ['./run.sh', 'nice sh run.sh a.csv', 'python3 fit.py', './run.sh'],
+    ['timeout 5 du letters', 'du letters', 'timeout 5 tree letters', 'du'],
+    ['python3 -m zipfile -c a letters', 'python3 -m zipfile letters', 'python3 -m black letters', 'python zipfile'],
+    ['$ cat *.csv', 'cat letters', '$ cat *.csv | pandoc', 'cat'],
+  ])('remembers only the named files for %s and %s, but not for %s', async (line, same, other, program) => {
+    await write(clutter);
+    await answer(line, false);
+    expect(await peer.answers.of(cwd)).toMatchObject([{ subject: { type: 'folder', program }, travels: false }]);
+    expect([await scope(line), await scope(same)]).toEqual(['named', 'named']);
+    await answer(other, true);
+    expect(await peer.answers.of(cwd)).toMatchObject([wholeFolder]);
+  });
+
+  it('asks again if only the named files were chosen for no program, unless a plan runs', async () => {
+    await write(clutter);
+    await peer.answers.add(cwd, [{ ...wholeFolder, travels: false }]);
+    expect(english((await questionOf(scope('sh run.sh'))).failure.hint ?? '')).toContain('--only-named ./run.sh');
+    expect(await scope('sh run.sh', { answers: [] })).toBe('named');
+  });
+
+  it('stores a plan with the answer for its own command, and leaves an older plan what it had', async () => {
+    await write(clutter);
+    const stored = async (argv: string[]) => {
+      const submission = submissionOf({ argv });
+      return answersForPlan(await Answers.for(peer, submission), submission);
+    };
+    await peer.answers.add(cwd, [{ ...wholeFolder, travels: false }]);
+    await answer('./run.sh', false);
+    expect(await stored(['pandoc'])).toEqual([]);
+    expect(await stored(['./run.sh'])).toEqual([{ subject: { type: 'folder', program: './run.sh' }, travels: false }]);
+
+    await peer.answers.add(cwd, [wholeFolder]);
+    const answers = await stored(['black']);
+    await peer.answers.forget(cwd);
+    expect(await scope('black {file}', { ...eachFile, answers })).toBe('folder');
+    expect(await scope('black {file}', { ...eachFile, answers: [wholeFolder] })).toBe('assumed');
+    expect(await scope('cat a.csv', { answers: [wholeFolder] })).toBe('folder');
+  });
+
+  it('does not remember that a wide folder travels, and disregards such an answer, except in a plan', async () => {
+    cwd = join(top, 'Documents');
+    await write(clutter);
+    await peer.answers.add(cwd, [wholeFolder, { subject: { type: 'git' }, travels: true }]);
+    vi.stubEnv('HOME', top);
+    vi.stubEnv('USERPROFILE', top);
+    expect(await peer.answers.all()).toMatchObject([{ answers: [{ subject: { type: 'git' } }] }]);
+    expect(await scope('make')).toBe('assumed');
+    const { question, failure } = await questionOf(scope('./run.sh'));
+    expect(question).toMatchObject({ isWide: true, items: [{ canTravel: true }] });
+    expect(english(failure.hint ?? '')).not.toContain('--send');
+    await expect(answer('./run.sh', true)).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });
+    expect(await scope('./run.sh', { answers: [wholeFolder] })).toBe('folder');
   });
 
   it('gives a stored plan its own results without a question, but asks about other new files', async () => {
@@ -223,9 +298,9 @@ describe('the whole folder, or only what is named', () => {
 
   it('never offers a home folder', async () => {
     await write(clutter);
+    await peer.answers.add(cwd, [wholeFolder]);
     vi.stubEnv('HOME', cwd);
     vi.stubEnv('USERPROFILE', cwd);
-    await peer.answers.add(cwd, [{ subject: { type: 'folder' }, travels: true }]);
     expect((await questionOf(scope('./run.sh'))).question.items).toMatchObject([{ canTravel: false }]);
   });
 });

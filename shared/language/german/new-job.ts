@@ -290,7 +290,8 @@ export const newJob: Record<keyof typeof english, string> = {
     '{count, plural, =0 {Nichts davon mitschicken} one {Auswahl mitschicken} other {Diese # mitschicken}}',
   'newJob.answerIsRemembered': 'Skein merkt sich deine Antwort für diesen Ordner.',
   'newJob.wholeIsRemembered': 'Der ganze Ordner wird dann auch künftig mitgeschickt.',
-  'newJob.wholeHoldsOnce': 'In diesem Ordner sammeln sich Dateien aller Art, deshalb wird er nur für diesen Auftrag ganz mitgeschickt.',
+  'newJob.wholeHoldsOnce':
+    'In diesem Ordner sammeln sich Dateien aller Art, deshalb wird er nur für diesen Auftrag ganz mitgeschickt.',
   'newJob.namedIsRemembered': '„Nur die genannten Dateien“ merkt sich Skein für {program} in diesem Ordner.',
   'newJob.answerFailed': 'Die Antwort wurde nicht gespeichert',
   'newJob.yourAnswers': 'Deine Antworten für diesen Ordner:',

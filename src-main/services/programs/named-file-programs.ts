@@ -32,7 +32,9 @@ const programs: ReadonlySet<string> = new Set([
 /** The options with which such a program finds further files by itself. */
 const searchingOptions = new Map<string, RegExp>([
   ...checksummers.map((name) => [name, /^(-[a-z]*c[a-z]*|--check)$/] as const),
-  ...searchers.map((name) => [name, /^(-[a-zA-Z]*[rRd][a-zA-Z]*|--(dereference-)?recursive|--directories.*)$/] as const),
+  ...searchers.map(
+    (name) => [name, /^(-[a-zA-Z]*[rRd][a-zA-Z]*|--(dereference-)?recursive|--directories.*)$/] as const,
+  ),
   ...['sort', 'wc'].map((name) => [name, /^--files0-from/] as const),
   ...['zstd', 'unzstd', 'xz', 'unxz'].map((name) => [name, /^--(filelist|files)/] as const),
   ['file', /^(-[a-zA-Z]*f|--files-from)/],

@@ -40,7 +40,9 @@ export class ProgramQueries {
     rpc.serve(requests.programVersion, ({ program }, { peer }) =>
       accepts(peer) && mayStart(program, peer) ? this.#version(program) : null,
     );
-    rpc.serve(requests.checkSandbox, async (_, { peer }) => (accepts(peer) ? { isSandboxed: isSandboxed(peer) } : null));
+    rpc.serve(requests.checkSandbox, async (_, { peer }) =>
+      accepts(peer) ? { isSandboxed: isSandboxed(peer) } : null,
+    );
     rpc.serve(requests.checkPrograms, async ({ uses }, { peer }) =>
       accepts(peer) ? { missing: await inventory.missing(uses.map(programs.parseUse)) } : null,
     );

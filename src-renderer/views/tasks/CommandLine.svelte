@@ -33,7 +33,9 @@
     const [problem] = line.problems;
     operation.failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
     if (operation.failure !== null || operation.busy) return;
-    await operation.run(() => app.questions.around(app.client, [{ submission: line.submission }], ([{ submission }]) => submitLine(submission)));
+    await operation.run(() =>
+      app.questions.around(app.client, [{ submission: line.submission }], ([{ submission }]) => submitLine(submission)),
+    );
   }
 
   async function submitLine(submission: Submission): Promise<void> {

@@ -57,7 +57,11 @@
     const submission = draft.steps === null ? editedSubmission(stored, draft.submission) : undefined;
     await operation.run(() =>
       app.questions.around(app.client, submission ? [{ submission }] : [], async ([answered]) => {
-        const { plan, warnings } = await app.client.plans.edit({ selector, submission: answered?.submission, ...times });
+        const { plan, warnings } = await app.client.plans.edit({
+          selector,
+          submission: answered?.submission,
+          ...times,
+        });
         const next = plan.nextAt === null ? [] : [t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) })];
         app.notices.good(t('newJob.planSaved'), [...next, ...warnings].join(' '));
         close();

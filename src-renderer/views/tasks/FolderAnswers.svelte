@@ -10,7 +10,10 @@
   const app = useApp();
 
   function sentences({ answers }: FolderAnswers): string {
-    const { true: aboutFolder = [], false: parts = [] } = Object.groupBy(answers, ({ subject }) => `${subject.type === 'folder'}` as const);
+    const { true: aboutFolder = [], false: parts = [] } = Object.groupBy(
+      answers,
+      ({ subject }) => `${subject.type === 'folder'}` as const,
+    );
     const forPrograms = aboutFolder.filter(({ subject }) => 'program' in subject);
     const whole = aboutFolder.find((answer) => !forPrograms.includes(answer));
     const names = (some: readonly Answer[]): string =>

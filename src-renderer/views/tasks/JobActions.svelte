@@ -96,7 +96,11 @@
   async function submit(submission: Submission): Promise<void> {
     awaitingUpload = null;
     await app.questions.around(app.client, [{ submission }], async ([answered]) => {
-      const { job } = await submitJob(app.client.tasks, { ...answered.submission, skipOwnResults: true, mayReadInPlace: true });
+      const { job } = await submitJob(app.client.tasks, {
+        ...answered.submission,
+        skipOwnResults: true,
+        mayReadInPlace: true,
+      });
       app.router.go('tasks', String(job));
     });
   }

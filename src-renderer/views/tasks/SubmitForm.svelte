@@ -57,7 +57,9 @@
     app.trial.leave(app.client);
     const trialName = t('newJob.trialName', { name: name.trim() || command }).slice(0, 120);
     void app.notices.attempt(() =>
-      app.questions.around(app.client, [{ submission }], ([answered]) => app.trial.run(app.client, trialName, answered.submission)),
+      app.questions.around(app.client, [{ submission }], ([answered]) =>
+        app.trial.run(app.client, trialName, answered.submission),
+      ),
     );
   }
 

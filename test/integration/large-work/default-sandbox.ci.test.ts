@@ -69,7 +69,9 @@ describe.skipIf(!hasSandbox)('machines whose owners have only said yes', () => {
     const refusal = await sh('if skein run --on nas --real-home -- true 2>&1; then echo succeeded; fi');
     expect(refusal).toMatch(/failed: .*hides the home folder/);
     const said = await sh(`skein submit --wait --each-machine -- printenv HOME 2>&1 > /dev/null`);
-    expect(said.match(/^On .* the command runs in a sandbox/gm)).toEqual(['On laptop, nas the command runs in a sandbox']);
+    expect(said.match(/^On .* the command runs in a sandbox/gm)).toEqual([
+      'On laptop, nas the command runs in a sandbox',
+    ]);
     expect(await sh('skein logs last')).toContain(join(machine('nas').home, 'workspaces'));
   });
 

@@ -270,7 +270,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.notWritten': 'Some changes could not be made here: {names}. <t>{why}</t> Apply finishes them.',
   'changes.becauseTwins':
     'Different tasks deleted files with the same content, each without seeing that the others did. Apply deletes them all the same.',
-  'changes.becauseTaken': 'The command ran without a sandbox and returned nothing in their place, so it may have moved them elsewhere on the other machine. Move them within the job’s folder, or run it on this machine. Apply deletes them all the same.',
+  'changes.becauseTaken':
+    'The command ran without a sandbox and returned nothing in their place, so it may have moved them elsewhere on the other machine. Move them within the job’s folder, or run it on this machine. Apply deletes them all the same.',
   'changes.becauseMovedOutside':
     'The command may have moved them to {causes} on the other machine, from where nothing comes back. Move them within the job’s folder, or run it on this machine. Apply deletes them all the same.',
   'changes.findFolder': 'If the folder is on another disk, connect that. If it was renamed or moved, put it back.',
@@ -286,8 +287,10 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'question.folderFlags': 'Choose whether to send the whole folder, or only the files that the command names.',
-  'question.wideFolderFlags': 'Choose whether to send the whole folder this time, or only the files that the command names.',
-  'question.sendWideFolder': 'Send the whole folder with the job that needs it, or move that job’s files into a folder of their own.',
+  'question.wideFolderFlags':
+    'Choose whether to send the whole folder this time, or only the files that the command names.',
+  'question.sendWideFolder':
+    'Send the whole folder with the job that needs it, or move that job’s files into a folder of their own.',
   'question.homeFlags': 'Add the files that the command needs to --input.',
   'question.patternFlags': 'Choose which of them to send.',
   'question.patternAndGitFlags': 'Choose which of them to send.',

@@ -11,10 +11,12 @@ export const question = {
   'question.wideFolderFlags':
     'Add --project to send the whole folder this time, or --only-named to send only the files that the command names. To have the latter remembered: skein answers {flag}',
   'question.folderIsWide': '{folder} collects unrelated files, so Skein does not remember to send all of it.',
-  'question.sendWideFolder': 'Add --project to a job that needs it, or move the job’s files into a folder of their own.',
+  'question.sendWideFolder':
+    'Add --project to a job that needs it, or move the job’s files into a folder of their own.',
   'question.homeFlags':
     'Name the files that the command needs with --input, or add --only-named if it needs no others.',
-  'question.hasIgnored': 'Git ignores some files in {folder}, but the command may need them. The answer also decides what comes back: if they stay here, what the command writes in their place stays on the other machine.',
+  'question.hasIgnored':
+    'Git ignores some files in {folder}, but the command may need them. The answer also decides what comes back: if they stay here, what the command writes in their place stays on the other machine.',
   'question.patternSizes': 'Found: {patterns}.',
   'question.patternFlags':
     'Add --gitignore to leave them all here, or send those that it needs: {flags}. To answer once for this folder: skein answers',

@@ -100,7 +100,8 @@ export const results = {
   'changes.notWritten': 'Some changes could not be made here: {names}. {why} To finish: skein apply {job}',
   'changes.becauseTwins':
     'Different tasks deleted files with the same content, each without seeing that the others did. To delete them all the same: skein apply {job}',
-  'changes.becauseTaken': 'The command ran without a sandbox and returned nothing in their place, so it may have moved them elsewhere on the other machine. Move them within the job’s folder, or run it on this machine. To delete them all the same: skein apply {job}',
+  'changes.becauseTaken':
+    'The command ran without a sandbox and returned nothing in their place, so it may have moved them elsewhere on the other machine. Move them within the job’s folder, or run it on this machine. To delete them all the same: skein apply {job}',
   'changes.becauseMovedOutside':
     'The command may have moved them to {causes} on the other machine, from where nothing comes back. Move them within the job’s folder, or run it on this machine. To delete them all the same: skein apply {job}',
   'changes.becauseRenamed': 'It was renamed to {causes}, which has changed since or is gone.',

@@ -25,7 +25,8 @@ export const submit = {
   'submit.ownerAskedFirst': '{name}: its owner is asked first. Its task waits.',
   'submit.machineLeftOut': '{name} is left out: {reason}.',
   'submit.machineUnavailable': '{name}: {reason}. Its task waits.',
-  'submit.machinesSandboxed': 'On {names} the command runs in a sandbox. It sees neither the owner’s files nor the real disks and processes there.',
+  'submit.machinesSandboxed':
+    'On {names} the command runs in a sandbox. It sees neither the owner’s files nor the real disks and processes there.',
   'submit.machineOffline': '{name} is offline: its task waits until it is back.',
   'submit.noEligibleMachine': 'No machine may run it.',
   'submit.listPeers': 'See them with “skein peer list”.',

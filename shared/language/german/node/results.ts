@@ -105,7 +105,8 @@ export const results: Record<keyof typeof english, string> = {
   'changes.notWritten': 'Einige Änderungen waren hier nicht möglich: {names}. <t>{why}</t> „Übernehmen“ holt sie nach.',
   'changes.becauseTwins':
     'Verschiedene Aufgaben haben Dateien mit demselben Inhalt gelöscht, ohne voneinander zu wissen. „Übernehmen“ löscht sie trotzdem.',
-  'changes.becauseTaken': 'Der Befehl lief ohne Sandbox und hat nichts an ihrer Stelle zurückgegeben. Vielleicht hat er sie auf dem anderen Rechner verschoben. Verschiebe sie innerhalb des Auftragsordners, oder führe ihn auf diesem Rechner aus. „Übernehmen“ löscht sie trotzdem.',
+  'changes.becauseTaken':
+    'Der Befehl lief ohne Sandbox und hat nichts an ihrer Stelle zurückgegeben. Vielleicht hat er sie auf dem anderen Rechner verschoben. Verschiebe sie innerhalb des Auftragsordners, oder führe ihn auf diesem Rechner aus. „Übernehmen“ löscht sie trotzdem.',
   'changes.becauseMovedOutside':
     'Der Befehl hat sie vielleicht auf dem anderen Rechner nach {causes} verschoben, von wo nichts zurückkommt. Verschiebe sie innerhalb des Auftragsordners, oder führe ihn auf diesem Rechner aus. „Übernehmen“ löscht sie trotzdem.',
   'changes.becauseRenamed': 'Sie wurde in {causes} umbenannt und ist inzwischen geändert oder nicht mehr da.',

@@ -28,7 +28,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.ownerAskedFirst': '{name}: Sein Besitzer wird zuerst gefragt. Die Aufgabe wartet.',
   'submit.machineLeftOut': '{name} wird ausgelassen: <t>{reason}</t>.',
   'submit.machineUnavailable': '<t>{name}</t>: <t>{reason}</t>. Die Aufgabe wartet.',
-  'submit.machinesSandboxed': 'Auf {names} läuft der Befehl in einer Sandbox. Er sieht dort weder die Dateien des Besitzers noch die echten Laufwerke und Prozesse.',
+  'submit.machinesSandboxed':
+    'Auf {names} läuft der Befehl in einer Sandbox. Er sieht dort weder die Dateien des Besitzers noch die echten Laufwerke und Prozesse.',
   'submit.machineOffline': '{name} ist weg: Die Aufgabe wartet, bis er zurück ist.',
   'submit.noEligibleMachine': 'Kein Rechner darf es ausführen.',
   'submit.listPeers': 'Die Seite „Rechner“ zeigt sie.',

@@ -78,7 +78,9 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   if (first !== undefined && kind === 'folder') {
     const when = isWide === true ? 'for this job only' : 'from now on';
     context.note(`  y  send the whole folder ${folder} (${formatSize(first)}), ${when}`);
-    context.note(`  n  send only the files that the command names, whenever you run ${subjectLabel(first.subject)} here`);
+    context.note(
+      `  n  send only the files that the command names, whenever you run ${subjectLabel(first.subject)} here`,
+    );
     const travels = await askYesOrNo('Send the whole folder?');
     return answersTo(items, () => travels);
   }

@@ -399,7 +399,11 @@ export class TaskExecutor {
     };
   }
 
-  #executeContext(common: AttemptContext, { work: { key, spec }, isLeased }: SupervisedAttempt, { isConfined }: Isolation): ExecuteContext {
+  #executeContext(
+    common: AttemptContext,
+    { work: { key, spec }, isLeased }: SupervisedAttempt,
+    { isConfined }: Isolation,
+  ): ExecuteContext {
     const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles, runTool } = this.#options;
     const timeLimit = () => timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job));
     return {

@@ -41,7 +41,11 @@ it('reports whether each machine that responds in time has an executable, and om
     ['cleo', { has: true, version: '6.1' }],
     ['ben', { has: false, version: null }],
   ]);
-  expect([...((await ada?.askSandboxed([...asked, nodeId('ada'), nodeId('older')])) ?? [])]).toEqual([['cleo', true], ['ben', false], ['ada', false]]);
+  expect([...((await ada?.askSandboxed([...asked, nodeId('ada'), nodeId('older')])) ?? [])]).toEqual([
+    ['cleo', true],
+    ['ben', false],
+    ['ada', false],
+  ]);
   // Finding the version would mean running an executable that is not allowed.
   expect((await ada?.askVersions('python3', asked))?.size).toBe(0);
   expect([...((await ada?.askMissing([{ program: 'ffmpeg', features: [] }], asked)) ?? [])]).toEqual([

@@ -49,8 +49,14 @@ describe('a command only deletes', () => {
     (line) => expect(onlyDeletes(argvOf(line))).toBe(true),
   );
 
-  it.each(['mv a /b', './rm a', 'sh clean.sh', 'cmd', '$ cp a /b; rm a', 'find . -exec mv {} /b ;', 'cmd /c move a D:', '$ {line}'])(
-    'no: %s',
-    (line) => expect(onlyDeletes(argvOf(line))).toBe(false),
-  );
+  it.each([
+    'mv a /b',
+    './rm a',
+    'sh clean.sh',
+    'cmd',
+    '$ cp a /b; rm a',
+    'find . -exec mv {} /b ;',
+    'cmd /c move a D:',
+    '$ {line}',
+  ])('no: %s', (line) => expect(onlyDeletes(argvOf(line))).toBe(false));
 });

@@ -34,7 +34,13 @@ export async function withLocalBehaviour(
   };
   const { submitterHome } = manifest;
   // Where that path exists, it may be meant as it stands.
-  if (submitterHome !== undefined && mapsRoots && !isConfined && spec.eachMachine === true && !existsSync(submitterHome)) {
+  if (
+    submitterHome !== undefined &&
+    mapsRoots &&
+    !isConfined &&
+    spec.eachMachine === true &&
+    !existsSync(submitterHome)
+  ) {
     const home = { roots: new RootPaths([submitterHome]), folder: homedir() };
     return { ...adapted, argv: taskCommand(spec.argv, item, process.platform, home) };
   }

@@ -118,7 +118,10 @@ export async function runProcess(
     yields: hasIdlePriority,
   };
   const prepared = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
-  const asLocal = await withLocalBehaviour(spec, task, prepared, { mapsRoots: context.admission.mayMapRoots(work), isConfined: context.isConfined });
+  const asLocal = await withLocalBehaviour(spec, task, prepared, {
+    mapsRoots: context.admission.mayMapRoots(work),
+    isConfined: context.isConfined,
+  });
   const request = { ...asLocal, argv: await context.programs.adaptCommand(asLocal.argv, launcher.versionOf) };
 
   // These matter for a task that converts a piece of a split file. `isWhole` says that it got the whole file after all.

@@ -45,7 +45,8 @@ export class CommandPathResolver {
     const { cwd } = this.#options;
     const inside = pathInRoots(this.#options.roots ?? [], text);
     if (inside !== null) return this.find(inside, ownFile, isProgram);
-    if (isAbsolute(text)) return this.#options.ignoresAbsolutePaths === true ? null : this.#findAbsolute(text, isProgram);
+    if (isAbsolute(text))
+      return this.#options.ignoresAbsolutePaths === true ? null : this.#findAbsolute(text, isProgram);
     const path = posix.normalize(text.replaceAll(sep, '/')).replace(/\/$/, '');
     if (path.startsWith('../')) return (await exists(resolve(cwd, path))) ? { path, reason: 'outside' } : null;
     if (ownFile !== undefined && keyOf(`${ownFile}/`).startsWith(keyOf(`${path}/`))) return null;

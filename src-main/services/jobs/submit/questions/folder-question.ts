@@ -17,7 +17,12 @@ import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { candidatePaths, expandWords, tokenizeCommand, type CommandWord } from '../../../common/command-words/command-tokenizer.ts';
+import {
+  candidatePaths,
+  expandWords,
+  tokenizeCommand,
+  type CommandWord,
+} from '../../../common/command-words/command-tokenizer.ts';
 import { containsHome } from '../../../files/paths/contains-home.ts';
 import { isWideFolder } from '../../../files/paths/wide-folders.ts';
 import { readsOnlyNamedFiles } from '../../../programs/named-file-programs.ts';
@@ -74,7 +79,8 @@ export async function scopeOf(
   const answer = await folderAnswerFor(answers, submission);
   const { travels } = answer;
   // Once the whole folder travels, `--input` adds files that would stay, and does not take the others away.
-  const isFolderChosen = (isStored ? answer.ofPlan?.travels : travels) === true && !(await containsHome(answers.folder));
+  const isFolderChosen =
+    (isStored ? answer.ofPlan?.travels : travels) === true && !(await containsHome(answers.folder));
   const withInputs = travels === false ? 'named' : 'declared';
   if (hasInputs && !isFolderChosen) return withInputs;
   const reader = await findReader(answers, submission, job);
@@ -144,7 +150,13 @@ export async function scopeIfUnwatched(
   // Nobody is there to ask when a stored plan runs again. That machine refuses its tasks, and others can run them.
   if (submission.answers !== undefined) return null;
   const reason = msg('question.cannotWatch', { machine: blindMachine });
-  throw await folderQuestion(localFilesOf(peer, submission, folder), { subject, folder, canTravel, reason, examples: [] });
+  throw await folderQuestion(localFilesOf(peer, submission, folder), {
+    subject,
+    folder,
+    canTravel,
+    reason,
+    examples: [],
+  });
 }
 
 function localFilesOf(peer: FolderQuestionDependencies, submission: CheckedSubmission, folder: string): LocalFiles {
@@ -169,12 +181,15 @@ async function folderQuestion(
   const item = { ...size, label: readableName(basename(folder)), examples, canTravel };
   const values = { folder: readableName(folder), size: sizeOf(item) };
   const question = { kind: 'folder', folder, reason, items: [item] } satisfies OpenQuestionError['question'];
-  if (!canTravel) return new OpenQuestionError(question, msg('question.folderIsHome', values), msg('question.homeFlags'));
+  if (!canTravel)
+    return new OpenQuestionError(question, msg('question.folderIsHome', values), msg('question.homeFlags'));
   const isWide = await isWideFolder(folder);
   return new OpenQuestionError(
     { ...question, ...(isWide && { isWide }) },
     msg('question.folderSize', values),
-    msg(isWide ? 'question.wideFolderFlags' : 'question.folderFlags', { flag: flagsFor('--only-named', [subject.program]) }),
+    msg(isWide ? 'question.wideFolderFlags' : 'question.folderFlags', {
+      flag: flagsFor('--only-named', [subject.program]),
+    }),
   );
 }
 
@@ -213,7 +228,11 @@ function rulesOutFolder(submission: CheckedSubmission): boolean {
   );
 }
 
-async function findReader({ workdir, folder }: Answers, { each }: CheckedSubmission, { argv, tasks }: NamedJob): Promise<FolderReader | null> {
+async function findReader(
+  { workdir, folder }: Answers,
+  { each }: CheckedSubmission,
+  { argv, tasks }: NamedJob,
+): Promise<FolderReader | null> {
   const readers = new FolderReaders(workdir, folder);
   const words = each.type === 'machines' ? withoutAbsolutePaths(tokenizeCommand(argv)) : tokenizeCommand(argv);
   const [first] = tasks;

@@ -42,7 +42,11 @@ it('the folders of user-dirs.dirs are wide under their localised names', async (
   expect(await isWide('Schreibtisch')).toBe(false);
   const lines = ['DESKTOP_DIR="$HOME/Schreibtisch"', 'DOCUMENTS_DIR="$HOME/Meine Texte"', 'MUSIC_DIR="$HOME/Musik"'];
   await writeFile(join(home, '.config', 'user-dirs.dirs'), lines.map((line) => `XDG_${line}\n`).join(''));
-  expect([await isWide('Schreibtisch'), await isWide('Meine Texte'), await isWide('Musik')]).toEqual([true, true, false]);
+  expect([await isWide('Schreibtisch'), await isWide('Meine Texte'), await isWide('Musik')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });
 
 it('OneDrive and iCloud Drive are wide, and so are their Desktop and Documents', async () => {

@@ -9,7 +9,7 @@ import { Inotify } from '../../../../../../src-main/os/inotify.ts';
 import type { SelectedFile } from '../../../../../../src-main/services/files/inputs/folder-walk.ts';
 import { TakenInputs } from '../../../../../../src-main/services/jobs/run/attempt/taken-inputs.ts';
 
-const inputs = { 'a.pdf': 'invoice', 'scans/b.pdf': 'delivery note', 'lock': '', '.git/refs/old': 'hash' };
+const inputs = { 'a.pdf': 'invoice', 'scans/b.pdf': 'delivery note', lock: '', '.git/refs/old': 'hash' };
 
 /** Runs a script among the inputs, and returns those of them that it may have put elsewhere. */
 async function takenBy(script: string): Promise<string[]> {

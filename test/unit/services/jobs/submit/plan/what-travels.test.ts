@@ -136,7 +136,12 @@ describe('a member that cannot notice listings', () => {
       },
       replica: { state: () => ({ levels: { level: supportedLevel }, inventory }) },
       jobs: { view: { workers: () => [] } },
-      answers: { of: async () => (travels === undefined ? [] : [{ subject: { type: 'folder', ...(!travels && { program: 'pandoc' }) }, travels }]) },
+      answers: {
+        of: async () =>
+          travels === undefined
+            ? []
+            : [{ subject: { type: 'folder', ...(!travels && { program: 'pandoc' }) }, travels }],
+      },
     };
   }
 
@@ -194,7 +199,7 @@ describe('a member that cannot notice listings', () => {
 
   it.each<[Change, string[]]>([
     [{}, ['folder']],
-    [{ on: 'all' }, []],
+    [{ on: 'all' }, ['folder']],
     [{ on: 'here' }, []],
     [{ needs: 'os=linux' }, []],
   ])('raises it for a job whose files do not exist yet only if that member may run it: %j', async (change, kinds) => {
@@ -215,22 +220,36 @@ describe('a member that cannot notice listings', () => {
     expect((await planWith('linux', change, true)).job.mode.sendsFolder).toBe(true);
   });
 
-  it.each([undefined, true])('needs neither a question nor the folder for gzip, with the answer %s', async (travels) => {
-    await write('a', 'b');
-    const argv = ['gzip', 'a'];
-    expect((await planWith('win32', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'], mayRunUnwatched: true });
-    expect((await planWith('linux', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'] });
-  });
+  it.each([undefined, true])(
+    'needs neither a question nor the folder for gzip, with the answer %s',
+    async (travels) => {
+      await write('a', 'b');
+      const argv = ['gzip', 'a'];
+      expect((await planWith('win32', { argv }, travels)).evidence).toEqual({
+        partialFolders: ['.'],
+        mayRunUnwatched: true,
+      });
+      expect((await planWith('linux', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'] });
+    },
+  );
 
   it('raises the question for another program than the one that was answered for', async () => {
     await write('a', 'b');
-    await expect(planWith('win32', { argv: ['black', 'a'] }, false)).rejects.toMatchObject({ question: { kind: 'folder' } });
+    await expect(planWith('win32', { argv: ['black', 'a'] }, false)).rejects.toMatchObject({
+      question: { kind: 'folder' },
+    });
   });
 
   describe('among the machines of a job on every machine', () => {
     const onAll = (argv: string[], travels?: boolean) => {
       const swarm = swarmWith('win32', travels);
-      const programQueries = { askSandboxed: async () => new Map([['here', false], ['there', true]]) };
+      const programQueries = {
+        askSandboxed: async () =>
+          new Map([
+            ['here', false],
+            ['there', true],
+          ]),
+      };
       return planOnDisk({ argv, cwd, each: { type: 'machines' } }, undefined, undefined, { ...swarm, programQueries });
     };
     const sentToAll = async (argv: string[], travels?: boolean) =>

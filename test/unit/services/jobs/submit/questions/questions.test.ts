@@ -204,7 +204,10 @@ describe('the whole folder, or only what is named', () => {
 
   async function answer(line: string, travels: boolean): Promise<void> {
     const { question } = await questionOf(scope(line));
-    await peer.answers.add(question.folder, answersTo(question.items, () => travels));
+    await peer.answers.add(
+      question.folder,
+      answersTo(question.items, () => travels),
+    );
   }
 
   it('gives the whole folder to a job over files too, but not to a program that reads only what it names', async () => {

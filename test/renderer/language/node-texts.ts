@@ -15,6 +15,9 @@ const nonUiCalls =
 const notProse =
   /^((Basic|HTTP|file|duration) \{0\}(\n|$)|--why=|\/usr\/|Library\/Application Support\/\w+$|\/\{0\} \(deleted\)|skein-pairing|exec |r\{0\}=|\.\{0\} |\(\?:|(lock|message) \{0\}\/|(result|received|delivered|private list of) \{0\}[^a-z]*$|(sh|python|env|make|awk|blender|xargs|node|wine) \w+ |\. source |r rscript |echo printf |Not in this archive|month on the last|caused by|\{dir\}|\(from |\{0\} (min|\(failed\))$|skein: |sh -c |python -m |sys_platform |\(\{0\}\) and \(|@echo |cd \.$|<\w+ xmlns=|chcp |(set|call) "|for %%|import (\{0\}$|site;)|(Linux|macOS|Windows) (x|arm)64$)/;
 
+/** Files whose strings are all names of programs or folders. */
+const tablesOfNames = /\/(named-file-programs|known-folders|wide-folders)\.ts$/;
+
 /** The message ids that the node's sources use, and the prose in them that has no id. */
 export function nodeTexts(): { readonly used: ReadonlySet<string>; readonly bare: readonly string[] } {
   const used = new Set<string>();
@@ -26,7 +29,7 @@ export function nodeTexts(): { readonly used: ReadonlySet<string>; readonly bare
     if (!file.endsWith('.ts') || file.endsWith('.d.ts') || file.startsWith('shared/language/')) continue;
     const code = readFileSync(`${root}${file}`, 'utf8');
     for (const id of code.match(/(?<=')[a-zA-Z]+[.][a-zA-Z0-9]+(?=')/g) ?? []) used.add(id);
-    if (nonUiFiles.test(file)) continue;
+    if (nonUiFiles.test(file) || tablesOfNames.test(file)) continue;
     const texts = textsIn(ts.createSourceFile(file, code, ts.ScriptTarget.Latest, true));
     bare.push(...texts.filter(isProse).map((text) => `${file}: ${text}`));
   }

@@ -396,7 +396,10 @@ describe('--new-only', { timeout: 60_000 }, () => {
       const entries = await readdir(node.home, { recursive: true, withFileTypes: true });
       const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
       const stored = paths.filter((path) => /[\\/](blobs|submissions|\.skein-(ledger|followed))[\\/]/.test(path));
-      return Promise.all(stored.sort().map(async (path) => `${path} ${(await stat(path).catch(() => null))?.size}`));
+      // The node also adds to the records of earlier jobs by itself, so only a new record counts.
+      const sizeOf = async (path: string) =>
+        /[\\/]submissions[\\/]/.test(path) ? '' : (await stat(path).catch(() => null))?.size;
+      return Promise.all(stored.sort().map(async (path) => `${path} ${await sizeOf(path)}`));
     };
     // A dry run waits until the ledger has the job that has just ended.
     await node.api.tasks.dryRun({ ...job, each: eachFile('c.in'), newOnly: true });

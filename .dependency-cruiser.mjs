@@ -89,7 +89,7 @@ const modules = {
       ...contract,
       ...framing,
       '^src-main/(runtime|ports|store|formats|swarm|core)/',
-      '^src-main/windows/(cmd-quoting|code-page|known-folders)\\.ts$',
+      '^src-main/windows/(cmd-quoting|code-page|final-path|known-folders)\\.ts$',
       '^src-main/(api/service-interfaces\\.ts$|os/)',
       npm('@exodus/bytes', 'chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'mediabunny', 'yaml', 'zod'),
     ],
@@ -239,6 +239,7 @@ const subfolderOrders = {
     'changes',
     'results',
     'copies',
+    'view',
   ],
   jobs: ['log', 'assign', 'inputs', 'variables', 'attach', 'output', 'run', 'views', 'hooks', 'submit'],
   'jobs/submit': [

@@ -23,6 +23,7 @@ import {
   MiB,
 } from './fields.ts';
 import { swarmRequests, postSourceCharsMax, postMarks } from './swarm-requests.ts';
+import { viewMessages, viewRequests } from './view-requests.ts';
 
 export const requests = {
   ...swarmRequests,
@@ -30,6 +31,7 @@ export const requests = {
   ...jobLogRequests,
   ...blobRequests,
   ...environmentRequests,
+  ...viewRequests,
 };
 
 export const postsPerMessageMax = 128;
@@ -109,6 +111,7 @@ export const messages = {
   ...jobMessages,
   ...jobLogMessages,
   ...blobMessages,
+  ...viewMessages,
   ...gossipMessages,
   /** Both sides of the `membership` stream send this, without a length. */
   membership: message(

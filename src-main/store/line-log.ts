@@ -43,9 +43,9 @@ export class LineLog {
     unwrapResult(await writeFileAtomically(this.#path, text));
   }
 
-  /** Yields the lines with their offsets, without holding them in memory. */
-  lines(): ReturnType<typeof streamFileLines> {
-    return streamFileLines(this.#path);
+  /** Yields the lines from the offset `start` on, with their offsets, without holding them in memory. */
+  lines(start = 0): ReturnType<typeof streamFileLines> {
+    return streamFileLines(this.#path, start);
   }
 
   async remove(): Promise<void> {
@@ -144,12 +144,13 @@ const newline = 10;
 
 async function* streamFileLines(
   path: string,
+  start: number,
 ): AsyncGenerator<{ readonly at: number; readonly line: Buffer }, undefined> {
   const file = await open(path).catch(nullIfAbsent);
   if (file === null) return;
   await using _ = file;
   let partial: Buffer = Buffer.alloc(0);
-  let at = 0;
+  let at = start;
   for (let bytes = firstReadBytes; ; bytes = Math.max(partial.length, Math.min(16 * bytes, readChunkBytes))) {
     const piece = await readAt(file, at + partial.length, bytes);
     const text = Buffer.concat([partial, piece]);

@@ -2,9 +2,10 @@
 import { createRequire } from 'node:module';
 
 type Call = (...values: readonly unknown[]) => number;
+type Prototype = readonly [result: string, values: string];
 
 interface Koffi {
-  load(library: string): { func(prototype: string): Call };
+  load(library: string | null): { func(prototype: string): Call };
 }
 
 /** Handles are passed as `intptr_t`, so that they are plain numbers here. */
@@ -23,6 +24,7 @@ const kernel32 = {
   GetCurrentProcess: ['intptr_t', ''],
   GetFileAttributesW: ['uint32_t', 'const char16_t *path'],
   GetFileInformationByHandleEx: ['int', 'intptr_t file, int kind, void *info, uint32_t bytes'],
+  GetFinalPathNameByHandleW: ['uint32_t', 'intptr_t file, void *path, uint32_t units, uint32_t flags'],
   GetLastError: ['uint32_t', ''],
   GetOEMCP: ['uint32_t', ''],
   GetProcessAffinityMask: ['int', 'intptr_t process, void *own, void *system'],
@@ -75,23 +77,38 @@ export function win32(): Win32 | null {
 }
 
 function load(): Win32 | null {
+  const kernel = bind('kernel32.dll', kernel32);
+  const security = bind('advapi32.dll', advapi32);
+  return kernel && security && { ...kernel, ...security };
+}
+
+let libuv: Readonly<Record<'uv_get_osfhandle', Call>> | null | undefined;
+
+/** The handle of a file that Node has open. Its descriptors belong to its own copy of the C library, so only its libuv knows them. */
+export function handleOf(descriptor: number): number | null {
+  if (libuv === undefined) libuv = bind(null, { uv_get_osfhandle: ['intptr_t', 'int descriptor'] });
+  return libuv?.uv_get_osfhandle(descriptor) ?? null;
+}
+
+/** Binds functions of a library, or with null of the running executable. Null if koffi or one of them is missing. */
+function bind<Name extends string>(
+  file: string | null,
+  functions: Readonly<Record<Name, Prototype>>,
+): Readonly<Record<Name, Call>> | null {
   // The npm package carries its own copy in `out/native`, for installations without optional dependencies.
   for (const source of [`@koromix/koffi-win32-${process.arch}`, `../native/koffi-win32-${process.arch}.node`]) {
     try {
-      const koffi = createRequire(import.meta.url)(source) as Koffi;
-      return { ...bind(koffi, 'kernel32.dll', kernel32), ...bind(koffi, 'advapi32.dll', advapi32) } as Win32;
+      const library = (createRequire(import.meta.url)(source) as Koffi).load(file);
+      const calls = Object.entries<Prototype>(functions).map(([name, [result, values]]) => [
+        name,
+        library.func(`${result} ${name}(${values})`),
+      ]);
+      return Object.fromEntries(calls) as Record<Name, Call>;
     } catch {
       // Not installed at this location; try the next.
     }
   }
   return null;
-}
-
-function bind(koffi: Koffi, file: string, functions: Readonly<Record<string, readonly [string, string]>>): object {
-  const library = koffi.load(file);
-  return Object.fromEntries(
-    Object.entries(functions).map(([name, [result, values]]) => [name, library.func(`${result} ${name}(${values})`)]),
-  );
 }
 
 /** Runs `work` and closes the handle. Null where opening failed, which Win32 reports as 0 or -1. */

@@ -6,14 +6,14 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Folders and files whose strings never reach the UI: they are for the log, the disk, the wire, a terminal or the manual. */
 const nonUiFiles =
-  /^src-main\/(hosts|wire|ports|formats\/(records|host-records|home-contents)|os\/(read-list-file|libc|libsystem)|windows\/(win32|code-page|power|stored-path))|^src-main\/core\/(state-machine\/snapshot|levels\/|delivery\/file-fate)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(posix-spawn|logind|bubblewrap|battery|mac-memory|graphics|sleep-inhibitor))|^src-main\/swarm\/(verification-words|signed-records)\.ts|contract\/desktop|firewall-rules|(bulk-connection|rpc-server|wait-queue|blob-protocol|python-imports)\.ts$/;
+  /^src-main\/(hosts|wire|ports|formats\/(records|host-records|home-contents)|os\/(read-list-file|libc|libsystem)|windows\/(win32|code-page|power|stored-path))|^src-main\/core\/(state-machine\/snapshot|levels\/|delivery\/file-fate)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(posix-spawn|logind|bubblewrap|battery|mac-memory|graphics|sleep-inhibitor))|^src-main\/swarm\/(verification-words|signed-records)\.ts|contract\/desktop|view\/consent-rules|firewall-rules|(bulk-connection|rpc-server|wait-queue|blob-protocol|python-imports)\.ts$/;
 /** Calls whose string arguments are for the log, for internal use or for another machine. */
 const nonUiCalls =
   /^(assert|malformed|corrupt|assertNever|new (Error|RegExp|AssertionError|Map)|.*\.(warn|info|debug|error|trace|abort|close|update|func|exec|startsWith|includes|regex|from|of|addEventListener|describe))$/;
 
 /** Strings that contain spaces but are not prose: names of files and messages, lists of executables, and shell commands. */
 const notProse =
-  /^((Basic|HTTP|file|duration) \{0\}(\n|$)|--why=|\/usr\/|Library\/Application Support\/\w+$|\/\{0\} \(deleted\)|skein-pairing|exec |r\{0\}=|\.\{0\} |\(\?:|(lock|message) \{0\}\/|(result|received|delivered|private list of) \{0\}[^a-z]*$|(sh|python|env|make|awk|blender|xargs|node|wine) \w+ |\. source |r rscript |echo printf |Not in this archive|month on the last|caused by|\{dir\}|\(from |\{0\} (min|\(failed\))$|skein: |sh -c |python -m |sys_platform |\(\{0\}\) and \(|@echo |cd \.$|<\w+ xmlns=|chcp |(set|call) "|for %%|import (\{0\}$|site;)|(Linux|macOS|Windows) (x|arm)64$)/;
+  /^((Basic|HTTP|file|duration) \{0\}(\n|$)|--why=|\/usr\/|Library\/(Application Support\/\w+|Mobile Documents)$|\/\{0\} \(deleted\)|skein-pairing|exec |r\{0\}=|\.\{0\} |\(\?:|(lock|message) \{0\}\/|(result|received|delivered|private list of) \{0\}[^a-z]*$|(sh|python|env|make|awk|blender|xargs|node|wine) \w+ |\. source |r rscript |echo printf |Not in this archive|month on the last|caused by|\{dir\}|\(from |\{0\} (min|\(failed\))$|skein: |sh -c |python -m |sys_platform |\(\{0\}\) and \(|@echo |cd \.$|<\w+ xmlns=|chcp |(set|call) "|for %%|import (\{0\}$|site;)|(Linux|macOS|Windows) (x|arm)64$)/;
 
 /** Files whose strings are all names of programs or folders. */
 const tablesOfNames = /\/(named-file-programs|known-folders|wide-folders)\.ts$/;

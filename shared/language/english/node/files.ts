@@ -73,6 +73,9 @@ export const files = {
   'files.inputDeleted': '{path} was deleted or moved while the job ran; its result is {other}.',
   'files.sourceChanged': '{path} has changed, and Skein has no copy of the earlier version.',
   'files.sourceDeleted': '{path} was deleted or renamed, and Skein has no copy of it.',
+  'files.notSent': '{path} is not among the files that this task may have.',
+  'files.notRunningThere': 'The machine that asks for these files is not running the task.',
+  'files.tooManyEntries': '{path} has more than {max} entries, which is more than a task can list.',
   'files.sourceAway': '{path} cannot be read, because its disk or folder is missing',
   'files.reconnectDisk': 'Connect the disk again, and Skein continues by itself.',
   'files.readInPlace':

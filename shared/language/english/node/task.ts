@@ -7,6 +7,8 @@ export const task = {
   'task.returning': 'collecting results from {machine}',
   'task.ended': 'has ended on {machine}; the outcome is not confirmed yet',
   'task.queued': 'waiting for its turn on {machine}',
+  'task.awaitingFile': 'waiting for {machine} to send {path}',
+  'task.awaitingAnswer': 'waiting for an answer on {machine} about {path}',
   'task.awaitingMemory': 'waiting for memory on {machine}',
   'task.awaitingDisk': 'waiting for disk space on {machine}',
   'task.notStarted': 'has not started yet',

@@ -80,6 +80,9 @@ export const files: Record<keyof typeof english, string> = {
   'files.inputDeleted': '{path} wurde während des Auftrags gelöscht oder verschoben; das Ergebnis heißt {other}.',
   'files.sourceChanged': '{path} wurde geändert, und Skein hat keine Kopie der früheren Fassung.',
   'files.sourceDeleted': '{path} wurde gelöscht oder umbenannt, und Skein hat keine Kopie davon.',
+  'files.notSent': '{path} gehört nicht zu den Dateien, die diese Aufgabe bekommen darf.',
+  'files.notRunningThere': 'Der Rechner, der nach diesen Dateien fragt, führt die Aufgabe nicht aus.',
+  'files.tooManyEntries': '{path} hat mehr als {max} Einträge; so viele kann eine Aufgabe nicht auflisten.',
   'files.sourceAway': '{path} lässt sich nicht lesen, weil das Laufwerk oder der Ordner fehlt',
   'files.reconnectDisk': 'Schließ das Laufwerk wieder an, dann macht Skein von selbst weiter.',
   'files.readInPlace':

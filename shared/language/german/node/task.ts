@@ -8,6 +8,8 @@ export const task: Record<keyof typeof english, string> = {
   'task.returning': 'holt Ergebnisse von {machine}',
   'task.ended': 'ist auf {machine} zu Ende; der Ausgang ist noch nicht bestätigt',
   'task.queued': 'steht auf {machine} an',
+  'task.awaitingFile': 'wartet darauf, dass {machine} {path} sendet',
+  'task.awaitingAnswer': 'wartet auf {machine} auf eine Antwort zu {path}',
   'task.awaitingMemory': 'wartet auf Arbeitsspeicher auf {machine}',
   'task.awaitingDisk': 'wartet auf Speicherplatz auf {machine}',
   'task.notStarted': 'hat noch nicht begonnen',

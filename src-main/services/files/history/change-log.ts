@@ -28,6 +28,9 @@ interface ChangeLogOptions {
   readonly parked: StoredRecord<ParkedFiles>;
 }
 
+const parseLine = (line: Buffer): ChangeLine | undefined =>
+  changeLineSchema.safeParse(parseJson(line.toString('utf8'))).data;
+
 /**
  * The append-only log of the changes that one job has made to its results folder. `apply` and `undo` work from it, by way of
  * `FolderHistory`. In the log and its users, a *name* is a path relative to that folder, with `/` as the separator.
@@ -90,8 +93,16 @@ export class ChangeLog {
   async *read(kind?: ChangeLine['kind']): AsyncGenerator<ChangeLine, undefined> {
     for await (const { line } of this.#options.lines.lines()) {
       if (line.length === 0 || (kind !== undefined && !line.includes(`"kind":"${kind}"`))) continue;
-      const { data } = changeLineSchema.safeParse(parseJson(line.toString('utf8')));
-      if (data !== undefined) yield data;
+      const parsed = parseLine(line);
+      if (parsed !== undefined) yield parsed;
+    }
+  }
+
+  /** Like `read`, from an offset on. Each line comes with the offset at which to continue after it. */
+  async *readFrom(start: number): AsyncGenerator<{ readonly line: ChangeLine; readonly end: number }, undefined> {
+    for await (const { at, line } of this.#options.lines.lines(start)) {
+      const parsed = line.length === 0 ? undefined : parseLine(line);
+      if (parsed !== undefined) yield { line: parsed, end: at + line.length };
     }
   }
 

@@ -1,6 +1,6 @@
 import { join, posix } from 'node:path';
 import type { IgnorePattern, IgnorePatterns } from '../../../../shared/domain/task.ts';
-import { IgnoreRules } from './ignore-rules.ts';
+import { IgnoreRules, type GitRules } from './ignore-rules.ts';
 
 /** Tells by which pattern git ignores a path of a project, without a scan. Throws a FailureError for an unreadable ignore file. */
 export class ProjectPatterns {
@@ -8,9 +8,9 @@ export class ProjectPatterns {
   readonly #rulesByFolder = new Map<string, IgnoreRules>();
   readonly #topRules: IgnoreRules;
 
-  constructor(root: string, ignore: IgnorePatterns) {
+  constructor(root: string, ignore: IgnorePatterns, git?: GitRules) {
     this.#root = root;
-    this.#topRules = IgnoreRules.ofProject(root, ignore);
+    this.#topRules = IgnoreRules.ofProject(root, ignore, git);
   }
 
   of({ path, type }: { readonly path: string; readonly type: string }): IgnorePattern | undefined {

@@ -7,20 +7,29 @@ import { forEachConcurrently } from '../../common/concurrency.ts';
 import { isInGitFolder } from '../paths/relative-paths.ts';
 import type { SelectedFile } from './folder-walk.ts';
 
+/** The ends of paths that hold private keys, or stores of them. */
+const keyPaths = [
+  /id_(rsa|dsa|ecdsa|ed25519)[^/]*|ssh_host_\w+_key/,
+  /[^/]+\.(ppk|p8|p12|pfx|jks|keystore|kdbx?|keychain(-db)?)/,
+  /\.(ssh|gnupg|password-store)\/.+/,
+];
 /** The ends of paths that usually hold passwords, tokens or private keys. */
 const secretPaths = [
+  ...keyPaths,
   /\.env(rc|[._*-][^/]*)?|[^/]+\.env/,
-  /id_(rsa|dsa|ecdsa|ed25519)[^/]*|ssh_host_\w+_key/,
-  /[^/]+\.(pem|key|ppk|p8|p12|pfx|jks|keystore|kdbx?|keychain(-db)?|ovpn|tfstate(\.backup)?)/,
+  /[^/]+\.(pem|key|ovpn|tfstate(\.backup)?)/,
   /\.(npmrc|netrc|pypirc|pgpass|my\.cnf|htpasswd|git-credentials|vault-token|s3cfg)|_netrc/,
   /\.?(credentials|secrets?)(\.(json|ya?ml|toml|ini|txt))?|(client_secret|service[-_]account)[^/]*\.json/,
-  /\.(ssh|gnupg|password-store)\/.+|\.kube\/config|kubeconfig|\.docker\/config\.json|rclone\.conf/,
+  /\.kube\/config|kubeconfig|\.docker\/config\.json|rclone\.conf/,
   // What browsers and password managers store and export, and the lists that people keep by hand.
   /[^/]*(passwords|passw(ö|o\u0308|oe)rter|kennw(ö|o\u0308|oe)rter)[^/]*\.(csv|tsv|txt|json|xml|xlsx?|ods|docx?|odt|pdf|md)/,
   /(bitwarden|lastpass|1password|dashlane|keepass)[^/]*\.(csv|json|xml)|[^/]+\.(1pux|1pif)|logins\.(csv|json)|key[34]\.db|Login Data/,
   /\.?(password|passwort|token|(api|access|secret)[-_]?(key|token)s?)(\.(txt|json|csv))?|[^/]*_accessKeys\.csv|wallet\.dat/,
 ];
-const secretPath = new RegExp(`(?:^|/)(?:${secretPaths.map(({ source }) => source).join('|')})$`, 'i');
+const endingWith = (patterns: readonly RegExp[]): RegExp =>
+  new RegExp(`(?:^|/)(?:${patterns.map(({ source }) => source).join('|')})$`, 'i');
+const keyPath = endingWith(keyPaths);
+const secretPath = endingWith(secretPaths);
 const harmlessPath =
   /[._-](example|sample|template)$|\.(dist|defaults|pub)$|(^|\/)(known_hosts|(example|sample)\.env)$/i;
 
@@ -47,6 +56,8 @@ export function isSecretName(path: string): boolean {
   return false;
 }
 
+export const isKeyName = (path: string): boolean => isSecretName(path) && keyPath.test(path.replaceAll(sep, '/'));
+
 /** Judges by name only, including the name of a symlink's target. */
 export function looksSecret({ path, absolute, bytes }: SelectedFile): boolean {
   const isPresentation = bytes > keyBytesMax && /\.key$/i.test(path);
@@ -72,38 +83,56 @@ export async function findSecrets(
   suspects: ReadonlySet<string>,
   jobFileNames?: RegExp,
 ): Promise<readonly SelectedFile[]> {
-  const mayHaveKey = ({ path }: SelectedFile): boolean =>
-    suspects.has(path) || (extname(path) === '' && !isInGitFolder(path));
-  const mayBeJobFile = ({ path }: SelectedFile): boolean => jobFileNames?.test(path) === true;
-  const isSecret = async (file: SelectedFile): Promise<boolean> => {
-    if (looksSecret(file)) return mayHoldSecret(file);
-    return (
-      (mayHaveKey(file) && (await containsPrivateKey(file))) || (mayBeJobFile(file) && contains(file, webhookAddress))
-    );
-  };
-  const candidates = files.filter((file) => mayHaveKey(file) || mayBeJobFile(file) || looksSecret(file));
+  const isSuspect = ({ path }: SelectedFile): boolean => suspects.has(path) || mayBeKey(path);
+  const candidates = files.filter(
+    (file) => isSuspect(file) || jobFileNames?.test(file.path) === true || looksSecret(file),
+  );
   const secrets = new Set<SelectedFile>();
   await forEachConcurrently(candidates, readsAtOnce, async (file) => {
-    if (await isSecret(file)) secrets.add(file);
+    if (await isSecret(file, isSuspect(file), jobFileNames, readText)) secrets.add(file);
   });
   return candidates.filter((file) => secrets.has(file));
 }
 
-const readText = ({ absolute }: SelectedFile): Promise<string> =>
-  readFile(toFsPath(absolute), 'latin1').catch(() => '');
+/** Like `findSecrets` for one file, whose content `read` supplies as Latin-1. Tells keys from the other secrets. */
+export async function secretKindOf(
+  file: SelectedFile,
+  jobFileNames: RegExp | undefined,
+  read: TextReader,
+): Promise<'key' | 'secret' | null> {
+  if (!(await isSecret(file, mayBeKey(file.path), jobFileNames, read))) return null;
+  return isKeyName(file.path) || (await contains(file, privateKey, read)) ? 'key' : 'secret';
+}
 
-async function mayHoldSecret(file: SelectedFile): Promise<boolean> {
+type TextReader = (file: SelectedFile) => Promise<string>;
+
+const readText: TextReader = ({ absolute }) => readFile(toFsPath(absolute), 'latin1').catch(() => '');
+
+const mayBeKey = (path: string): boolean => extname(path) === '' && !isInGitFolder(path);
+
+async function isSecret(
+  file: SelectedFile,
+  mayHaveKey: boolean,
+  jobFileNames: RegExp | undefined,
+  read: TextReader,
+): Promise<boolean> {
+  if (looksSecret(file)) return mayHoldSecret(file, read);
+  if (mayHaveKey && (await contains(file, privateKey, read))) return true;
+  return jobFileNames?.test(file.path) === true && contains(file, webhookAddress, read);
+}
+
+async function mayHoldSecret(file: SelectedFile, read: TextReader): Promise<boolean> {
   const isHarmless = harmlessContents.find(([name]) => name.test(file.path))?.[1];
-  return isHarmless === undefined || file.bytes > 16 * keyBytesMax || !isHarmless(await readText(file));
+  return isHarmless === undefined || file.bytes > 16 * keyBytesMax || !isHarmless(await read(file));
 }
 
 /** Finds private keys under any name, such as `deploy`. */
-export const containsPrivateKey = (file: SelectedFile): Promise<boolean> => contains(file, privateKey);
+export const containsPrivateKey = (file: SelectedFile): Promise<boolean> => contains(file, privateKey, readText);
 
-async function contains(file: SelectedFile, secret: RegExp): Promise<boolean> {
+async function contains(file: SelectedFile, secret: RegExp, read: TextReader): Promise<boolean> {
   const stamp = `${file.absolute}\0${formatStamp(file, 'contents')}\0${secret.source}`;
   if (file.bytes > keyBytesMax || checked.has(stamp)) return false;
-  if (secret.test(await readText(file))) return true;
+  if (secret.test(await read(file))) return true;
   if (checked.size === checkedMax) checked.clear();
   checked.add(stamp);
   return false;

@@ -14,7 +14,11 @@ const writable = 0o666;
 const readOnly = 0o444;
 /** `#!`, ELF and 64-bit Mach-O. */
 const executableMagic = ['#!', '\x7fELF', '\xcf\xfa\xed\xfe'];
-const magicBytes = 4;
+export const magicBytes = 4;
+
+/** Whether a file that starts with these bytes is a script or an executable. */
+export const isExecutableHead = (head: Buffer): boolean =>
+  executableMagic.some((magic) => head.toString('latin1').startsWith(magic));
 
 /** Released versions on Windows send their modes as Node reports them, so the receiver has to convert them. */
 export const runsWindows = (
@@ -61,8 +65,7 @@ async function executablesAmong(
     if (blob === null) continue;
     for (const file of filesInBlob) {
       const { bytesRead } = await blob.read(head, 0, Math.min(magicBytes, file.bytes), file.at);
-      const text = head.toString('latin1', 0, bytesRead);
-      if (executableMagic.some((magic) => text.startsWith(magic))) found.add(file);
+      if (isExecutableHead(head.subarray(0, bytesRead))) found.add(file);
     }
   }
   return found;

@@ -41,6 +41,8 @@ export const hashOfName = (log: ChangeLog, name: string): string => shortHash(JS
 export const temporaryFor = (log: ChangeLog, name: string): string =>
   join(dirname(log.pathOf(name)), `.skein-${hashOfName(log, name)}.tmp`);
 
+export const isTemporaryName = (name: string): boolean => /^\.skein-[\w-]{16}\.tmp$/.test(name);
+
 export const expectedOf = ({ stat, version }: PathState): Expected | undefined =>
   stat ? { ...stat, hash: version?.type === 'file' ? version.hash : undefined } : undefined;
 

@@ -28,6 +28,8 @@ import { stageFiles } from './stage-files.ts';
 import type { Outcome, RenameStep, Step } from './steps.ts';
 import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 
+export { isTemporaryName } from './batch.ts';
+
 /** A batch needs space for all its new files beside the old ones, so it ends at this many steps or bytes. */
 export const batchSteps = 2_048;
 const batchBytes = 64 * 1_024 ** 2;

@@ -1,12 +1,10 @@
 /** Checks the SQLite databases among a job's inputs that another program has open. */
-import { stat } from 'node:fs/promises';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { toFsPath } from '../../../../os/fs-path.ts';
 import type { UserFiles } from '../../../../ports/user-files.ts';
-import { isDatabaseName } from '../../../files/inputs/database-files.ts';
+import { hasCommitsInLog, isDatabaseName } from '../../../files/inputs/database-files.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import type { Tasks } from '../plan/submission-plan.ts';
@@ -28,16 +26,11 @@ export async function checkOpenDatabases(
   const sent = new Set(inputs.map(({ path }) => path));
   const outdated: SelectedFile[] = [];
   for (const database of open)
-    if (!sent.has(`${database.path}-wal`) && (await hasCommitsInLog(database))) outdated.push(database);
+    if (!sent.has(`${database.path}-wal`) && (await hasCommitsInLog(database.absolute))) outdated.push(database);
   // A plan that an earlier release has stored keeps its meaning.
   if (outdated.length > 0 && tasks.job.submission.unasked === undefined)
     throw usageError(msg('submit.databaseLacksLog', { names: namesOf(outdated) }), msg('submit.closeDatabase'));
   return [msg('submit.databaseOpen', { names: namesOf(open) })];
-}
-
-async function hasCommitsInLog({ absolute }: SelectedFile): Promise<boolean> {
-  const log = await stat(toFsPath(`${absolute}-wal`)).catch(() => null);
-  return log !== null && log.size > 0;
 }
 
 const namesOf = (files: readonly SelectedFile[]): Text => formatNameList([...new Set(files.map(({ path }) => path))]);

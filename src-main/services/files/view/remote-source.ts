@@ -1,0 +1,203 @@
+/** The source of a view on a worker, which asks the submitter. Only an answer of the submitter's makes a file missing or denied. */
+import { failureError, FailureError, fallbackOnFailure, toResult } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import type { RequestType } from '../../../formats/request-type.ts';
+import { messages, requests } from '../../../formats/requests.ts';
+import {
+  concurrentRequestsMax,
+  decodeEntry,
+  isViewPath,
+  programCharsMax,
+  rangeBytesMax,
+  type Unserved,
+} from '../../../formats/view-requests.ts';
+import type { FileVersion, ListedEntry, SourceEntry, ViewSource } from '../../../ports/view-source.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { KeyedLimiter, unlessAborted } from '../../common/concurrency.ts';
+import { malformed, type Exchange } from '../../common/exchange.ts';
+import type { PeerRpc } from '../../common/peer-rpc.ts';
+import type { NameHashes } from './name-hashes.ts';
+
+/** A worker's attempts share one. */
+export const newRequestLimiter = (): KeyedLimiter => new KeyedLimiter(concurrentRequestsMax);
+
+export interface RemoteSourceOptions {
+  readonly work: Pick<AttemptWork, 'key' | 'submitter'>;
+  readonly submitterName: string;
+  /** Null if the job has none, or its task gets the files as they are now, as under a lock. */
+  readonly names: NameHashes | null;
+  readonly rpc: PeerRpc;
+  readonly limiter: KeyedLimiter;
+  /** Called with what the task has waited for longest, and with null when it no longer waits. */
+  readonly onWaiting: (reason: Text | null) => void;
+}
+
+/** One call of the source. `receive` reads what follows the response. */
+interface Call<Request, Served, Value> {
+  readonly type: RequestType<Request, Unserved | { served: Served }>;
+  readonly request: NoInfer<Omit<Request, 'key'>>;
+  readonly path: string;
+  readonly receive: (served: NoInfer<Served>, exchange: Exchange) => Value | Promise<Value>;
+}
+
+/** A stream that ends early looks malformed too, as when the submitter stops. */
+const malformedTriesMax = 5;
+
+export class RemoteSource implements ViewSource {
+  readonly #options: RemoteSourceOptions;
+  readonly #waiting = new Map<object, { readonly path: string; readonly isForAnswer: boolean }>();
+
+  constructor(options: RemoteSourceOptions) {
+    this.#options = options;
+  }
+
+  async lookUp(path: string, signal: AbortSignal): Promise<SourceEntry | null> {
+    if (this.#options.names?.lacks(path) === true) return null;
+    return this.#call(signal, {
+      type: requests.viewLookUp,
+      request: { ask: 'look-up', asked: { path } },
+      path,
+      receive: ({ entry }) => entry && decodeEntry(entry),
+    });
+  }
+
+  async list(path: string, program: string, signal: AbortSignal): Promise<readonly ListedEntry[] | 'denied'> {
+    if (this.#options.names?.lacks(path) === true) return [];
+    const asked = { path, program: program.slice(0, programCharsMax) };
+    const entries = await this.#call(signal, {
+      type: requests.viewList,
+      request: { ask: 'list', asked },
+      path,
+      receive: receiveEntries,
+    });
+    return entries ?? 'denied';
+  }
+
+  open(file: FileVersion, program: string, signal: AbortSignal): Promise<'granted' | 'denied'> {
+    return this.#call(signal, {
+      type: requests.viewOpen,
+      request: { ask: 'open', asked: { file, program: program.slice(0, programCharsMax) } },
+      path: file.path,
+      receive: ({ isGranted }) => (isGranted ? 'granted' : 'denied'),
+    });
+  }
+
+  read(file: FileVersion, start: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
+    return this.#call(signal, {
+      type: requests.viewRead,
+      request: { ask: 'read', asked: { file, start, length } },
+      path: file.path,
+      receive: (_served, exchange) => exchange.buffer(length),
+    });
+  }
+
+  listAhead(path: string, signal: AbortSignal): Promise<readonly ListedEntry[] | null> {
+    return this.#callAhead(signal, {
+      type: requests.viewList,
+      request: { ask: 'list', asked: { path, program: null } },
+      path,
+      receive: receiveEntries,
+    });
+  }
+
+  async readAhead(files: readonly FileVersion[], signal: AbortSignal): Promise<readonly (Uint8Array | null)[]> {
+    const contents = await this.#callAhead(signal, {
+      type: requests.viewReadAhead,
+      request: { ask: 'read-ahead', asked: { files } },
+      path: '',
+      receive: ({ lengths }, exchange) => receiveContents(lengths, exchange),
+    });
+    return files.map((_, index) => contents?.[index] ?? null);
+  }
+
+  /** Tries until the submitter has answered. Throws its failure, or the reason of `signal`. */
+  async #call<Request extends { readonly key: AttemptKey }, Served, Value>(
+    signal: AbortSignal,
+    call: Call<Request, Served, Value>,
+  ): Promise<Value> {
+    const { path } = call;
+    // The submitter would refuse the stream, which looks like a lost link.
+    if (!isViewPath(path)) throw failureError('bad-input', msg('files.nameNotAllowed', { name: shown(path) }));
+    let malformedTries = 0;
+    const attempt = async (): Promise<{ readonly value: Value } | null> => {
+      const outcome = await toResult(() => this.#send(call, signal));
+      malformedTries = !outcome.ok && outcome.failure.code === 'malformed' ? malformedTries + 1 : 0;
+      if (!outcome.ok && malformedTries === malformedTriesMax) throw new FailureError(outcome.failure);
+      const response = outcome.ok ? outcome.value : null;
+      if (response !== null && 'value' in response) return response;
+      if (response !== null && 'failure' in response) throw new FailureError(response.failure);
+      if (!signal.aborted) this.#setWaiting(call, { path, isForAnswer: response?.waitsFor === 'answer' });
+      return null;
+    };
+    try {
+      const answered = await this.#options.rpc.retry(call.type, signal, attempt);
+      if (answered === null) throw signal.reason;
+      return answered.value;
+    } finally {
+      this.#setWaiting(call, null);
+    }
+  }
+
+  /** Tries once, because no process needs the answer yet. */
+  async #callAhead<Request extends { readonly key: AttemptKey }, Served, Value>(
+    signal: AbortSignal,
+    call: Call<Request, Served, Value>,
+  ): Promise<Value | null> {
+    const response = await this.#send(call, signal).catch(fallbackOnFailure(null));
+    return response !== null && 'value' in response ? response.value : null;
+  }
+
+  #send<Request extends { readonly key: AttemptKey }, Served, Value>(
+    { type, request, receive }: Call<Request, Served, Value>,
+    signal: AbortSignal,
+  ): Promise<Unserved | { readonly value: Value }> {
+    const { rpc, limiter, work } = this.#options;
+    const exchanging = limiter.run(work.submitter, () => {
+      signal.throwIfAborted();
+      return rpc.exchange(type, work.submitter, { ...request, key: work.key } as Request, signal, async (exchange) => {
+        await exchange.closeWrite();
+        const response = await exchange.read(type.response);
+        return 'served' in response ? { value: await receive(response.served, exchange) } : response;
+      });
+    });
+    return unlessAborted(exchanging, signal);
+  }
+
+  #setWaiting(call: object, wait: { readonly path: string; readonly isForAnswer: boolean } | null): void {
+    const [before] = this.#waiting.values();
+    if (wait === null) this.#waiting.delete(call);
+    else this.#waiting.set(call, wait);
+    const [longest] = this.#waiting.values();
+    if (longest?.path === before?.path && longest?.isForAnswer === before?.isForAnswer) return;
+
+    const { onWaiting, submitterName: machine } = this.#options;
+    if (longest === undefined) return onWaiting(null);
+    const id = longest.isForAnswer ? 'task.awaitingAnswer' : 'task.awaitingFile';
+    onWaiting(msg(id, { machine, path: shown(longest.path) }));
+  }
+}
+
+const shown = (path: string): string => readableName(`/${path}`);
+
+async function receiveEntries(
+  { entries: count }: { readonly entries: number | null },
+  exchange: Exchange,
+): Promise<ListedEntry[] | null> {
+  if (count === null) return null;
+  const entries: ListedEntry[] = [];
+  while (entries.length < count)
+    for (const { name, entry } of await exchange.read(messages.viewEntries))
+      entries.push({ name, entry: decodeEntry(entry) });
+  return entries;
+}
+
+async function receiveContents(lengths: readonly (number | null)[], exchange: Exchange): Promise<(Buffer | null)[]> {
+  if (lengths.reduce<number>((sum, length) => sum + (length ?? 0), 0) > rangeBytesMax)
+    throw malformed('more bytes than were asked for');
+  const contents: (Buffer | null)[] = [];
+  for (const length of lengths) contents.push(length === null ? null : await exchange.buffer(length));
+  return contents;
+}

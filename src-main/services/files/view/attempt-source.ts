@@ -19,6 +19,7 @@ import { sanitizePath } from '../manifests/portable-paths.ts';
 import { resolveExisting } from '../paths/real-path.ts';
 import { verdictOf, type Access, type AskReason, type ConsentFacts, type Verdict } from './consent-rules.ts';
 import type { Found, Location } from './disk-entries.ts';
+import { filterInTurns } from './filter-in-turns.ts';
 import type { JobConsent, WorkerTraits } from './job-consent.ts';
 import type { OwnChanges } from './own-changes.ts';
 import { ServedFiles } from './served-files.ts';
@@ -165,7 +166,7 @@ export class AttemptSource implements ViewSource {
     if (folder === null) return [];
     // The drives of Windows are not listed: one that is disconnected would take minutes.
     if (folder.local === '' || !(await this.#isAllowed(folder, 'list', { isFolder: true }, asker))) return null;
-    const entries = (await this.#files.entriesOf(folder)).filter((found) => this.#exists(found));
+    const entries = await filterInTurns(await this.#files.entriesOf(folder), (found) => this.#exists(found));
     this.served.addListed(folder.local, entries);
     return entries.map(({ path: entryPath, entry }) => ({ name: nameOf(entryPath), entry }));
   }

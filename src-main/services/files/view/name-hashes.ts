@@ -9,6 +9,7 @@ import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hashedNamesMax, nameHashBytes, type NameHashesDocument } from '../../../formats/view-requests.ts';
 import { verdictOf } from './consent-rules.ts';
 import type { Location } from './disk-entries.ts';
+import { filterInTurns } from './filter-in-turns.ts';
 import type { JobConsent } from './job-consent.ts';
 import { childOf, lineageOf, parentOf } from './view-paths.ts';
 
@@ -16,8 +17,15 @@ const foldersMax = 2_000;
 /** A name must be hashed if it exists for any other machine. */
 const anyWorker = { isSubmitter: false, sharesDependencies: true };
 
+/**
+ * The hashes that mark a folder whose names are all hashed. A name that matches by chance only costs a request, but a folder that did
+ * would hide its files. So its marker is twice as long.
+ */
+const markers = ['folder-1', 'folder-2'] as const;
+type Kind = 'name' | (typeof markers)[number];
+
 /** JSON keeps apart the names that are not UTF-8. */
-const hashOf = (salt: string, kind: 'name' | 'listed', path: string): number =>
+const hashOf = (salt: string, kind: Kind, path: string): number =>
   hash('sha256', JSON.stringify([salt, kind, path]), 'buffer').readUIntBE(0, nameHashBytes);
 
 /**
@@ -29,11 +37,11 @@ export async function hashNames(consent: JobConsent, countMax = hashedNamesMax):
   const hashes: number[] = [];
   for (const path of consent.places.foldersAroundNamed().slice(0, foldersMax)) {
     const local = consent.disk.localPathOf(path);
-    const room = countMax - hashes.length - 1;
+    const room = countMax - hashes.length - markers.length;
     if (local === null || room < 0) continue;
     const visible = await visiblePathsIn({ path, local }, consent, room).catch(fallbackOnFailure(null));
     if (visible === null) continue;
-    hashes.push(hashOf(salt, 'listed', path));
+    for (const marker of markers) hashes.push(hashOf(salt, marker, path));
     for (const entry of visible) hashes.push(hashOf(salt, 'name', entry));
   }
   const bytes = Buffer.alloc(hashes.length * nameHashBytes);
@@ -46,11 +54,11 @@ export async function hashNames(consent: JobConsent, countMax = hashedNamesMax):
 async function visiblePathsIn(folder: Location, consent: JobConsent, countMax: number): Promise<string[] | null> {
   const names = await consent.disk.namesOf(folder, countMax);
   if (names === null || names === 'gone') return null;
-  return [...names].flatMap(([name, { onDisk, isFolder }]) => {
+  const visible = await filterInTurns(names, ([name, { onDisk, isFolder }]) => {
     const entry = { path: childOf(folder.path, name), local: join(folder.local, onDisk) };
-    const verdict = verdictOf({ ...consent.factsOf(entry, isFolder, anyWorker), access: 'exists' });
-    return verdict.action === 'send' ? entry.path : [];
+    return verdictOf({ ...consent.factsOf(entry, isFolder, anyWorker), access: 'exists' }).action === 'send';
   });
+  return visible.map(([name]) => childOf(folder.path, name));
 }
 
 export class NameHashes {
@@ -64,12 +72,11 @@ export class NameHashes {
 
   /** True only if the path, or a folder above it, did not exist for the job when it was submitted. */
   lacks(path: string): boolean {
-    return lineageOf(path).some(
-      (entry) => entry !== '' && this.#has('listed', parentOf(entry)) && !this.#has('name', entry),
-    );
+    const isHashed = (folder: string): boolean => markers.every((marker) => this.#has(marker, folder));
+    return lineageOf(path).some((entry) => entry !== '' && isHashed(parentOf(entry)) && !this.#has('name', entry));
   }
 
-  #has(kind: 'name' | 'listed', path: string): boolean {
+  #has(kind: Kind, path: string): boolean {
     const wanted = hashOf(this.#salt, kind, path);
     const count = Math.floor(this.#hashes.length / nameHashBytes);
     const valueAt = (index: number): number => this.#hashes.readUIntBE(index * nameHashBytes, nameHashBytes);

@@ -82,6 +82,7 @@ const modules = {
     '^src-main/adapters/system/',
     [...domain, ...windows, '^src-main/(ports|core/machine|os)/', npm('pino')],
   ],
+  'adapters-view': ['^src-main/adapters/view/', [...domain, '^src-main/(ports|os)/']],
   services: [
     '^src-main/services/',
     [

@@ -15,6 +15,7 @@
  * - `household`: jobs on laptops that sleep and lose their network.
  * - `reconnect`: how soon members reconnect after network faults.
  * - `placement`: placement strategies, compared in simulated time.
+ * - `view`: programs in a file system that fetches on demand, compared with a plain folder.
  * - `window`: UI responsiveness with a lot of data.
  * - `desktop`: the app in the tray, compared with an empty Electron app.
  */
@@ -33,6 +34,7 @@ import { runTalk } from './talk/run.ts';
 import { runTasks } from './tasks/run.ts';
 import { fullBenchPlan, quickBenchPlan, runSwarmBench } from './swarm-bench.ts';
 import { runSizes } from './swarm/run.ts';
+import { runView } from './view.ts';
 import { runWindow } from './window/run.ts';
 
 async function main(): Promise<number> {
@@ -67,6 +69,8 @@ async function main(): Promise<number> {
       return runReconnect();
     case 'speedup':
       return runSpeedup(request.options);
+    case 'view':
+      return runView(request.rounds);
     case 'talk':
       return runTalk(request.options);
     case 'window':

@@ -39,6 +39,7 @@ const bundles = [
     file: 'node/file-worker.js',
     format: 'es',
   },
+  { name: 'view-server', entry: 'src-main/compose/view-server.ts', file: 'node/view-server.js', format: 'es' },
   // The CLI is CommonJS so that it loads only the parts of Node it uses: an ES import evaluates all exports of a
   // built-in module.
   { name: 'cli', entry: 'src-main/hosts/cli/main.ts', file: 'cli/main.cjs', format: 'cjs' },

@@ -12,6 +12,7 @@ const tools = {
   bwrap: 'bubblewrap',
   faketime: 'faketime',
   'fiu-ctrl': 'fiu-utils',
+  fusermount3: 'fuse3',
   git: 'git',
   'gpg-agent': 'gpg-agent',
   ip: 'iproute2',

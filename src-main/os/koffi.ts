@@ -18,6 +18,11 @@ export interface Koffi {
   load(library: string | null): { func(prototype: string): NativeCall };
   /** The `errno` of this thread's last call. */
   errno(): number;
+  address(buffer: Buffer): bigint;
+  readonly node: {
+    /** Watches a descriptor in Node's event loop. */
+    poll(descriptor: number, events: { readonly readable: boolean }, callback: () => void): { close(): void };
+  };
 }
 
 /** Returns the bindings that `bind` makes; null if koffi is not installed or a function is missing. */

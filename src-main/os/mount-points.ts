@@ -13,7 +13,7 @@ export class MountPoints {
 
   /** `stats` are those of the folder itself. */
   has(folder: string, stats: Stats): boolean {
-    if (this.#listed === undefined) this.#listed = listMountPoints();
+    if (this.#listed === undefined) this.#listed = listMounts()?.map(({ path }) => path) ?? null;
     if (this.#listed === null) return stats.dev !== statSync(toFsPath(dirname(folder))).dev;
     const end = `/${basename(folder)}`;
     return (
@@ -23,15 +23,25 @@ export class MountPoints {
   }
 }
 
+export interface Mount {
+  readonly path: string;
+  /** The file system's type, and its device as `major:minor`. */
+  readonly type: string;
+  readonly device: string;
+}
+
 /** On Linux a bind mount can have the device number of its parent, so only the table shows it; see proc_pid_mountinfo(5). */
-function listMountPoints(): readonly string[] | null {
+export function listMounts(): readonly Mount[] | null {
   if (process.platform !== 'linux') return null;
   try {
-    return nameFromBytes(readFileSync('/proc/self/mountinfo'))
-      .split('\n')
-      .map((line) => line.split(' ', 5)[4] ?? '')
-      .map((point) => point.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(parseInt(code, 8))));
+    return nameFromBytes(readFileSync('/proc/self/mountinfo')).split('\n').map(parseMount);
   } catch {
     return null;
   }
+}
+
+function parseMount(line: string): Mount {
+  const fields = line.split(' ');
+  const path = (fields[4] ?? '').replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(parseInt(code, 8)));
+  return { path, type: fields[fields.indexOf('-') + 1] ?? '', device: fields[2] ?? '' };
 }

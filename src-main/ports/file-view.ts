@@ -8,14 +8,14 @@ export interface ViewRequest {
   /**
    * An existing folder that stands for the view's root. Its entries were sent ahead: they hide the source's, and are used without a
    * call to it. Its folders are merged with the source's. Nothing else may change it while the view is open. It only ever holds
-   * whole files, and has the task's changes once `close` has succeeded.
+   * whole files, and has the task's changes once `close` has succeeded. `os/own-layout.ts` must recognise it and `scratch`.
    */
   readonly backing: string;
   /** An empty folder on the same file system, for fetched ranges and unfinished files. The caller deletes it after the view. */
   readonly scratch: string;
   /**
    * By path, the submitter's entries for what was sent ahead. With these, the task sees the submitter's inodes, times and hard links,
-   * and the journal has versions. One whose type or size differs from the backing folder's is ignored.
+   * and the journal has versions. One whose type, size or link target differs from the backing folder's is ignored.
    */
   readonly originals?: ReadonlyMap<string, SourceEntry>;
 }

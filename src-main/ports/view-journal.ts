@@ -46,8 +46,9 @@ export type ViewChange =
 
 export interface ViewJournal {
   /**
-   * Sorted by type, as listed above. `deleted` and `renamed` have the deepest given path first, and `created` has each folder before
-   * its entries. Renames take effect together, since they may form a cycle or lead into a created folder.
+   * First `deleted` and `renamed`, with the deepest given path first; then `created`, with each folder before its entries; then
+   * `linked`, the contents, and `attributes`. Renames may form a cycle or lead into a created folder. So to replay the changes, take
+   * out what is deleted or renamed, put what is renamed or created in place by rising depth, and then do the rest in order.
    */
   readonly changes: readonly ViewChange[];
   /** The files that the task has opened for reading or edited in place, and the links that it has followed. */

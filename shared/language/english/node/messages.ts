@@ -5,6 +5,7 @@ import { doctor } from './doctor.ts';
 import { drill } from './drill.ts';
 import { feature } from './feature.ts';
 import { files } from './files.ts';
+import { fuse } from './fuse.ts';
 import { input } from './input.ts';
 import { jobFile } from './job-file.ts';
 import { join } from './join.ts';
@@ -40,6 +41,7 @@ export const nodeMessages = {
   ...drill,
   ...feature,
   ...files,
+  ...fuse,
   ...input,
   ...jobFile,
   ...join,

@@ -1,0 +1,26 @@
+import type { fuse as english } from '../../english/node/fuse.ts';
+
+export const fuse: Record<keyof typeof english, string> = {
+  'fuse.linuxOnly': 'Nur Linux kann Dateien bei Bedarf holen.',
+  'fuse.noKoffi': 'Um Dateien bei Bedarf zu holen, ist das optionale Paket koffi nötig. Es ist hier nicht installiert.',
+  'fuse.reinstall': 'Installiere Skein erneut, mit seinen optionalen Paketen.',
+  'fuse.noDevice': 'Um Dateien bei Bedarf zu holen, ist FUSE nötig. Dieses System hat kein /dev/fuse.',
+  'fuse.deviceForbidden': 'Um Dateien bei Bedarf zu holen, ist FUSE nötig. Dieses Konto darf /dev/fuse nicht öffnen.',
+  'fuse.noFusermount': 'Um Dateien bei Bedarf zu holen, ist fusermount3 nötig. Es ist hier nicht installiert.',
+  'fuse.mountRefused': 'Dieses System lässt Skein kein FUSE-Dateisystem einhängen: {detail}',
+  'fuse.allowDevice': 'Die meisten Systeme erlauben das jedem Konto: sudo chmod 666 /dev/fuse',
+  'fuse.installFusermount': 'Installiere das Paket fuse3. Unter Debian und Ubuntu: sudo apt install fuse3',
+  'fuse.containerRemedy': 'Falls dies ein Container ist, starte ihn mit: {options}',
+  'fuse.testFailed': 'Der Test von FUSE ist fehlgeschlagen: {detail}',
+  'fuse.testUnfinished': 'Der Test von FUSE wurde nicht fertig. Der Rechner ist vielleicht zu stark ausgelastet.',
+  'fuse.serverGone': 'Der Prozess, der Dateien für Aufgaben holt, wurde beendet: {detail}',
+  'fuse.unmounted': 'Das Dateisystem, das Dateien für Aufgaben holt, wurde ausgehängt.',
+  'fuse.ended': 'Das Holen von Dateien für die Aufgabe wurde beendet.',
+  'fuse.badAnswer': 'Der einreichende Rechner hat zu {path} eine ungültige Antwort gesendet.',
+  'fuse.tooManyFiles': 'Die Aufgabe verwendet mehr Dateien, als dieser Rechner verwalten kann.',
+  'fuse.diskFull': 'Auf dem Datenträger ist kein Platz für die Dateien, die die Aufgabe verwendet.',
+  'fuse.diskFailed': 'Die Dateien, die die Aufgabe verwendet, konnten nicht gelesen oder gespeichert werden: {detail}',
+  'fuse.editDenied': 'Die Aufgabe hat einen Teil von {path} geändert, darf den Rest aber nicht lesen.',
+  'fuse.changeWithoutName':
+    'Die Aufgabe hat {path} geändert. Die Datei gibt es nur noch unter einem Namen, den sie nicht verwendet hat. Die Änderung kann nicht zurückgegeben werden.',
+};

@@ -1,13 +1,10 @@
 /** The requests by which a worker's view reaches the submitter's files; see docs/protocols/view-consent.md. */
 import * as z from 'zod/mini';
 import { hasRawBytes, nameFromBytes, nameToBytes } from '../../shared/domain/file-name-encoding.ts';
-import type { SourceEntry } from '../ports/view-source.ts';
+import { readAheadFilesMax, sourceReadBytesMax, type SourceEntry } from '../ports/view-source.ts';
 import { attemptKeyField, count, failureField, KiB, MiB, text } from './fields.ts';
 import { anyMember, defineRequest, explained, message } from './request-type.ts';
 
-/** The most bytes that follow one response. */
-export const rangeBytesMax = MiB;
-export const aheadFilesMax = 256;
 export const listedEntriesMax = 500_000;
 export const entriesPerMessageMax = 256;
 export const programCharsMax = 64;
@@ -29,7 +26,7 @@ const decimal = z.string().check(z.regex(/^-?\d{1,40}$/));
 const versionField = text(256);
 const fileField = z.object({ path: pathField, version: versionField });
 const programField = text(programCharsMax);
-const rangeBytes = count.check(z.lte(rangeBytesMax));
+const rangeBytes = count.check(z.lte(sourceReadBytesMax));
 
 const statFields = {
   mode: count.check(z.lte(0o7777)),
@@ -96,8 +93,8 @@ export const viewRequests = {
   /** The contents follow the response, which has their lengths. */
   viewReadAhead: viewRequest(
     'read-ahead',
-    { files: z.readonly(z.array(fileField).check(z.maxLength(aheadFilesMax))) },
-    { lengths: z.array(z.nullable(rangeBytes)).check(z.maxLength(aheadFilesMax)) },
+    { files: z.readonly(z.array(fileField).check(z.maxLength(readAheadFilesMax))) },
+    { lengths: z.array(z.nullable(rangeBytes)).check(z.maxLength(readAheadFilesMax)) },
   ),
 };
 

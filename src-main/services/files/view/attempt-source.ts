@@ -5,11 +5,17 @@ import { failureError, FailureError, fallbackOnFailure } from '../../../../share
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { isViewPath, programCharsMax, rangeBytesMax } from '../../../formats/view-requests.ts';
+import { isViewPath, programCharsMax } from '../../../formats/view-requests.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
-import type { FileVersion, ListedEntry, SourceEntry, ViewSource } from '../../../ports/view-source.ts';
+import {
+  sourceReadBytesMax,
+  type FileVersion,
+  type ListedEntry,
+  type SourceEntry,
+  type ViewSource,
+} from '../../../ports/view-source.ts';
 import { forEachConcurrently, unlessAborted } from '../../common/concurrency.ts';
 import { malformed } from '../../common/exchange.ts';
 import { nullIfNotFound, withReadFailure } from '../../common/file-failure.ts';
@@ -98,7 +104,7 @@ export class AttemptSource implements ViewSource {
 
   async readAhead(files: readonly FileVersion[]): Promise<readonly (Uint8Array | null)[]> {
     const contents = new Map<FileVersion, Uint8Array | null>();
-    let bytesLeft = rangeBytesMax;
+    let bytesLeft = sourceReadBytesMax;
     const readWhole = async (file: FileVersion): Promise<Uint8Array | null> => {
       const found = await this.#grant(file, null);
       if (found === null || found.entry.bytes > bytesLeft) return null;

@@ -11,10 +11,15 @@ import {
   decodeEntry,
   isViewPath,
   programCharsMax,
-  rangeBytesMax,
   type Unserved,
 } from '../../../formats/view-requests.ts';
-import type { FileVersion, ListedEntry, SourceEntry, ViewSource } from '../../../ports/view-source.ts';
+import {
+  sourceReadBytesMax,
+  type FileVersion,
+  type ListedEntry,
+  type SourceEntry,
+  type ViewSource,
+} from '../../../ports/view-source.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { KeyedLimiter, unlessAborted } from '../../common/concurrency.ts';
 import { malformed, type Exchange } from '../../common/exchange.ts';
@@ -195,7 +200,7 @@ async function receiveEntries(
 }
 
 async function receiveContents(lengths: readonly (number | null)[], exchange: Exchange): Promise<(Buffer | null)[]> {
-  if (lengths.reduce<number>((sum, length) => sum + (length ?? 0), 0) > rangeBytesMax)
+  if (lengths.reduce<number>((sum, length) => sum + (length ?? 0), 0) > sourceReadBytesMax)
     throw malformed('more bytes than were asked for');
   const contents: (Buffer | null)[] = [];
   for (const length of lengths) contents.push(length === null ? null : await exchange.buffer(length));

@@ -60,7 +60,7 @@ describe('the questions about which files travel', slow, () => {
 
   it('send a wide folder whole only once, and remember the named files for one script', async () => {
     const { sh, cwd, env } = await folder({ 'Downloads/list.sh': lab['list.sh'], 'Downloads/letter': '' });
-    const terminal = spawn('bash', ['-c', `cd Downloads; ${list} < /dev/null | cat; sleep 60`], {
+    const terminal = spawn('bash', ['-c', `cd Downloads; echo | ${list} | cat; sleep 60`], {
       cwd,
       env,
       cols: 100,

@@ -59,7 +59,10 @@ describe.each([
         const side = `whole${at}`;
         const { code, said, result } = await run(side, `skein ${form} -- ${command}`);
         const about = `${form}\n${said}\n${steps}`;
-        expect({ code, ...result }, about).toEqual({ code: '0', ...expected });
+        // These workers have no sandbox, so a file that a task has read and deleted without making anything waits for `apply`.
+        const isHeld = said.includes('ran without a sandbox and returned nothing');
+        const files = isHeld ? await inSide(side, `skein apply last > /dev/null; ${tree}`) : result.files;
+        expect({ hasFailed: code !== '0', ...result, files }, about).toEqual({ hasFailed: isHeld, ...expected });
         expect(await inSide(side, `skein undo last --yes > /dev/null; ${tree}`), `undo after ${about}`).toBe(start);
         expect(await inSide(side, `skein apply last > /dev/null; ${tree}`), `redo after ${about}`).toBe(expected.files);
       }

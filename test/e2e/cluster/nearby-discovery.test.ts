@@ -106,7 +106,7 @@ describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
     const asked = skein('join', 'desk');
     const id = asked.stdout.trim();
     const notice =
-      'leaves its own swarm “Garden”, which then ends. All that is in it is left behind: saved jobs (1), values (1), queues (1), messages in mailboxes (1), records in the hash table (1).';
+      'leaves its own swarm “Garden”, which then ends. All that is in it is left behind: saved jobs (1), values (1), queues (1), records in the hash table (1).';
     for (const { stdout, stderr } of [asked, skein('requests'), skein('status'), skein('approve', id)])
       expect(stdout + stderr).toContain(notice);
     expect((await api.swarm.requests())[0]?.agreed).toBeUndefined();

@@ -9,6 +9,7 @@ export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = 
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
   [/^(mkdir notes|for day in )/, 'creates sample files; the fixtures include some'],
   [/^skein here -t /, 'needs a terminal; here.ci.test.ts has one'],
+  [/^skein mail withdraw --to /, 'needs a recipient that is away; the tests of mail have one'],
   [/^skein recover new-swarm /, 'asks before it replaces the swarm; start-over.test.ts runs it'],
   [/ --with /, 'downloads from conda-forge; test:programs does that'],
   [/skein (service |uninstall)/, 'changes the services of this machine'],
@@ -56,6 +57,8 @@ export const replacements: readonly (readonly [RegExp, string])[] = [
   [/\b(81|JOB)\b/g, '$$JOB'],
   [/ --port \d+/, ''],
   [/\bTASK\b/, '0'],
+  [/--full-rights MACHINE/, '--full-rights laptop'],
+  [/queue remove NAME NUMBER/, 'queue remove typos 1'],
   [/skein undo$/, 'skein undo --yes'],
 ];
 
@@ -164,6 +167,7 @@ export const setups: readonly Setup[] = [
   // Machines
   { for: /--only saved:thumbs/, before: saveThumbs, after: acceptAll },
   { for: /^skein accept commands/, after: acceptAll },
+  { for: / cat ~\/backup.log$/, before: 'echo saved > ~/backup.log', after: `grep 'laptop: saved' "$OUT"` },
   { for: /^skein sandbox on/, after: 'skein sandbox off' },
   { for: /^skein pause/, after: 'skein resume' },
   {
@@ -214,6 +218,11 @@ export const setups: readonly Setup[] = [
     after: 'eventually called shrink.sh',
   },
   { for: /^skein queue put photos a.jpg/, after: 'prints a.jpg skein queue take photos --until-empty -- cat' },
+  {
+    for: /^skein queue remove /,
+    before: 'skein queue put typos sl',
+    after: "prints '0 ready' skein queue show typos",
+  },
   { for: /^skein queue (show|retry) /, before: 'skein queue put photos holiday.jpg' },
   {
     for: /^skein topic sub --prefix /,

@@ -73,6 +73,14 @@ it('a client resumes reading after its node restarts, and never receives a confi
   await Promise.all([sender.close(), reader.close()]);
 }, 90_000);
 
+it('all mail for a machine that is away can be withdrawn at once', async () => {
+  await ada.stop();
+  for (const box of ['drafts', 'notes']) await ben.api.mail.send({ to: 'ada', box, body: 'a slip' });
+  expect((await ben.api.mail.list()).view.outbox).toHaveLength(2);
+  const [code] = await mail(ben, 'withdraw', '--to', 'ada');
+  expect([code, (await ben.api.mail.list()).view.outbox]).toEqual([0, []]);
+});
+
 it('mail stays on a machine that leaves, and is sent when it joins again', async () => {
   await ada.stop();
   const send = (body: string) => ben.api.mail.send({ to: 'ada', box: 'replies', body });

@@ -123,6 +123,7 @@ describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
     });
     expect((await api.swarm.overview()).view.self.undecided).toBe(true);
     expect((await api.kv.get({ key: 'colour' })).entry).toBeNull();
+    expect((await api.mail.show({ box: 'orders' })).messages).toMatchObject([{ body: 'coffee' }]);
     await attic.stop();
   });
 

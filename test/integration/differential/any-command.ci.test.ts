@@ -10,6 +10,10 @@ const slow = { timeout: 180_000 };
 /** The rows of tasks arrive in any order. */
 const tree = String.raw`find . -type f -printf '%p %y %m ' -exec sh -c 'case $0 in *.csv) sort "$0";; *) cat "$0";; esac | cksum' {} \; -o -printf '%p %y %m\n' | sort`;
 
+/** The files in a `tree` that are not empty. */
+const contentsIn = (listing: string) =>
+  [...listing.matchAll(/^\.\/(.+) f \d+ (\d+) [1-9]\d*$/gm)].map(([, path = '', checksum]) => ({ path, checksum }));
+
 async function sidesOf(program: string) {
   const files = { ...startingFiles, 'prog.py': program };
   const { sh } = await folder(Object.fromEntries(Object.entries(files).map(([path, text]) => [`start/${path}`, text])));
@@ -59,10 +63,18 @@ describe.each([
         const side = `whole${at}`;
         const { code, said, result } = await run(side, `skein ${form} -- ${command}`);
         const about = `${form}\n${said}\n${steps}`;
-        // These workers have no sandbox, so a file that a task has read and deleted without making anything waits for `apply`.
-        const isHeld = said.includes('ran without a sandbox and returned nothing');
-        const files = isHeld ? await inSide(side, `skein apply last > /dev/null; ${tree}`) : result.files;
-        expect({ hasFailed: code !== '0', ...result, files }, about).toEqual({ hasFailed: isHeld, ...expected });
+        // Without a sandbox, a task that reads and deletes a file, and writes none, may have moved it elsewhere on the worker.
+        const kept = /kept here: (.+)\. The command ran without a sandbox/.exec(said)?.[1]?.split(', ');
+        if (kept !== undefined) {
+          const keptIn = (listing: string) => contentsIn(listing).filter(({ path }) => kept.includes(path));
+          expect([keptIn(result.files), keptIn(expected.files)], about).toEqual([keptIn(start), []]);
+          expect(keptIn(start), about).toHaveLength(kept.length);
+          // In a list, other tasks may have written files.
+          if (programs === folderPrograms)
+            expect(contentsIn(start), about).toEqual(expect.arrayContaining(contentsIn(expected.files)));
+          expect([code, result.printed], about).toEqual([expect.stringMatching(/^(10|125)$/), expected.printed]);
+          expect(await inSide(side, `skein apply last > /dev/null; ${tree}`), about).toBe(expected.files);
+        } else expect({ code, ...result }, about).toEqual({ code: '0', ...expected });
         expect(await inSide(side, `skein undo last --yes > /dev/null; ${tree}`), `undo after ${about}`).toBe(start);
         expect(await inSide(side, `skein apply last > /dev/null; ${tree}`), `redo after ${about}`).toBe(expected.files);
       }

@@ -9,7 +9,7 @@ export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = 
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
   [/^(mkdir notes|for day in )/, 'creates sample files; the fixtures include some'],
   [/^skein here -t /, 'needs a terminal; here.ci.test.ts has one'],
-  [/^skein mail withdraw --to /, 'needs a recipient that is away; the tests of mail have one'],
+  [/^skein mail withdraw --to /, 'needs a recipient that is away; mail.ci.test.ts runs it'],
   [/^skein recover new-swarm /, 'asks before it replaces the swarm; start-over.test.ts runs it'],
   [/ --with /, 'downloads from conda-forge; test:programs does that'],
   [/skein (service |uninstall)/, 'changes the services of this machine'],

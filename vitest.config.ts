@@ -9,6 +9,9 @@ if (process.platform === 'darwin') process.env['TMPDIR'] = realpathSync('/tmp');
 // A node that a test starts, in whatever way, must not register itself with the service manager.
 process.env['SKEIN_AUTOSTART'] = 'manual';
 
+// Tasks run without a view, unless a test starts its nodes with one. `SKEIN_VIEW=on npm test -- NAME` gives one to all nodes.
+process.env['SKEIN_VIEW'] ??= 'off';
+
 /** The timeouts only end a test that hangs. Speed is measured by the benchmarks. */
 const limits = {
   expect: { requireAssertions: true, poll: { timeout: 15_000 } },

@@ -3,6 +3,7 @@ import type { EnvironmentDetails, JobEnvironment } from './environment.ts';
 import { jobFields, type SpecFields } from './job-fields.ts';
 import type { interactiveModes } from './attach.ts';
 import type { EncryptedVariables } from './job-variables.ts';
+import type { ViewDetails } from './view.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
@@ -302,6 +303,8 @@ export interface JobManifest {
   readonly lacksGit?: boolean | undefined;
   /** Where a script has one of `roots`. Another machine runs the task only if it can show the task's folder at that path. */
   readonly rootNamedIn?: { readonly script: string; readonly line: number } | undefined;
+  /** A worker that has views runs the tasks in one. */
+  readonly view?: ViewDetails | undefined;
   /** The submitter's time zone, as a name or a POSIX rule. */
   readonly timeZone?: string | undefined;
   readonly variables?: EncryptedVariables | undefined;

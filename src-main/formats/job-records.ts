@@ -1,6 +1,7 @@
 /** What a machine stores about the jobs that it has submitted or planned. */
 import * as z from 'zod/mini';
 import { namedStepsSchema, planSchema } from '../../shared/contract/plans.ts';
+import { answersSchema } from '../../shared/contract/questions.ts';
 import { userTransferSchema } from '../../shared/contract/sending.ts';
 import { jobSourceSchema } from '../../shared/contract/job-views.ts';
 import { submissionSchema } from '../../shared/contract/submission.ts';
@@ -58,6 +59,24 @@ export const refreshedInputsSchema = z.object({
 });
 export type RefreshedInputs = z.infer<typeof refreshedInputsSchema>;
 
+/** What a submission says about the files that its tasks may have in a view. See `JobScope`. */
+const viewScopeSchema = z.object({
+  folder: z.string(),
+  root: z.string(),
+  typed: z.array(z.string()),
+  exclude: z.object({ base: z.string(), patterns: z.array(z.string()) }),
+  isOnlyNamed: optionalFlag,
+  answers: answersSchema,
+  keepsIgnored: optionalFlag,
+  /** Whether the job has `--setup` or `--with`, and so does not get the dependencies that are installed here. */
+  hasOwnDependencies: optionalFlag,
+  /** Whether each task gets the files as they are when it starts, because it waits for a lock or for other jobs. */
+  isCurrent: optionalFlag,
+  /** Whether a command waits for the job without a terminal, so that no question can be answered. */
+  cannotAsk: optionalFlag,
+});
+export type ViewScope = z.infer<typeof viewScopeSchema>;
+
 /**
  * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always
  * deliver, and knows which blobs a job may need before it has learned of the job.
@@ -85,6 +104,8 @@ export const submissionRecordSchema = z.object({
       followed: z.array(z.int()),
     }),
   ),
+  /** Present if the tasks may run in a view. */
+  view: ifValid(viewScopeSchema),
   /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
   apply: optionalFlag,
   /** Whether the user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */

@@ -4,6 +4,7 @@ import { environmentDetailsField } from './environments.ts';
 import { count, ifValid, orElse, hashField, flag, byName } from './fields.ts';
 import { entriesField } from './staged-entries.ts';
 import { encryptedVariablesField } from './job-variables.ts';
+import { isViewPath, nameHashesSchema } from './view-requests.ts';
 
 const elementCount = count.check(z.gte(1), z.lte(tasksPerLongJobMax));
 const fullList = z.union([
@@ -34,6 +35,7 @@ const element = {
   named: z.optional(byName(z.string())),
 };
 const entries = entriesField(tasksPerJobMax);
+const viewPath = z.string().check(z.refine(isViewPath));
 
 /** A manifest as another machine may have written it. */
 export const manifestSchema = z.object({
@@ -53,6 +55,16 @@ export const manifestSchema = z.object({
   unsentFolders: z.optional(z.array(z.string())),
   lacksGit: ifValid(z.boolean()),
   rootNamedIn: ifValid(z.object({ script: z.string(), line: z.number() })),
+  view: z.optional(
+    z.object({
+      folder: viewPath,
+      home: viewPath,
+      typed: z.array(z.object({ spelling: z.string(), path: viewPath })),
+      reached: z.array(viewPath),
+      fonts: z.array(viewPath),
+      names: z.optional(nameHashesSchema),
+    }),
+  ),
   workspace: z.optional(
     z.object({
       root: z.string(),

@@ -1,0 +1,22 @@
+/** What a worker needs to show a task the submitter's files. Paths are those of a view (`ports/view-source.ts`), and lead through no link. */
+export interface ViewDetails {
+  /** The folder that the task's folder stands for. */
+  readonly folder: string;
+  readonly home: string;
+  /** The absolute paths in the command and its variables that lead into the view, each as it is spelled there. */
+  readonly typed: readonly { readonly spelling: string; readonly path: string }[];
+  /**
+   * The typed paths and the folders of fonts that lie where a worker has its own files: in a system folder, in `/tmp` or in a hidden folder of
+   * the home. They are the submitter's all the same, and so is `folder`.
+   */
+  readonly reached: readonly string[];
+  /** The folders of the user's fonts. */
+  readonly fonts: readonly string[];
+  /** See `services/files/view/name-hashes.ts`. Absent if tasks get the files as they are when they start. */
+  readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
+}
+
+/** At the top of a view, these are the worker's own. */
+export const systemFolderNames: ReadonlySet<string> = new Set(
+  'bin boot dev etc gnu lib lib32 lib64 libx32 nix opt proc run sbin snap sys usr var'.split(' '),
+);

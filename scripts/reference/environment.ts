@@ -16,6 +16,7 @@ export const variableGroups: readonly VariableGroup[] = [
       SKEIN_MICROMAMBA_RELEASES: 'a mirror of micromamba’s releases, for [packages](../packages.md)',
       SKEIN_AUTOSTART:
         '`manual` keeps the node from [turning start at login on](automation.md#start-at-login) for a schedule',
+      SKEIN_VIEW: '`off` keeps a node from [fetching files on demand](../platforms.md) for its tasks',
       SKEIN_LOG: 'the node’s log level, like `--log-level`',
       XDG_DATA_HOME: 'the parent of the default home folder, on every platform',
       LOCALAPPDATA: 'the parent of the default home folder on Windows',
@@ -100,7 +101,7 @@ export const variableGroups: readonly VariableGroup[] = [
     intro: 'Do not set or remove these.',
     variables: {
       SKEIN_TREE: 'marks the processes of a task or of a client’s command, so that Skein can stop all of them',
-      SKEIN_VIEW: 'marks the processes that may use a FUSE mount of Skein',
+      SKEIN_VIEW: 'in a task, marks the processes that may use its files on demand',
       SKEIN_REPLACES_PARENT: 'marks a node that its predecessor has started for a restart on Windows',
       SKEIN_FOLDER: 'passes a folder to the script that adds the command line to `PATH` on Windows',
     },

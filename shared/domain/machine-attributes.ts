@@ -21,6 +21,8 @@ export interface MachineAttributes {
   readonly tags: readonly string[];
   /** Present if the owner lets other machines wake this one. */
   readonly wake?: WakeOnLanInfo | undefined;
+  /** Whether other members' tasks can run in a view here. Absent on release 0.9, and if the owner allows only certain commands. */
+  readonly hasView?: boolean | undefined;
 }
 
 export const graphicsMax = 16;

@@ -112,6 +112,8 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly mayHaveEffects?: boolean | undefined;
   /** A schedule or watch has started the job by itself, so `last` passes it over. */
   readonly isScheduled?: boolean | undefined;
+  /** Only machines with `hasView` may run the job. */
+  readonly needsView?: boolean | undefined;
   /** Identifies, among those of the submitter, the folder that workers keep between jobs. */
   readonly workspace?: string | undefined;
   /** Present if the inputs are a project: the folder within it in which the command runs. */

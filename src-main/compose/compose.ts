@@ -96,13 +96,14 @@ async function assemble(machine: MachineContext, membership: MembershipParts, re
     start: async () => {
       await sharing.refresh();
       await lifecycle.resume();
+      void machine.machineViews.isAvailable();
       disk.start();
       retention.start();
       blobQuota.start();
       if (options.watchesSleep === true && hasLogind())
         endSleepWatch = watchSleep({
-          beforeSleep: () => lifecycle.reportSleep(true),
-          awake: () => void lifecycle.reportSleep(false),
+          beforeSleep: () => machine.reportSleep(true),
+          awake: () => void machine.reportSleep(false),
           failed: (reason) =>
             logger.warn('could not announce in time that this machine is going to sleep', { reason: String(reason) }),
         });
@@ -126,6 +127,7 @@ async function assemble(machine: MachineContext, membership: MembershipParts, re
       blobQuota.stop();
       await nearby.stop();
       await lifecycle.stop();
+      await machine.machineViews.stop();
       await machine.mailStore.close();
       await policy.close();
       await machine.load.save();

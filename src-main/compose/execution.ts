@@ -46,6 +46,7 @@ export function createExecutionParts(
     disk,
     workspaces,
     sandboxPolicy,
+    machineViews: machine.machineViews,
     attachedTasks,
     outsideResults: new OutsideResults({ ...parts, self, replica, rpc, connected }),
     gpus,

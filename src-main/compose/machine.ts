@@ -17,6 +17,7 @@ import type { Logger } from '../ports/logger.ts';
 import type { WakeOnLan } from '../ports/wake-on-lan.ts';
 import type { SwarmHome } from '../services/common/home-paths.ts';
 import { ChangeNotifier } from '../services/common/live-view.ts';
+import type { MachineViews } from '../services/files/view/machine-views.ts';
 import { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import { LoadHistory } from '../services/load/load-history.ts';
 import { StayAwake } from '../services/load/stay-awake.ts';
@@ -29,6 +30,7 @@ import { createHost, type HostOptions } from '../services/swarm/host-service.ts'
 import { ManagedMachine } from '../services/swarm/managed-machine.ts';
 import { PolicyFile } from '../services/swarm/owner-policy.ts';
 import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
+import { createMachineViews } from './machine-views.ts';
 import { createProgramInventory, createProgramRegistry } from './programs.ts';
 import { openStorage, type Storage } from './storage.ts';
 
@@ -54,6 +56,8 @@ export interface SkeinOptions {
   readonly micromambaFolder?: string;
   /** Whether to ask systemd-logind for notice before this machine sleeps. */
   readonly watchesSleep?: boolean;
+  /** Whether tasks may run in views; by default unless `SKEIN_VIEW` is `off`. */
+  readonly hasViews?: boolean;
   /** Whether to examine the installed programs before any job asks. */
   readonly fillsInventory?: boolean;
   /** Stops this node and restarts it from its home. Only set by hosts that run a node for users. */
@@ -83,6 +87,9 @@ export interface MachineContext extends Storage {
   readonly name: string;
   readonly runner: ChildProcessRunner;
   readonly sandboxPolicy: SandboxPolicy;
+  readonly machineViews: MachineViews;
+  /** Resolves when the machine may sleep. */
+  readonly reportSleep: (isAsleep: boolean) => Promise<void>;
   readonly load: LoadHistory;
   readonly mailStore: MailStore;
   readonly stayAwake: StayAwake;
@@ -109,13 +116,22 @@ export async function openMachine(
     self: identity.id,
     policy: () => policy.current,
   });
+  const changes = new ChangeNotifier(systemClock);
+  const machineViews = await createMachineViews(home.root, options.hasViews, (flaw) => {
+    if (flaw !== null) logger.info('this machine cannot fetch files on demand', { reason: flaw.reason });
+    void lifecycle().current?.attributePublisher.publish();
+    changes.changed();
+  });
+  const reportSleep = async (isAsleep: boolean): Promise<void> => {
+    await Promise.all([lifecycle().reportSleep(isAsleep), machineViews.reportSleep(isAsleep)]);
+  };
   const host = createHost({
     clock: systemClock,
     process: options.process ?? (() => ({ isReplaced: false, args: [] })),
     restart: () => options.startAgain?.(),
     checkInstalled: options.checkInstalled,
     recentLog: () => options.recentLog?.() ?? [],
-    onSleep: (isAsleep) => lifecycle().reportSleep(isAsleep),
+    onSleep: reportSleep,
   });
   const signs = createOwnerActivityProbe(host.desktopSigns);
   const sharing = new SharingMonitor({
@@ -125,7 +141,6 @@ export async function openMachine(
     isShared: () => lifecycle().current?.executor.isRunningForOthers ?? false,
     slotsHeld: () => lifecycle().current?.executor.suspendedSlots ?? 0,
   });
-  const changes = new ChangeNotifier(systemClock);
   const { reserveBytes } = options;
   const storage = await openStorage({ home, identity, policy, changes, logger, reserveBytes, lifecycle });
   const load = await LoadHistory.open({
@@ -155,6 +170,8 @@ export async function openMachine(
     identity,
     policy,
     sandboxPolicy,
+    machineViews,
+    reportSleep,
     host,
     sharing,
     changes,

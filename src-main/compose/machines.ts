@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import { restrictsCommands } from '../../shared/domain/accept-limits.ts';
 import { gpuNames } from '../adapters/process/gpus.ts';
 import { readMachineMemory } from '../adapters/process/machine-memory.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
@@ -49,6 +50,7 @@ export async function createMachineParts(
       logger,
       survey: async () => ({ ...(await survey()), vram: (await gpus.offered).map(({ memoryBytes }) => memoryBytes) }),
       tags: () => policy.current.tags,
+      hasView: async () => (await machine.machineViews.isAvailable()) && !restrictsCommands(policy.current.limits),
       wakeable: () => advertisedWakeInfo(machine, capacityContextOf(stack), signal.cards()),
     }),
     hints,

@@ -133,6 +133,8 @@ const anywhere = [
   // The desktop app's permanent copy of the node, and the workspaces in the user's cache.
   folder(/skein-runtime(\.new)?/, 'all'),
   folder(/workspaces-[0-9a-f]{12}/, [workspace]),
+  // The mount points of views.
+  folder(/skein-views-\d+-[0-9a-f]{12}/, [folder(/[0-9a-f]{8}/, [])]),
 ];
 
 /** Whether a node has run on this folder. A backup may have left out the lock. */

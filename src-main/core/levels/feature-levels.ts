@@ -31,6 +31,9 @@ export const messageRetriesLevel = 41;
 /** An attempt can keep its job's lock beyond its end, until its results are delivered. */
 export const keptLocksLevel = 41;
 
+/** A machine can say that it has views, and a job that it needs one. */
+export const viewsLevel = 41;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

@@ -6,9 +6,10 @@ import {
   type MachineAttributes,
 } from '../../../shared/domain/machine-attributes.ts';
 import { wakeInterfacesMax, type WakeOnLanInfo, type WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
+import { viewsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
-import { added, count, list, record, required, text, boxedList, type FieldsOf } from './schema.ts';
+import { added, count, flag, list, record, required, text, boxedList, type FieldsOf } from './schema.ts';
 
 /** The same limit as the settings form for this field. */
 const hoursCharsMax = 1_000;
@@ -37,6 +38,7 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   tags: list(8, text(tagCharsMax), tagsMax),
   vram: added(10, boxedList('Vram', count, graphicsMax)),
   wake: added(9, wakeable),
+  hasView: added(11, flag, viewsLevel),
 };
 
 export const machineAttributes = record('MachineFacts', machineAttributeFields);

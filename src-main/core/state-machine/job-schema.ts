@@ -20,6 +20,7 @@ import {
   type PlannedPlace,
   type TaskSize,
 } from '../../../shared/domain/task.ts';
+import { viewsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -123,6 +124,7 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   realHome: added(45, flag),
   mayHaveEffects: added(46, flag),
   isScheduled: added(47, flag),
+  needsView: added(48, flag, viewsLevel),
   once: added(23, flag),
   assign: added(14, enumeration(assigners)),
   messages: added(15, jobMessages),

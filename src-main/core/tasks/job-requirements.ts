@@ -26,8 +26,8 @@ import { memoryForTasks } from './task-resources.ts';
  * checked here; workers report those when assigned a task.
  */
 export function unmetJobRequirements(spec: JobSpec, attributes: MachineAttributes | null | undefined): readonly Text[] {
-  const { needs = [], cores = 0, memoryBytes = 0, gpus = 0, environment } = spec;
-  const isPlain = cores === 0 && memoryBytes === 0 && gpus === 0 && environment === undefined;
+  const { needs = [], cores = 0, memoryBytes = 0, gpus = 0, environment, needsView = false } = spec;
+  const isPlain = cores === 0 && memoryBytes === 0 && gpus === 0 && environment === undefined && !needsView;
   if (isPlain && (needs.length === 0 || needs.length === executableRequirements(needs).length)) return [];
   if (attributes === null || attributes === undefined) return [msg('placement.attributesUnknown')];
   const unmet = [...describeUnmetRequirements(needs, attributes)];
@@ -41,6 +41,7 @@ export function unmetJobRequirements(spec: JobSpec, attributes: MachineAttribute
     unmet.push(
       msg('packages.lacksBuild', { names: formatPackageNames(environment.packages), system: systemNameOf(attributes) }),
     );
+  if (needsView && attributes.hasView !== true) unmet.push(msg('placement.lacksView'));
   return unmet;
 }
 
@@ -52,6 +53,7 @@ export const withoutRequirements = (spec: JobSpec): JobSpec => ({
   memoryBytes: undefined,
   gpus: undefined,
   environment: undefined,
+  needsView: undefined,
 });
 
 /** The job's environment, unless the machine needs none or is known to have installed it. */

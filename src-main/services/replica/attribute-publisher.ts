@@ -1,5 +1,6 @@
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
+import { viewsLevel } from '../../core/levels/feature-levels.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AttributeProbe } from '../../ports/attribute-probe.ts';
@@ -19,6 +20,8 @@ export interface AttributePublisherOptions {
   readonly replica: Pick<Replica, 'state' | 'propose'>;
   readonly sessionManager: Pick<SessionManager, 'held' | 'onRenewed'>;
   readonly survey: AttributeProbe;
+  /** Waits for the test after a start. Until then, what the last run has published stays valid. */
+  readonly hasView: () => Promise<boolean>;
   /** The tags that the machine's owner has set. */
   readonly tags: () => readonly string[];
   /** How other machines can wake this one; null if its owner has not enabled that. */
@@ -45,15 +48,17 @@ export class AttributePublisher {
    * again.
    */
   async publish(): Promise<void> {
-    const { replica, sessionManager, survey, tags, wakeable, logger } = this.#options;
+    const { replica, sessionManager, survey, hasView, tags, wakeable, logger } = this.#options;
     if (this.#isPublishing || replica.state().levels.isBelowBase) return;
     this.#isPublishing = true;
     try {
       const { vram = [], ...surveyed } = await survey();
+      const showsViews = (await hasView()) && replica.state().levels.level >= viewsLevel;
       const wake = wakeable();
       const facts = {
         ...surveyed,
         ...(vram.length > 0 && { vram }),
+        ...(showsViews && { hasView: true }),
         tags: tags(),
         ...(wake === null ? {} : { wake }),
       };

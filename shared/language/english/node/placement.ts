@@ -50,6 +50,7 @@ export const placement = {
   'placement.excludedAfterFailures': '{failed} tasks of this job failed there, while other machines succeed',
   'placement.hasFiles': 'has {amount} of its files already',
   'placement.until': 'until {conditions}',
+  'placement.lacksView': 'cannot fetch files on demand',
   'placement.attributesUnknown': 'has not reported its capabilities yet',
   'placement.tooFewCores': 'has {cores} of the {needed} cores that a task takes',
   'placement.tooLittleMemory': 'has {memory} memory for tasks, not the {needed} that one takes',

@@ -11,6 +11,13 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.allowDevice': 'Die meisten Systeme erlauben das jedem Konto: sudo chmod 666 /dev/fuse',
   'fuse.installFusermount': 'Installiere das Paket fuse3. Unter Debian und Ubuntu: sudo apt install fuse3',
   'fuse.containerRemedy': 'Falls dies ein Container ist, starte ihn mit: {options}',
+  'fuse.turnedOff': 'Das Holen von Dateien bei Bedarf ist durch SKEIN_VIEW=off ausgeschaltet.',
+  'fuse.turnOn': 'Starte Skein ohne diese Variable.',
+  'fuse.folderNotOwn':
+    'Um Dateien bei Bedarf zu holen, braucht Skein den Ordner {path}, aber andere Benutzer haben Zugriff darauf.',
+  'fuse.deleteFolder': 'Lösche {path}, oder bitte einen Administrator darum.',
+  'fuse.asleep': 'Der Rechner ging in den Ruhezustand, während die Aufgabe auf eine Datei wartete.',
+  'fuse.needed': 'Dieser Rechner kann keine Dateien bei Bedarf holen, was der Auftrag braucht.',
   'fuse.testFailed': 'Der Test von FUSE ist fehlgeschlagen: {detail}',
   'fuse.testUnfinished': 'Der Test von FUSE wurde nicht fertig. Der Rechner ist vielleicht zu stark ausgelastet.',
   'fuse.serverGone': 'Der Prozess, der Dateien für Aufgaben holt, wurde beendet: {detail}',

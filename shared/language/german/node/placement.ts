@@ -53,6 +53,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.excludedAfterFailures': '{failed} Aufgaben dieses Auftrags sind dort gescheitert, und andere schaffen sie',
   'placement.hasFiles': 'hat schon {amount} seiner Dateien',
   'placement.until': 'auf: <t>{conditions}</t>',
+  'placement.lacksView': 'kann keine Dateien bei Bedarf holen',
   'placement.attributesUnknown': 'hat noch nicht gesagt, was er hat',
   'placement.tooFewCores': 'hat {cores} der {needed} Kerne, die eine Aufgabe braucht',
   'placement.tooLittleMemory': 'hat {memory} Speicher für Aufgaben, nicht die {needed}, die eine braucht',

@@ -221,7 +221,7 @@ export class TaskExecutor {
       faultBreaker.record(reason);
       await disk.reportNoSpace();
     };
-    const refusal = this.#admission.refuseOnArrival(work);
+    const refusal = this.#admission.refuseOnArrival(work) ?? (await this.#admission.refuseWithoutView(work));
     if (refusal !== null) return refusal;
     this.#unstarted.add(attempt);
     try {

@@ -39,6 +39,7 @@ it('a machine publishes its attributes once all support that and again on signif
     replica,
     sessionManager,
     logger: silentLogger,
+    hasView: async () => true,
     tags: () => tags,
     wakeable: () => wake,
     survey: async () => ({ ...facts, diskBytes }),

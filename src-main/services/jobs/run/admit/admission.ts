@@ -22,6 +22,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { placeholderValuesIn } from '../../../common/placeholders.ts';
 import { unavailableMessage } from '../../../common/unavailability.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import type { MachineViews } from '../../../files/view/machine-views.ts';
 import type { FilePlaceholder } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { Replica } from '../../../replica/replica.ts';
@@ -45,6 +46,7 @@ export interface AdmissionOptions {
     SandboxPolicy,
     'appliesTo' | 'allowsNetwork' | 'strictnessFor' | 'refusal' | 'mayProbeVersion' | 'freePaths' | 'wrapRunner'
   >;
+  readonly machineViews: Pick<MachineViews, 'isAvailable' | 'driverFor'>;
   readonly programPath: ExecutableResolver;
   readonly versionOf: ExecutableVersionProbe;
   /** The machine owner's current policy. */
@@ -91,6 +93,14 @@ export class Admission {
   refuseOnArrival(work: AttemptWork): AttemptEnd | null {
     this.#strictnessOnArrival.set(work, this.#options.sandboxPolicy.strictnessFor(work.submitter));
     return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
+  }
+
+  /** The assigner may have had older attributes of this machine. */
+  async refuseWithoutView({ spec, submitter }: AttemptWork): Promise<AttemptEnd | null> {
+    const { self, policy, machineViews } = this.#options;
+    if (spec.needsView !== true) return null;
+    const isAllowed = submitter === self || !restrictsCommands(policy().limits);
+    return isAllowed && (await machineViews.isAvailable()) ? null : rejected(msg('fuse.needed'));
   }
 
   /**

@@ -119,6 +119,10 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       onMemorySample: () => () => undefined,
     },
     memoryReports: { publishIfDue: () => undefined },
+    machineViews: {
+      isAvailable: async () => false,
+      driverFor: () => ({ open: () => Promise.reject(new Error('this machine has no views')) }),
+    },
     sandboxPolicy: {
       appliesTo: () => false,
       allowsNetwork: () => true,

@@ -34,6 +34,7 @@ interface Prepared {
 export class MirroredFolder implements TaskFolder {
   readonly mode: FileMode;
   readonly submitterPaths: readonly string[];
+  readonly closedView = null;
   readonly #task: FolderTask;
   readonly #use: WorkspaceUse;
   readonly #context: PrepareContext;

@@ -24,6 +24,7 @@ export class NewFolder implements TaskFolder {
   readonly mode: FileMode;
   readonly path: string;
   readonly submitterPaths: readonly string[];
+  readonly closedView = null;
   readonly #task: FolderTask;
   readonly #setup: WorkspaceUse | null;
   readonly #context: PrepareContext;

@@ -5,6 +5,7 @@ import { realFolder } from '../../../../files/paths/real-path.ts';
 import type { ChangeSet } from '../../../../files/task-changes/change-set.ts';
 import type { OutputRequest } from '../../../../files/task-changes/output-patterns.ts';
 import type { AttemptEnvironment, EnteredEnvironment } from '../attempt-environment.ts';
+import type { ClosedView } from './closed-view.ts';
 
 /**
  * The folder in which one attempt runs: a `NewFolder` with only its inputs, or a `MirroredFolder` that the worker keeps. The methods
@@ -16,6 +17,8 @@ export interface TaskFolder {
   readonly path: string;
   /** The submitter's paths at which the sandbox shows the folder; the task runs at the first. Empty if it runs at `path`. */
   readonly submitterPaths: readonly string[];
+  /** Null until the command has ended, and for a task without a view. */
+  readonly closedView: ClosedView | null;
   /** Does what can be done before the task has a slot. `pin` keeps the inputs in the store. */
   prefetch(pin: BlobPin, signal: AbortSignal): Promise<void>;
   /** Enters the job's package environment until the result is disposed of. */

@@ -1,0 +1,13 @@
+import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
+import type { ViewJournal } from '../../../../../ports/view-journal.ts';
+
+/** What a task has done in its view. Its folder then has the changes in the job's folder, as far as they have content. */
+export interface ClosedView {
+  readonly details: ViewDetails;
+  /** Without the changes in the worker's own places: system folders, caches and the private part of `/tmp`. */
+  readonly journal: ViewJournal;
+  /** What the task's absolute paths into the view began with. Empty if the view was its root. */
+  readonly prefix: string;
+  /** Where an entry that the task has created or edited is on this machine, until the attempt ends. */
+  localPathOf(path: string): string;
+}

@@ -1,6 +1,7 @@
+import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
-import { folderAnswersSchema } from './questions.ts';
+import { folderAnswersSchema, replySchema, taskQuestionSchema } from './questions.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 const pathSchema = z.string().check(z.minLength(1), z.maxLength(4_096));
@@ -18,6 +19,8 @@ export const folderSchema = z.object({
   total: z.number(),
 });
 export type Folder = z.infer<typeof folderSchema>;
+
+const taskQuestionsSchema = z.object({ questions: z.array(taskQuestionSchema) });
 
 /** Browses this machine's folders for forms in the local UI. Other machines cannot call these procedures. */
 export const files = {
@@ -47,9 +50,35 @@ export const files = {
    * Remembers answers for a folder. They replace earlier answers about the same subjects. Fails with `precondition-failed` for the
    * answer that a wide folder, such as Downloads, travels whole.
    */
-  storeAnswers: procedure.input(folderAnswersSchema).output(z.object({})),
-  /** Forgets a folder's answers, so that Skein asks again. */
-  forgetAnswers: procedure.input(z.object({ folder: pathSchema })).output(z.object({})),
+  storeAnswers: procedure.input(z.omit(folderAnswersSchema, { paths: true })).output(z.object({})),
+  /**
+   * Remembers whether the tasks of a folder's jobs may have a file, or a folder with all that it holds. That also answers the open
+   * questions about it. A wide folder is sent only with the next job that needs it.
+   */
+  answerPath: procedure
+    .input(z.object({ folder: pathSchema, path: pathSchema, travels: z.boolean() }))
+    .output(z.object({ isOnce: z.boolean() })),
+  /** The questions for which tasks of this machine's jobs wait, oldest first. */
+  questions: procedure.output(taskQuestionsSchema),
+  /** Streams those questions whenever they change: of one job, or of all. */
+  watchQuestions: procedure
+    .input(
+      z.object({
+        job: z.optional(z.int()),
+        /**
+         * True: somebody sees the questions, so tasks also ask for settings files. False: the caller waits for `job` and can ask
+         * nobody, so a question fails its task, unless a terminal follows that job too.
+         */
+        canAnswer: z.optional(z.boolean()),
+      }),
+    )
+    .output(eventIterator(taskQuestionsSchema)),
+  /** Answers an open question. `isAnswered` is false if it was no longer open. */
+  answerQuestion: procedure
+    .input(z.object({ id: z.string().check(z.maxLength(100)), reply: replySchema }))
+    .output(z.object({ isAnswered: z.boolean() })),
+  /** Forgets a folder's answers, or only the one about `path`, so that Skein asks again. */
+  forgetAnswers: procedure.input(z.object({ folder: pathSchema, path: z.optional(pathSchema) })).output(z.object({})),
   /**
    * Turns a browser upload (see `uploads.ts`) into a folder that jobs can be submitted from. The folder is retained for
    * a week after its last use. Results that would be written into it go to `results` instead.

@@ -1,6 +1,6 @@
 /** The questions about which files travel to the workers, and their answers. The node asks, and clients only show. */
 import * as z from 'zod/mini';
-import { textSchema } from './common-schemas.ts';
+import { failureSchema, nodeRefSchema, textSchema } from './common-schemas.ts';
 import { text } from './submission-fields.ts';
 
 /** What an answer is about. Paths are relative to the folder of the question. */
@@ -61,5 +61,47 @@ export const questionSchema = z.object({
 });
 export type Question = z.infer<typeof questionSchema>;
 
-export const folderAnswersSchema = z.object({ folder: text(4_096), answers: answersSchema });
+/** An answer about something that tasks open in a view. */
+const pathAnswerSchema = z.object({
+  /** `folder` includes everything below it, but sends no secrets or settings files. */
+  type: z.enum(['path', 'folder']),
+  /** The real path. */
+  path: text(4_096),
+  travels: z.boolean(),
+  /** The folder is wide, so it is sent only with the next job that needs it. */
+  isOnce: z.optional(z.boolean()),
+});
+export type PathAnswer = z.infer<typeof pathAnswerSchema>;
+
+export const folderAnswersSchema = z.object({
+  folder: text(4_096),
+  answers: answersSchema,
+  paths: z.optional(z.array(pathAnswerSchema)),
+});
 export type FolderAnswers = z.infer<typeof folderAnswersSchema>;
+
+export const replySchema = z.enum(['file', 'folder', 'no']);
+export type Reply = z.infer<typeof replySchema>;
+
+/** A task waits, because it wants a file that it may not have without the user's consent. */
+export const taskQuestionSchema = z.object({
+  id: z.string(),
+  job: z.number(),
+  machine: nodeRefSchema,
+  /** The worker has chosen this text. */
+  program: z.string(),
+  access: z.enum(['list', 'open', 'change']),
+  reason: z.enum(['setting', 'secret', 'wide', 'elsewhere']),
+  path: z.string(),
+  /** What the reply `folder` would send. Null if only the file itself can be sent. */
+  folder: z.nullable(z.string()),
+  /** That folder collects unrelated files, so the reply `folder` holds only for this job. */
+  isWide: z.boolean(),
+  /** The folder for which the answer is remembered. */
+  root: z.string(),
+  /** Says who wants what, in a sentence. */
+  text: textSchema,
+  /** What a script is told: its hint has the command that answers. */
+  failure: failureSchema,
+});
+export type TaskQuestion = z.infer<typeof taskQuestionSchema>;

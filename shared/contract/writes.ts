@@ -45,7 +45,7 @@ export const reads: { readonly [Area in keyof SkeinContract]: readonly (keyof Sk
   jobFiles: ['read', 'reread', 'write', 'saved'],
   locks: ['list', 'watch', 'hold', 'show', 'guard', 'barrier'],
   kv: ['get', 'range', 'watch', 'watchKeys', 'watchOne', 'usage'],
-  files: ['places', 'look', 'expand', 'answers'],
+  files: ['places', 'look', 'expand', 'answers', 'questions', 'watchQuestions'],
   disk: ['kept'],
   sandbox: ['get'],
   consensus: ['status', 'watch', 'log', 'watchLog'],

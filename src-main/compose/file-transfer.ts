@@ -32,6 +32,7 @@ import { LinkScheduler } from '../services/files/transfer/link-scheduler.ts';
 import { RateLimit, rateLimitedConnections } from '../services/files/transfer/rate-limit.ts';
 import { TrafficCounter } from '../services/files/transfer/traffic-counter.ts';
 import { TransferProgressTracker } from '../services/files/transfer/transfer-progress.ts';
+import { TaskQuestions } from '../services/files/view/task-questions.ts';
 import type { JobManager } from '../services/jobs/assign/job-manager.ts';
 import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
 import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
@@ -216,6 +217,7 @@ export async function openFileParts(
   const output = { ...common, attemptsHome: home.attempts, tails };
   const departedAt = await lastDepartureFrom(home, membership.swarm);
   const outputReader = new OutputReader({ ...output, runner, departedAt });
+  const answers = new RememberedAnswers(home.root, logger, common.clock);
   const files = {
     store,
     disk,
@@ -266,7 +268,8 @@ export async function openFileParts(
     ledger,
     projectLogs,
     projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
-    answers: new RememberedAnswers(home.root, logger, common.clock),
+    answers,
+    taskQuestions: new TaskQuestions({ answers, nameOf, changed: () => changes.changed() }),
     traffic,
     recorder,
     departedAt,

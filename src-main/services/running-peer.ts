@@ -70,6 +70,7 @@ import type { Waker } from './swarm/waker.ts';
 import type { Topics } from './topics/topics.ts';
 import type { ProjectIndexes } from './files/projects/project-indexes.ts';
 import type { RememberedAnswers } from './files/projects/remembered-answers.ts';
+import type { TaskQuestions } from './files/view/task-questions.ts';
 import type { ProjectLogs } from './files/projects/project-logs.ts';
 import type { JobVariables } from './jobs/variables/job-variables.ts';
 
@@ -160,6 +161,7 @@ export interface FileParts {
   readonly projectLogs: ProjectLogs;
   readonly projectIndexes: ProjectIndexes;
   readonly answers: RememberedAnswers;
+  readonly taskQuestions: TaskQuestions;
   readonly recorder: JobRecorder;
   readonly jobInfo: JobInfo;
 }

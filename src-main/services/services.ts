@@ -126,7 +126,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     jobFiles,
     locks: { ...createLocksService(holder, changes, options.guard), barrier: createBarriers({ ...options, kv }) },
     consensus: createConsensusService(holder, changes),
-    files: createFilesService(options.recentFolders, holder),
+    files: createFilesService(options.recentFolders, holder, changes),
     results: createResultsService(holder, options.clock, options.fileManager, options.changesWithoutSwarm),
     disk: createDiskService(options.kept, changes),
     sandbox: createSandboxService(options.sandboxPolicy),

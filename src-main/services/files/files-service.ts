@@ -4,15 +4,17 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, failureError, usageError } from '../../../shared/domain/failure.ts';
-import { compareText } from '../../../shared/domain/ids.ts';
+import { compareText, jobId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
-import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { skipUnchanged, type ChangeNotifier } from '../common/live-view.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { expandDropped } from './inputs/dropped-files.ts';
 import type { JobUploads } from './inputs/job-uploads.ts';
 import type { RecentFolders } from './inputs/recent-folders.ts';
 import type { RememberedAnswers } from './projects/remembered-answers.ts';
+import type { TaskQuestions } from './view/task-questions.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
@@ -25,7 +27,9 @@ export function createFilesService(
     readonly jobUploads: JobUploads;
     readonly store: ContentStore;
     readonly answers: RememberedAnswers;
+    readonly taskQuestions: TaskQuestions;
   }>,
+  changes: ChangeNotifier,
 ): SkeinServices['files'] {
   return {
     places: async () => ({ home: homedir(), recent: [...recent.list()] }),
@@ -35,10 +39,30 @@ export function createFilesService(
     answers: async () => ({ folders: [...(await requirePeer(holder).answers.all())] }),
     storeAnswers: async ({ folder, answers }) => {
       await requirePeer(holder).answers.add(absolutePath(folder), answers);
+      await requirePeer(holder).taskQuestions.settleBySecrets(absolutePath(folder), answers);
       return {};
     },
-    forgetAnswers: async ({ folder }) => {
-      await requirePeer(holder).answers.forget(absolutePath(folder));
+    answerPath: async ({ folder, path, travels }) => {
+      const stored = await requirePeer(holder).taskQuestions.answerPath(
+        absolutePath(folder),
+        absolutePath(path),
+        travels,
+      );
+      return { isOnce: stored.isOnce === true };
+    },
+    questions: async () => ({ questions: requirePeer(holder).taskQuestions.open() }),
+    watchQuestions: ({ job, canAnswer }, call) =>
+      fromEachPeer(holder, call.signal, ({ taskQuestions }, signal) => {
+        const id = job === undefined ? null : jobId(job);
+        if (canAnswer !== undefined) taskQuestions.follow({ job: id, canAnswer }, signal);
+        const frames = changes.watch(() => ({ questions: taskQuestions.open(id) }), signal);
+        return skipUnchanged(frames, ({ questions }) => questions.map((question) => question.id));
+      }),
+    answerQuestion: async ({ id, reply }) => ({ isAnswered: requirePeer(holder).taskQuestions.answer(id, reply) }),
+    forgetAnswers: async ({ folder, path }) => {
+      const { answers } = requirePeer(holder);
+      if (path === undefined) await answers.forget(absolutePath(folder));
+      else await answers.forgetPath(absolutePath(folder), absolutePath(path));
       return {};
     },
     keepUpload: async ({ upload, addTo }) => requirePeer(holder).jobUploads.keep(upload, addTo),

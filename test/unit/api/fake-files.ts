@@ -7,6 +7,12 @@ export const fakeFiles: SkeinServices['files'] = {
   expand: async ({ paths }) => ({ files: paths }),
   answers: async () => ({ folders: [] }),
   storeAnswers: async () => ({}),
+  answerPath: async () => ({ isOnce: false }),
+  questions: async () => ({ questions: [] }),
+  async *watchQuestions() {
+    yield { questions: [] };
+  },
+  answerQuestion: async () => ({ isAnswered: false }),
   forgetAnswers: async () => ({}),
   keepUpload: async ({ upload }) => ({ folder: `/uploads/${upload}`, results: '/home/anna/Downloads' }),
   forgetUpload: async () => ({}),

@@ -294,6 +294,9 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.homeFlags': 'Add the files that the command needs to --input.',
   'question.patternFlags': 'Choose which of them to send.',
   'question.patternAndGitFlags': 'Choose which of them to send.',
+  'question.nobodyToAsk': '<t>{wish}</t>, and nobody could be asked',
+  'question.allowWith': 'Run the job again from here, to be asked.',
+  'question.allowOnceWith': 'Run the job again from here, to be asked.',
   'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',
   'submit.unseenFiles':

@@ -27,6 +27,13 @@ export const question = {
   'question.secretFlags':
     'To leave them here, add {keep}. To send them, add {send}. To answer once for this folder: skein answers',
   'question.onlySecrets': 'All matching files look like secrets, and stay here.',
+  'question.wantsToRead': '{program} on {machine} wants to read {path}',
+  'question.wantsSecret': '{program} on {machine} wants to read {path}, which looks like a secret',
+  'question.wantsToList': '{program} on {machine} wants to list the folder {path}',
+  'question.wantsToChange': '{program} on {machine} wants to write to {path}',
+  'question.nobodyToAsk': '{wish}, and there is no terminal to ask on',
+  'question.allowWith': 'To allow it, run this in {folder}: {command}',
+  'question.allowOnceWith': 'To allow it for one job, run this in {folder}: {command}',
   'question.size': '{count} files, {size}',
   'question.sizeOfOne': '{count} file, {size}',
   'question.sizeAtLeast': 'more than {count} files, {size}',

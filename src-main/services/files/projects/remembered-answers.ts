@@ -1,4 +1,5 @@
-import type { Answer, FolderAnswers } from '../../../../shared/contract/questions.ts';
+import { resolve } from 'node:path';
+import type { Answer, FolderAnswers, PathAnswer } from '../../../../shared/contract/questions.ts';
 import { sendsWholeFolder, subjectKey } from '../../../../shared/contract/subjects.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -8,8 +9,11 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { StoredRecord } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
+import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { isWideFolder } from '../paths/wide-folders.ts';
+
+const pathAnswersMax = 10_000;
 
 /** What the user has answered about the files that travel from each folder, by its real path. Methods throw a FailureError. */
 export class RememberedAnswers {
@@ -24,13 +28,15 @@ export class RememberedAnswers {
 
   async all(): Promise<readonly FolderAnswers[]> {
     const entries = await Promise.all((await this.#stored()).map(withoutWideFolder));
-    return entries.filter(({ answers }) => answers.length > 0);
+    return entries.filter(hasAnswers);
   }
 
   async of(folder: string): Promise<readonly Answer[]> {
-    const real = await realFolder(folder);
-    const entry = (await this.#stored()).find((each) => each.folder === real);
-    return entry === undefined ? [] : (await withoutWideFolder(entry)).answers;
+    return (await this.#entryOf(folder)).answers;
+  }
+
+  async pathsOf(folder: string): Promise<readonly PathAnswer[]> {
+    return (await this.#entryOf(folder)).paths ?? [];
   }
 
   /** Replaces earlier answers about the same subjects. */
@@ -42,31 +48,62 @@ export class RememberedAnswers {
         msg('question.sendWideFolder'),
       );
     const dated = answers.map((answer) => ({ ...answer, at: this.#clock.wall() }));
-    return this.#update(folder, (earlier) => withAdded(earlier, dated));
+    return this.#update(folder, ({ folder: real, answers: earlier, paths = [] }) => {
+      const secrets = answers.flatMap(({ subject }) => (subject.type === 'secret' ? resolve(real, subject.path) : []));
+      return { answers: withAdded(earlier, dated), paths: paths.filter(({ path }) => !secrets.includes(path)) };
+    });
+  }
+
+  /** Replaces an earlier answer about the same path. Keeping a folder also withdraws the answers about what it holds. */
+  addPath(folder: string, added: PathAnswer): Promise<void> {
+    const keepsFolder = added.type === 'folder' && !added.travels;
+    const isReplaced = ({ path }: PathAnswer): boolean =>
+      path === added.path || (keepsFolder && pathWithin(added.path, path) !== null);
+    return this.#update(folder, ({ answers, paths = [] }) => ({
+      answers,
+      paths: [...paths.filter((answer) => !isReplaced(answer)), added].slice(-pathAnswersMax),
+    }));
   }
 
   forget(folder: string): Promise<void> {
-    return this.#update(folder, () => []);
+    return this.#update(folder, () => ({ answers: [] }));
+  }
+
+  forgetPath(folder: string, path: string): Promise<void> {
+    return this.#update(folder, ({ answers, paths = [] }) => ({
+      answers,
+      paths: paths.filter((answer) => answer.path !== path),
+    }));
+  }
+
+  async #entryOf(folder: string): Promise<FolderAnswers> {
+    const real = await realFolder(folder);
+    const entry = (await this.#stored()).find((each) => each.folder === real);
+    return entry === undefined ? { folder: real, answers: [] } : withoutWideFolder(entry);
   }
 
   async #stored(): Promise<readonly FolderAnswers[]> {
     return (await this.#record.read()) ?? [];
   }
 
-  #update(folder: string, change: (earlier: readonly Answer[]) => Answer[]): Promise<void> {
+  #update(folder: string, change: (earlier: FolderAnswers) => Omit<FolderAnswers, 'folder'>): Promise<void> {
     return this.#mutex.run('', async () => {
-      const real = await realFolder(folder);
-      const answers = change(await this.of(real));
-      const others = (await this.#stored()).filter((entry) => entry.folder !== real);
-      await this.#record.write(answers.length === 0 ? others : [...others, { folder: real, answers }]);
+      const earlier = await this.#entryOf(folder);
+      const { answers, paths = [] } = change(earlier);
+      const entry = { folder: earlier.folder, answers, ...(paths.length === 0 ? {} : { paths }) };
+      const others = (await this.#stored()).filter((other) => other.folder !== entry.folder);
+      await this.#record.write(hasAnswers(entry) ? [...others, entry] : others);
     });
   }
 }
 
+const hasAnswers = ({ answers, paths = [] }: FolderAnswers): boolean => answers.length + paths.length > 0;
+
 /** Release 0.9 has remembered that a wide folder travels, and a folder may also have become wide since. */
-async function withoutWideFolder({ folder, answers }: FolderAnswers): Promise<FolderAnswers> {
+async function withoutWideFolder(entry: FolderAnswers): Promise<FolderAnswers> {
+  const { folder, answers } = entry;
   const isVoid = answers.some(sendsWholeFolder) && (await isWideFolder(folder));
-  return { folder, answers: isVoid ? answers.filter((answer) => !sendsWholeFolder(answer)) : answers };
+  return { ...entry, answers: isVoid ? answers.filter((answer) => !sendsWholeFolder(answer)) : answers };
 }
 
 /** "The whole folder" holds for every program, whichever one raised the question, so it replaces the answers for single ones. */

@@ -242,8 +242,9 @@ export class AttemptSource implements ViewSource {
     const { consent, worker, ended } = this.#options;
     const name = readableName(program.slice(0, programCharsMax)).replace(/\p{C}/gu, '?');
     const question = { job: consent.scope.job, machine: worker.node, program: name, access, reason, path: local };
+    const isFolderListed = this.served.listed.has(dirname(local));
     try {
-      await consent.questions.settle(question, () => judge().action === 'ask', ended);
+      await consent.questions.settle({ ...question, isFolderListed }, () => judge().action === 'ask', ended);
     } catch (error) {
       // The user has left meanwhile. A task does without a settings file then.
       const isUnanswered = error instanceof FailureError && error.failure.code === 'needs-answer';

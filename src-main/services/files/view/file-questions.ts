@@ -1,5 +1,6 @@
 /** The questions that a job's tasks raise while they run, and the answers that count for the job. */
 import { dirname, resolve } from 'node:path';
+import type { PathAnswer, Reply } from '../../../../shared/contract/questions.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { containsHome } from '../paths/contains-home.ts';
@@ -19,15 +20,9 @@ export interface FileQuestion {
   readonly path: string;
   /** What the reply `folder` would send. Null for a secret or a settings file, which only an answer about itself sends. */
   readonly folder: string | null;
+  /** The task has listed the folder that holds the path, and so may want more of its files. */
+  readonly isFolderListed?: boolean;
 }
-
-export type Reply = 'file' | 'folder' | 'no';
-
-/** `path` is a real one. */
-export type PathAnswer =
-  | { readonly type: 'path'; readonly path: string; readonly travels: boolean }
-  /** The folder is sent with everything below it. */
-  | { readonly type: 'folder'; readonly path: string };
 
 /** The user of one job. */
 export interface Questioner {
@@ -38,35 +33,35 @@ export interface Questioner {
   isSomebodyThere(): boolean;
   /**
    * Waits for the reply, for as long as it takes. Throws a FailureError with `needs-answer` if there can be none, and withdraws the
-   * question when `signal` aborts.
+   * question when `signal` aborts. If the user has stored an answer that covers the question instead, that is returned.
    */
-  ask(question: FileQuestion, signal: AbortSignal): Promise<Reply>;
+  ask(question: FileQuestion, signal: AbortSignal): Promise<Reply | PathAnswer>;
 }
 
 export class FileQuestions {
   readonly #questioner: Questioner;
   readonly #machine: MachineFolders;
   readonly #byPath = new Map<string, boolean>();
-  /** `entries` reaches only what lies directly in the folder. */
-  readonly #sentFolders = new Map<string, 'tree' | 'entries'>();
+  /** A sent folder gives its `tree`, or only the `entries` that lie directly in it. */
+  readonly #byFolder = new Map<string, 'tree' | 'entries' | 'kept'>();
+  readonly #root: string;
   readonly #oneAtATime = new ConcurrencyLimiter(1);
 
   constructor({ root, answers }: JobScope, machine: MachineFolders, questioner: Questioner) {
     this.#questioner = questioner;
     this.#machine = machine;
+    this.#root = toViewPath(root);
     for (const { subject, travels } of answers)
       if (subject.type === 'secret') this.#add({ type: 'path', path: resolve(root, subject.path), travels });
     for (const answer of questioner.remembered) this.#add(answer);
   }
 
   factsOf(path: string): Pick<ConsentFacts, 'answer' | 'isInSentFolder' | 'isSomebodyThere'> {
-    const travels = this.#byPath.get(path);
-    const isSent = (folder: string): boolean =>
-      this.#sentFolders.has(folder) &&
-      (this.#sentFolders.get(folder) === 'tree' || folder === path || folder === parentOf(path));
+    const isInSentFolder = this.#byFolder.size === 0 ? undefined : this.#travelsWithFolder(path);
+    const travels = this.#byPath.get(path) ?? (isInSentFolder === false ? false : undefined);
     return {
       answer: travels === undefined ? undefined : travels ? 'yes' : 'no',
-      isInSentFolder: this.#sentFolders.size > 0 && lineageOf(path).some(isSent),
+      isInSentFolder: isInSentFolder === true,
       isSomebodyThere: this.#questioner.isSomebodyThere(),
     };
   }
@@ -83,17 +78,40 @@ export class FileQuestions {
       const isAboutItself = reason === 'secret' || reason === 'setting';
       const folder = isAboutItself ? null : access === 'list' ? path : dirname(path);
       const reply = await this.#questioner.ask({ ...asked, folder }, signal);
-      if (reply === 'folder' && folder !== null) await this.#sendFolder(folder);
+      if (typeof reply === 'object') await this.#adopt(reply, path);
+      else if (reply === 'folder' && folder !== null) await this.#sendFolder(folder);
       else await this.#remember({ type: 'path', path, travels: reply !== 'no' });
     });
+  }
+
+  /** The nearest folder with an answer decides. Keeping one around the job's folder leaves the job its own files. */
+  #travelsWithFolder(path: string): boolean | undefined {
+    let isInRoot = false;
+    for (const folder of lineageOf(path)) {
+      const answer = this.#byFolder.get(folder);
+      if (answer === 'tree' || (answer === 'entries' && (folder === path || folder === parentOf(path)))) return true;
+      if (answer === 'kept' && !isInRoot) return false;
+      isInRoot ||= folder === this.#root;
+    }
+    return undefined;
+  }
+
+  async #adopt(answer: PathAnswer, asked: string): Promise<void> {
+    this.#byPath.set(toViewPath(asked), answer.travels);
+    if (answer.isOnce === true) await this.#sendForThisJob(answer.path);
+    else this.#add(answer);
   }
 
   /** A wide folder gains unrelated files all the time, so it is sent for this job only. */
   async #sendFolder(folder: string): Promise<void> {
     const { env, home } = this.#machine;
-    if (!(await isWideFolder(folder, env, home))) return this.#remember({ type: 'folder', path: folder });
+    if (await isWideFolder(folder, env, home)) await this.#sendForThisJob(folder);
+    else await this.#remember({ type: 'folder', path: folder, travels: true });
+  }
+
+  async #sendForThisJob(folder: string): Promise<void> {
     // Whoever says "its folder" about `~/notes.txt` does not mean all their files.
-    this.#sentFolders.set(toViewPath(folder), (await containsHome(folder, home)) ? 'entries' : 'tree');
+    this.#byFolder.set(toViewPath(folder), (await containsHome(folder, this.#machine.home)) ? 'entries' : 'tree');
   }
 
   async #remember(answer: PathAnswer): Promise<void> {
@@ -101,8 +119,8 @@ export class FileQuestions {
     await this.#questioner.remember(answer);
   }
 
-  #add(answer: PathAnswer): void {
-    if (answer.type === 'path') this.#byPath.set(toViewPath(answer.path), answer.travels);
-    else this.#sentFolders.set(toViewPath(answer.path), 'tree');
+  #add({ type, path, travels }: PathAnswer): void {
+    this.#byPath.set(toViewPath(path), travels);
+    if (type === 'folder') this.#byFolder.set(toViewPath(path), travels ? 'tree' : 'kept');
   }
 }

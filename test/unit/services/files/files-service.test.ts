@@ -5,11 +5,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { nodeId } from '../../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../../../src-main/api/service-interfaces.ts';
+import { systemClock } from '../../../../src-main/adapters/system/system-clock.ts';
+import { ChangeNotifier } from '../../../../src-main/services/common/live-view.ts';
 import type { PeerHolder } from '../../../../src-main/services/common/peer-holder.ts';
 import { createFilesService } from '../../../../src-main/services/files/files-service.ts';
 import { RecentFolders } from '../../../../src-main/services/files/inputs/recent-folders.ts';
 import { silentLogger } from '../fakes.ts';
 
+const changes = new ChangeNotifier(systemClock);
 const call = { signal: new AbortController().signal };
 /** A machine without a swarm. */
 const alone: PeerHolder<never> = { self: nodeId('ada'), current: null, replaced: call.signal };
@@ -22,7 +25,7 @@ describe('the folders of this machine', () => {
   beforeEach(async () => {
     folder = await realpath(await mkdtemp(join(tmpdir(), 'skein-files-')));
     recent = await RecentFolders.open(folder, silentLogger);
-    files = createFilesService(recent, alone);
+    files = createFilesService(recent, alone, changes);
   });
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
@@ -59,7 +62,7 @@ describe('the folders of this machine', () => {
   it('that jobs were submitted from are remembered across restarts, newest first and without duplicates', async () => {
     for (let at = 0; at < 20; at++) await recent.markUsed(`/projects/${at}`);
     await recent.markUsed('/projects/15');
-    const again = createFilesService(await RecentFolders.open(folder, silentLogger), alone);
+    const again = createFilesService(await RecentFolders.open(folder, silentLogger), alone, changes);
     const places = await again.places(call);
     expect(places.recent).toHaveLength(8);
     expect(places.recent.slice(0, 3)).toEqual(['/projects/15', '/projects/19', '/projects/18']);

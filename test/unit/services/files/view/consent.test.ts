@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { failureError } from '../../../../../shared/domain/failure.ts';
-import type { Reply } from '../../../../../src-main/services/files/view/file-questions.ts';
+import type { Reply } from '../../../../../shared/contract/questions.ts';
 import { toViewPath } from '../../../../../src-main/services/files/view/view-paths.ts';
 import { never, privateKey, submitterDisk, worker } from './submitter-disk.ts';
 
@@ -182,6 +182,7 @@ describe('a question', () => {
         program: 'R?[2J',
         access: 'open',
         reason: 'elsewhere',
+        isFolderListed: false,
         path: disk.local('Data/a.csv'),
         folder: disk.local('Data'),
       },
@@ -269,7 +270,7 @@ describe('a question', () => {
     disk.user.reply = () => 'folder';
     await Array.fromAsync(files.values().map((await disk.run()).cat));
     expect(disk.questions()).toEqual(['Downloads/a', 'c.txt', 'Mail/e'].map((name) => `open elsewhere ${name}`));
-    expect(disk.user.remembered).toEqual([{ type: 'folder', path: disk.local('Mail') }]);
+    expect(disk.user.remembered).toEqual([{ type: 'folder', path: disk.local('Mail'), travels: true }]);
   });
 
   it('about a settings file is asked once, and only if somebody is there', async () => {

@@ -5,7 +5,7 @@ import { english } from '../../../../../shared/language/message.ts';
 import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
 import type { AttemptKey } from '../../../../../src-main/core/tasks/commands.ts';
 import { requests } from '../../../../../src-main/formats/requests.ts';
-import type { Reply } from '../../../../../src-main/services/files/view/file-questions.ts';
+import type { Reply } from '../../../../../shared/contract/questions.ts';
 import { hashNames, NameHashes } from '../../../../../src-main/services/files/view/name-hashes.ts';
 import {
   newRequestLimiter,

@@ -10,12 +10,8 @@ import {
   AttemptSource,
   type AttemptSourceOptions,
 } from '../../../../../src-main/services/files/view/attempt-source.ts';
-import type {
-  FileQuestion,
-  PathAnswer,
-  Questioner,
-  Reply,
-} from '../../../../../src-main/services/files/view/file-questions.ts';
+import type { PathAnswer, Reply } from '../../../../../shared/contract/questions.ts';
+import type { FileQuestion, Questioner } from '../../../../../src-main/services/files/view/file-questions.ts';
 import { JobConsent } from '../../../../../src-main/services/files/view/job-consent.ts';
 import type { JobScope } from '../../../../../src-main/services/files/view/job-scope.ts';
 import { toViewPath } from '../../../../../src-main/services/files/view/view-paths.ts';

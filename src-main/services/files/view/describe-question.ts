@@ -1,0 +1,69 @@
+/** Puts a task's question into words, and finds the one command that answers it for a script. */
+import { randomUUID } from 'node:crypto';
+import { dirname } from 'node:path';
+import type { TaskQuestion } from '../../../../shared/contract/questions.ts';
+import { makeFailure } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { isWideFolder } from '../paths/wide-folders.ts';
+import type { FileQuestion } from './file-questions.ts';
+
+/** Control and formatting characters, and bytes that are not UTF-8. */
+const unprintable = /[\p{Cc}\p{Bidi_Control}\p{Surrogate}]/gu;
+
+/** A worker chooses the names that it creates, and must not be able to disguise one. */
+const shown = (path: string): string => readableName(path).replace(unprintable, '?');
+
+export async function describeQuestion(
+  question: FileQuestion,
+  root: string,
+  machineName: string,
+): Promise<Unrendered<TaskQuestion>> {
+  const { job, machine, program, access, reason, path, folder } = question;
+  const isWide = folder !== null && (await isWideFolder(folder));
+  const text = wishOf(question, machineName);
+  const suggested = suggestedPath(question, isWide);
+  const command = `skein answers --send ${quotePath(suggested)}`;
+  const hint = msg(isWide && suggested === folder ? 'question.allowOnceWith' : 'question.allowWith', {
+    folder: shown(root),
+    command,
+  });
+  return {
+    id: randomUUID(),
+    job,
+    machine: { id: machine, name: machineName },
+    program,
+    access: access === 'exists' ? 'open' : access,
+    reason,
+    path: shown(path),
+    folder: folder === null ? null : shown(folder),
+    isWide,
+    root,
+    text,
+    failure: makeFailure('needs-answer', msg('question.nobodyToAsk', { wish: text }), hint),
+  };
+}
+
+function wishOf({ program, access, reason, path }: FileQuestion, machine: string): Text {
+  const values = { program, machine, path: shown(path) };
+  if (access === 'list') return msg('question.wantsToList', values);
+  if (access === 'change') return msg('question.wantsToChange', values);
+  return msg(reason === 'secret' ? 'question.wantsSecret' : 'question.wantsToRead', values);
+}
+
+/**
+ * The folder, since a script that opens one of its files is likely to open more. Of a folder with unrelated files, only the file:
+ * unless the task has found it in a listing, or its name cannot be typed.
+ */
+function suggestedPath({ path, folder, reason, isFolderListed }: FileQuestion, isWide: boolean): string {
+  const isSingleFile = (isWide || reason === 'wide') && isFolderListed !== true && shown(path) === path;
+  let suggested = folder === null || isSingleFile ? path : folder;
+  while (folder !== null && shown(suggested) !== suggested) suggested = dirname(suggested);
+  return shown(suggested);
+}
+
+/** Both shells of Windows read double quotes, and no name there contains one. A backslash before the last would escape it. */
+const quotePath = (path: string): string =>
+  path.startsWith('/') ? quoteShellArgument(path) : `"${path.replace(/\\$/, '/')}"`;

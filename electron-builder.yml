@@ -51,8 +51,8 @@ linux:
 # The package name "skein" belongs to the headless package.
 deb:
   packageName: skein-desktop
-  # Electron links these, and electron-builder's own list lacks them.
-  fpm: ['--depends=libasound2t64 | libasound2', '--depends=libgbm1', '--depends=libatomic1']
+  # Electron links these, and electron-builder's own list lacks them. fuse3 is for files on demand.
+  fpm: ['--depends=libasound2t64 | libasound2', '--depends=libgbm1', '--depends=libatomic1', '--depends=fuse3']
 toolsets:
   # A static runtime. The default one loads libfuse2, which Ubuntu 24.04 and Debian 13 do not install.
   appimage: 1.0.3

@@ -62,13 +62,13 @@ export async function writeDeb(into: string, { version, cpu, program }: DebOptio
   }
 }
 
-/** `Depends` lists the libraries that the official Node.js builds require. */
+/** `Depends` lists the libraries that the official Node.js builds require, and fuse3 for files on demand. */
 const controlOf = (version: string, architecture: string, program: readonly ArchiveFile[]): string => `Package: skein
 Version: ${version}
 Architecture: ${architecture}
 Maintainer: The Skein authors
 Installed-Size: ${Math.ceil(program.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1_024)}
-Depends: libc6 (>= 2.28), libstdc++6 (>= 6), libatomic1
+Depends: libc6 (>= 2.28), libstdc++6 (>= 6), libatomic1, fuse3
 Suggests: xdg-utils
 Section: net
 Priority: optional

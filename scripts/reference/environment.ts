@@ -16,7 +16,7 @@ export const variableGroups: readonly VariableGroup[] = [
       SKEIN_MICROMAMBA_RELEASES: 'a mirror of micromamba’s releases, for [packages](../packages.md)',
       SKEIN_AUTOSTART:
         '`manual` keeps the node from [turning start at login on](automation.md#start-at-login) for a schedule',
-      SKEIN_VIEW: '`off` keeps a node from [fetching files on demand](../platforms.md) for its tasks',
+      SKEIN_VIEW: '`off` keeps a node from [fetching files on demand](systems.md#files-on-demand) for its tasks',
       SKEIN_LOG: 'the node’s log level, like `--log-level`',
       XDG_DATA_HOME: 'the parent of the default home folder, on every platform',
       LOCALAPPDATA: 'the parent of the default home folder on Windows',

@@ -12,7 +12,7 @@ const firewallRuleSchema = z.object({
 export type FirewallRule = z.infer<typeof firewallRuleSchema>;
 
 export const findingSchema = z.object({
-  about: z.enum(['network', 'discovery', 'reach', 'identity', 'clock', 'swarm']),
+  about: z.enum(['network', 'discovery', 'reach', 'identity', 'clock', 'swarm', 'files']),
   state: z.enum(['good', 'notice', 'bad']),
   text: textSchema,
   /** The suggested next step; empty if there is none. */
@@ -26,7 +26,7 @@ export type Finding = z.infer<typeof findingSchema>;
 
 /** Procedures that diagnose why machines cannot discover or reach each other. Part of the `swarm` area. */
 export const diagnosis = {
-  /** Probes this machine's network for a few seconds. Changes nothing. */
+  /** Probes this machine's network for a few seconds, and tests files on demand. Changes nothing. */
   diagnose: procedure.output(z.object({ findings: z.array(findingSchema) })),
   /**
    * Gives a cloned machine a new identity. Its key and membership are set aside without notifying the swarm, so the

@@ -32,6 +32,7 @@ export const machineAttributesSchema = z.object({
   diskBytes: z.number(),
   graphics: z.array(z.string()),
   vram: z.optional(z.array(z.number())),
+  hasView: z.optional(z.boolean()),
   tags: z.array(z.string()),
 });
 

@@ -85,6 +85,10 @@ export const overviewSchema = z.object({
   }),
   /** Whether other members' tasks run in the sandbox here, and whose do not. Absent while none are accepted. */
   rights: z.optional(z.object({ sandboxed: z.boolean(), fullRights: z.array(nodeRefSchema) })),
+  /** Whether tasks here fetch the files that they open. Absent during the test at start-up, and on a machine that runs no tasks. */
+  filesOnDemand: z.optional(
+    z.object({ isOn: z.boolean(), reason: z.optional(textSchema), remedy: z.optional(textSchema) }),
+  ),
   swarm: z.nullable(z.object({ id: z.string(), name: z.string() })),
   /** Set if this machine has no swarm because an admin removed it; `message` says who and why. */
   removed: z.optional(z.boolean()),

@@ -175,6 +175,7 @@ async function openServices(
     changes,
     recentFolders,
     sandboxPolicy,
+    machineViews: machine.machineViews,
     changesWithoutSwarm: new ChangesWithoutSwarm(machine.undo, machine.store),
     kept: blobQuota,
     mailStore: machine.mailStore,

@@ -1,4 +1,5 @@
 import { cleanUpDeletedJobs } from '../services/jobs/delete-job.ts';
+import { mayChangeLevel } from '../services/replica/level-waiter.ts';
 import type { ConsensusStack } from './consensus.ts';
 import type { MachineContext } from './machine.ts';
 import type { PeerParts } from './peer-parts.ts';
@@ -25,6 +26,8 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
       electionReports.onEvent(event);
       drills.onEvent(event);
       coordinationHistory.record(event);
+      // A higher level may allow more attributes.
+      if (mayChangeLevel(event)) void parts.attributePublisher.publish();
       machine.changes.changed();
     }),
     jobs.stores.onEvent((event, { owner }) => {

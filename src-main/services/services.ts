@@ -43,6 +43,7 @@ import { machineState, swarmFacts } from './jobs/views/machine-facts.ts';
 import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
 import type { ChangesWithoutSwarm } from './files/results/changes-without-swarm.ts';
+import type { MachineViews } from './files/view/machine-views.ts';
 import { createSandboxService, type SandboxPolicy } from './jobs/run/admit/sandbox-policy.ts';
 import { withAnswers } from './jobs/open-questions.ts';
 import { createTasksService } from './jobs/tasks-service.ts';
@@ -79,6 +80,7 @@ export interface ServicesOptions {
   readonly kept: BlobQuota;
   readonly mailStore: MailStore;
   readonly sandboxPolicy: SandboxPolicy;
+  readonly machineViews: MachineViews;
   readonly facts: () => LocalNodeInfo;
   readonly guard: ProcessGuard;
   readonly deliveries: MessageDeliveries;

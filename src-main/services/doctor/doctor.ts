@@ -23,6 +23,8 @@ export interface DoctorOptions<Peer> {
   readonly nearby: () => DoctorObservations['nearby'];
   /** A sentence on which features are held back by machines on an older version; usually empty. */
   readonly versions: (peer: Peer) => Text;
+  /** Repeats the test of views. */
+  readonly testViews: () => Promise<readonly Unrendered<Finding>[]>;
   /** Findings that do not concern the network. */
   readonly otherFindings: (peer: Peer) => readonly Unrendered<Finding>[];
 }
@@ -33,6 +35,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
   probe,
   nearby,
   versions,
+  testViews,
   otherFindings,
 }: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose' | 'keepKey'> {
   return {
@@ -42,7 +45,11 @@ export function createDoctor<Peer extends DoctorDependencies>({
     },
     diagnose: async () => {
       const peer = holder.current;
-      const [multicast, reached] = await Promise.all([probe.multicast(), peer?.reachabilityProbe.ask() ?? []]);
+      const [multicast, reached, views] = await Promise.all([
+        probe.multicast(),
+        peer?.reachabilityProbe.ask() ?? [],
+        testViews(),
+      ]);
       const observations: DoctorObservations = {
         links: probe.links(),
         multicast,
@@ -57,7 +64,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
         removal: holder.removal,
         clones: peer?.cloneDetector.reports(),
       };
-      return { findings: [...deriveFindings(observations), ...(peer === null ? [] : otherFindings(peer))] };
+      return { findings: [...deriveFindings(observations), ...(peer === null ? [] : otherFindings(peer)), ...views] };
     },
   };
 }

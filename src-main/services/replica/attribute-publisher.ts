@@ -33,6 +33,7 @@ export interface AttributePublisherOptions {
 export class AttributePublisher {
   readonly #options: AttributePublisherOptions;
   #isPublishing = false;
+  #isAskedAgain = false;
   #renewalsToSkip = 0;
 
   constructor(options: AttributePublisherOptions) {
@@ -49,7 +50,9 @@ export class AttributePublisher {
    */
   async publish(): Promise<void> {
     const { replica, sessionManager, survey, hasView, tags, wakeable, logger } = this.#options;
-    if (this.#isPublishing || replica.state().levels.isBelowBase) return;
+    if (replica.state().levels.isBelowBase) return;
+    this.#isAskedAgain = this.#isPublishing;
+    if (this.#isPublishing) return;
     this.#isPublishing = true;
     try {
       const { vram = [], ...surveyed } = await survey();
@@ -74,6 +77,7 @@ export class AttributePublisher {
       this.#renewalsToSkip = renewalsPerCheck - 1;
     } finally {
       this.#isPublishing = false;
+      if (this.#isAskedAgain) void this.publish();
     }
   }
 }

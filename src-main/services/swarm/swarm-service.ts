@@ -37,6 +37,8 @@ import { askToHandOver } from './removal-handover.ts';
 import { versionsView } from './version-messages.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
+import { describeFilesOnDemand, filesOnDemandFinding } from '../doctor/files-on-demand.ts';
+import type { MachineViews } from '../files/view/machine-views.ts';
 import type { SandboxPolicy } from '../jobs/run/admit/sandbox-policy.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
@@ -109,6 +111,7 @@ export interface SwarmServiceOptions {
   readonly changes: ChangeNotifier;
   readonly policy: Pick<PolicyFile, 'current' | 'set'>;
   readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn'>;
+  readonly machineViews: Pick<MachineViews, 'flaw' | 'test'>;
   readonly clock: Clock;
   readonly facts: () => LocalNodeInfo;
   /** Describes the mail that stays on this machine when it leaves. */
@@ -132,18 +135,24 @@ export function createSwarmService({
   changes,
   policy,
   sandboxPolicy,
+  machineViews,
   clock,
   facts,
   startAgain,
 }: SwarmServiceOptions): Omit<SkeinServices['swarm'], 'startOver'> {
+  const isWorker = (): boolean => runsTasks(holder.current?.membership.member(holder.self)?.role ?? 'worker');
   const overview = (): Awaited<ReturnType<SkeinServices['swarm']['overview']>> => ({
     sequence: changes.sequence,
     provenance: provenanceOf(holder.current),
     view: {
       ...buildOverview(holder, facts()),
-      rights: runsTasks(holder.current?.membership.member(holder.self)?.role ?? 'worker')
+      rights: isWorker()
         ? rightsView(policy.current, sandboxPolicy.isOn, holder.current?.membership.members() ?? [])
         : undefined,
+      filesOnDemand:
+        isWorker() && machineViews.flaw !== undefined
+          ? describeFilesOnDemand(machineViews.flaw, policy.current.limits)
+          : undefined,
       requests: requests.list(),
       nearby: [...neighbours.list()],
       questions: holder.current === null ? [] : pendingApprovals(holder.current, policy.current, clock.wall()),
@@ -162,6 +171,10 @@ export function createSwarmService({
       probe,
       nearby: () => neighbours.list(),
       versions: (peer) => versionsView(peer)?.words ?? '',
+      testViews: async () =>
+        isWorker()
+          ? [filesOnDemandFinding(describeFilesOnDemand(await machineViews.test(), policy.current.limits))]
+          : [],
       otherFindings: (peer) => [...majorityFindings(overview().view), ...jobFindings(peer)],
     }),
     overview: async () => overview(),

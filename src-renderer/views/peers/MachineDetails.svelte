@@ -12,6 +12,15 @@
   /** A machine's hardware, its part in the consensus and its addresses. */
   const { peer }: { peer: Peer } = $props();
   const app = useApp();
+
+  function whyNoView(): string {
+    const { filesOnDemand, versions = null } = app.overview.view ?? {};
+    if (peer.self && filesOnDemand?.reason !== undefined)
+      return `${filesOnDemand.reason} ${filesOnDemand.remedy ?? ''}`;
+    if (peer.os !== 'linux') return t('machines.filesNeedLinux');
+    if (versions !== null) return t('machines.filesNeedUpdate');
+    return peer.self ? '' : t('machines.filesSeeThere');
+  }
 </script>
 
 <dl class="facts">
@@ -44,6 +53,10 @@
     <dd>{graphics.join(', ') || t('common.none')}</dd>
     <dt>{t('machines.freeDisk')}</dt>
     <dd>{t('machines.approximateSize', { size: formatBytes(diskBytes) })}</dd>
+    <dt>{t('machines.filesOnDemand')}</dt>
+    <dd>
+      {peer.facts.hasView === true ? t('machines.fetchesFiles') : `${t('machines.fetchesNoFiles')} ${whyNoView()}`}
+    </dd>
     <dt>{t('common.tags')}</dt>
     <dd>
       {tags.join(', ') || t('common.none')}{#if peer.self}&ensp;<button

@@ -67,7 +67,9 @@ describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
     const [desk, laptop] = nodes;
     if (desk === undefined || laptop === undefined) throw new Error('two machines');
     const found = async (): Promise<readonly string[]> =>
-      (await laptop.api.swarm.diagnose()).findings.map(({ about, state }) => `${about} ${state}`);
+      (await laptop.api.swarm.diagnose()).findings
+        .filter(({ about }) => about !== 'files')
+        .map(({ about, state }) => `${about} ${state}`);
     expect(await found()).toEqual(['network good', 'network good', 'discovery good', 'swarm good', 'reach good']);
     const home = join(folder, 'copy');
     await mkdir(home);

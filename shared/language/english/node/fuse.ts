@@ -9,6 +9,9 @@ export const fuse = {
   'fuse.allowDevice': 'Most systems allow that to every user: sudo chmod 666 /dev/fuse',
   'fuse.installFusermount': 'Install the package fuse3. On Debian and Ubuntu: sudo apt install fuse3',
   'fuse.containerRemedy': 'If this is a container, start it with: {options}',
+  'fuse.works': 'Tasks on this machine can fetch files on demand.',
+  'fuse.onlyOwnTasks':
+    'Only your own tasks fetch files on demand here, because you allow others only certain commands.',
   'fuse.turnedOff': 'Fetching files on demand is turned off by SKEIN_VIEW=off.',
   'fuse.turnOn': 'Start Skein without that variable.',
   'fuse.folderNotOwn': 'Fetching files on demand needs the folder {path}, but other users can use it.',

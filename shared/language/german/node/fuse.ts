@@ -11,6 +11,9 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.allowDevice': 'Die meisten Systeme erlauben das jedem Konto: sudo chmod 666 /dev/fuse',
   'fuse.installFusermount': 'Installiere das Paket fuse3. Unter Debian und Ubuntu: sudo apt install fuse3',
   'fuse.containerRemedy': 'Falls dies ein Container ist, starte ihn mit: {options}',
+  'fuse.works': 'Aufgaben auf diesem Rechner können Dateien bei Bedarf holen.',
+  'fuse.onlyOwnTasks':
+    'Nur deine eigenen Aufgaben holen hier Dateien bei Bedarf, weil du anderen nur bestimmte Befehle erlaubst.',
   'fuse.turnedOff': 'Das Holen von Dateien bei Bedarf ist durch SKEIN_VIEW=off ausgeschaltet.',
   'fuse.turnOn': 'Starte Skein ohne diese Variable.',
   'fuse.folderNotOwn':

@@ -93,6 +93,7 @@ export async function statusLines(context: CliContext, view: Overview): Promise<
       `${tasks.slotsUsed} of ${tasks.slotsTotal} in use${self.slots === 0 ? '' : `, ${self.running} of ${self.slots} here`}`,
     ],
     ...(view.rights === undefined ? [] : [['sandbox', formatRights(view.rights)] as [string, string]]),
+    ...filesRows(view.filesOnDemand),
     ...(self.rests === undefined ? [] : [['for others', self.rests] as [string, string]]),
     ['locks', `${locks.held} held, ${formatCountOf(locks.waiting, 'waiter')}`],
     ...inboxRows(view.inbox),
@@ -139,6 +140,12 @@ export async function statusLines(context: CliContext, view: Overview): Promise<
 function formatRights({ sandboxed, fullRights }: NonNullable<Overview['rights']>): string {
   if (!sandboxed) return 'off: other members’ tasks can read and change your files';
   return fullRights.length === 0 ? 'on' : `on, but full rights for ${fullRights.map(({ name }) => name).join(', ')}`;
+}
+
+function filesRows(onDemand: Overview['filesOnDemand']): [string, string][] {
+  if (onDemand === undefined) return [];
+  const { isOn, reason = '', remedy = '' } = onDemand;
+  return [['task files', isOn ? 'fetched on demand' : `sent ahead. ${reason} ${remedy}`.trim()]];
 }
 
 const inboxRows = ([first, ...others]: readonly string[]): [string, string][] =>

@@ -24,7 +24,9 @@ interface DoctorFlags {
 export function addDoctorCommand(program: Command, run: ActionFactory): void {
   program
     .command('doctor')
-    .description('diagnose why machines cannot find or reach each other (exit code 1 if there is a problem)')
+    .description(
+      'diagnose why machines cannot find or reach each other, and test files on demand (exit code 1 if there is a problem)',
+    )
     .summary('diagnose network problems')
     .option('--new-key', 'replace a cloned machine’s key; it must then join the swarm again')
     .addOption(new Option('--keep-key', 'make this the cloned machine that keeps the key').conflicts('newKey'))

@@ -33,6 +33,8 @@ class Commands(Client):
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
+        # A program that waits for its job would otherwise hang on a question.
+        more.setdefault("isAwaited", True)
         submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
         return Job(self, submitted["job"], submitted["warnings"], is_own=True)
 

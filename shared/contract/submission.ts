@@ -217,6 +217,13 @@ export const submissionSchema = z.object({
   interactive: z.optional(z.enum(interactiveModes)),
   /** The caller will read the job's output from the first byte, with `hold`. */
   isFollowed: z.optional(z.boolean()),
+  /** The caller waits for the job. Unless it `canAsk`, a task that needs the user's answer about a file fails instead of waiting. */
+  isAwaited: z.optional(z.boolean()),
+  /**
+   * The caller can ask the user. Otherwise a job that has a question only because of the machines without a view runs on the
+   * others.
+   */
+  canAsk: z.optional(z.boolean()),
   /** Acts like `noCopy` if this machine is short of space for a copy of the inputs. */
   mayReadInPlace: z.optional(z.boolean()),
   /** Cuts files before any task starts, so that the tasks are exactly their pieces, in order. */

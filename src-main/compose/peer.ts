@@ -91,7 +91,7 @@ const createLockParts = (
 });
 
 const consensusPartsOf = (
-  { identity, logger }: MachineContext,
+  { home, identity, logger }: MachineContext,
   {
     self,
     membership,
@@ -107,6 +107,7 @@ const consensusPartsOf = (
   }: StackWithJobs,
 ): ConsensusParts => ({
   self,
+  nodeHome: home.root,
   membership,
   rpc,
   replica,

@@ -68,6 +68,7 @@ const viewScopeSchema = z.object({
   isOnlyNamed: optionalFlag,
   answers: answersSchema,
   keepsIgnored: optionalFlag,
+  hasWebhook: optionalFlag,
   /** Whether the job has `--setup` or `--with`, and so does not get the dependencies that are installed here. */
   hasOwnDependencies: optionalFlag,
   /** Whether each task gets the files as they are when it starts, because it waits for a lock or for other jobs. */

@@ -94,6 +94,8 @@ export interface RunningPeer
 /** The membership, the network and the replicated log. */
 export interface ConsensusParts {
   readonly self: NodeId;
+  /** The folder in which this node keeps its state. */
+  readonly nodeHome: string;
   readonly signer: Signer;
   readonly logger: Logger;
   readonly clock: Clock;

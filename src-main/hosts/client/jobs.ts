@@ -37,6 +37,8 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
       },
       {
         callerEnv: definedVariables(process.env),
+        // A program that waits for its job would otherwise hang on a question.
+        isAwaited: true,
         ...more,
         ...each,
         ...(outputFolder === undefined ? {} : { outputFolder: resolve(outputFolder) }),

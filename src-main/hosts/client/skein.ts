@@ -86,7 +86,10 @@ export type TopicEvent =
       readonly isUpperBound?: boolean;
     };
 
-type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'isOnTerminal' | 'surroundings' | 'ticket'>;
+type JobFields = Omit<
+  Submission,
+  'argv' | 'canAsk' | 'cwd' | 'isFollowed' | 'isOnTerminal' | 'surroundings' | 'ticket'
+>;
 
 export interface JobOptions extends JobFields, Cancellable {
   /**

@@ -8,7 +8,7 @@ import { planOnly } from './preview-submission.ts';
 import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
 import { filesOfPlan } from './submit/plan/planned-files.ts';
-import { blindMachineFor, blindMachineForLater } from './submit/plan/possible-workers.ts';
+import { blindMachineAmong, possibleWorkersFor, possibleWorkersForLater } from './submit/plan/possible-workers.ts';
 import { answersForPlan } from './submit/questions/folder-answer.ts';
 import { scopeIfUnwatched, scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
@@ -55,7 +55,7 @@ async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): 
   const plan = await planOnly(peer, given);
   if (!plan.watchFor.listings) return;
   await scopeIfUnwatched(peer, plan.job.submission, {
-    blindMachine: blindMachineFor(peer, plan.spec),
+    blindMachine: blindMachineAmong(possibleWorkersFor(peer, plan.spec)),
     sendsFiles: filesOfPlan(plan).length > 0,
   });
 }
@@ -81,6 +81,6 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
 async function sendsWholeFolder(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
   const scope = await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] });
   if (scope !== 'assumed' && scope !== 'complete') return scope === 'folder';
-  const blindMachine = blindMachineForLater(peer, submission);
+  const blindMachine = blindMachineAmong(possibleWorkersForLater(peer, submission));
   return (await scopeIfUnwatched(peer, submission, { blindMachine, sendsFiles: true })) === 'folder';
 }

@@ -75,6 +75,8 @@ export function createPlansService(
     const {
       ticket: _ticket,
       isFollowed: _isFollowed,
+      isAwaited: _isAwaited,
+      canAsk: _canAsk,
       isOnTerminal: _isOnTerminal,
       ...request
     } = await withAnswers(submission);

@@ -160,7 +160,7 @@ async function submit(
     return scheduleJob(context, requested, later, flags);
   }
   if (waitsForJob(flags))
-    for (const step of [requested.first, ...requested.others]) step.submission.mayReadInPlace = true;
+    for (const step of [requested.first, ...requested.others]) Object.assign(step.submission, whileWaiting);
   if (flags.keepOrder === true && submission.split !== undefined) submission.cutFirst = true;
   if (isFollowing) return submitWorkflow(context, requested, flags);
   const submitted = await withInputFile(context, flags, (stdin) =>
@@ -170,6 +170,9 @@ async function submit(
   if (submission.port !== undefined) context.note(`To reach it from any machine: skein forward ${submission.name}`);
   return reportSubmission(context, submitted, flags);
 }
+
+/** The options of a job for which the command waits. */
+const whileWaiting = { mayReadInPlace: true, isAwaited: true };
 
 /** Returns `later` for a job that must become a step, because the jobs that it follows may still change its files. */
 async function submitNow(
@@ -205,7 +208,7 @@ async function again(
   const wanted = {
     ...submission,
     skipOwnResults: true,
-    ...(waitsForJob(flags) && { mayReadInPlace: true }),
+    ...(waitsForJob(flags) && whileWaiting),
     ...(flags.keepOrder === true && submission.split !== undefined && { cutFirst: true }),
     ...(flags.newOnly === true ? { newOnly: true } : {}),
     ...(failedOf === undefined ? {} : { failedOf }),

@@ -7,7 +7,7 @@ import { projectProgramOf } from '../../../../shared/domain/program-use.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
-import { withAnswers } from './ask-questions.ts';
+import { canAsk, withAnswers } from './ask-questions.ts';
 import { WaitNotice, warnIfNoMajority } from '../terminal/wait-notice.ts';
 import { definedVariables } from '../../../../shared/domain/job-variables.ts';
 import type { RequestedStep } from './requested-jobs.ts';
@@ -33,11 +33,12 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
   printedWarnings.set(context, [...printed, ...warnings]);
 }
 
-/** Adds this command's environment, from which the node chooses the variables that travel. */
-export const withCallerEnv = ({ world }: CliContext, submission: Submission): Submission => ({
+/** Adds this command's environment, from which the node chooses the variables that travel, and whether it has a terminal. */
+export const withCallerEnv = (context: CliContext, submission: Submission): Submission => ({
   ...submission,
-  callerEnv: definedVariables(world.env),
-  ...(submission.isFollowed === true && world.stdout.isTTY === true && { isOnTerminal: true }),
+  callerEnv: definedVariables(context.world.env),
+  canAsk: canAsk(context),
+  ...(submission.isFollowed === true && context.world.stdout.isTTY === true && { isOnTerminal: true }),
 });
 
 export const stepsToSend = (context: CliContext, steps: readonly RequestedStep[]) =>

@@ -51,6 +51,15 @@ export function openTerminal({ world }: CliContext): Terminal | null {
   };
 }
 
+/** Whether `openTerminal` would find one. */
+export function hasTerminal({ world }: CliContext): boolean {
+  if (world.stderr.isTTY !== true) return false;
+  if (world.stdin.isTTY === true) return true;
+  const own = world.stdinKind === 'none' ? null : openControllingTerminal();
+  own?.destroy();
+  return own !== null;
+}
+
 function openControllingTerminal(): ReadStream | null {
   try {
     return new ReadStream(openSync('/dev/tty', 'r'));

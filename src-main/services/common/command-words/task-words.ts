@@ -19,3 +19,6 @@ export function withoutPrinted(words: readonly CommandWord[]): readonly CommandW
     return !isPrinted || word.role === 'program' || word.role === 'glob' || isRedirectTarget(word);
   });
 }
+
+/** For these programs, an argument that begins with a slash may be a pattern rather than a path, as in `sed /^#/d`. */
+export const takesPatterns = /(^|\/)(sed|[gm]?awk|[ef]?grep|perl|ex|ed)$/;

@@ -70,6 +70,9 @@ const harmlessContents: readonly (readonly [RegExp, (text: string) => boolean])[
   [/\.npmrc$/i, (text) => /^\s*[\w@:-]+\s*=/m.test(text) && !/auth|password|token|key|:\/\/[^\s/]*@/i.test(text)],
 ];
 
+/** A project may have very many JSON files, so they are searched only for a job that has a webhook. */
+export const jobFileNamesFor = (hasWebhook: boolean): RegExp => (hasWebhook ? /\.(ya?ml|json)$/i : /\.ya?ml$/i);
+
 const readsAtOnce = 16;
 /** The stamps of files in which a search found nothing, so that a project's unchanged files are not read for each job. */
 const checked = new Set<string>();

@@ -1,6 +1,12 @@
+import { homedir } from 'node:os';
 import type { Answer } from '../../../../shared/contract/questions.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
+import type { ViewScope } from '../../../formats/job-records.ts';
+import type { RunTool } from '../../../ports/local-tool.ts';
+import { readGitRules } from '../inputs/git-rules.ts';
 import type { GitRules } from '../inputs/ignore-rules.ts';
+import { jobFileNamesFor } from '../inputs/secret-files.ts';
+import { realFolder } from '../paths/real-path.ts';
 import type { Variables } from '../paths/xdg-folders.ts';
 
 /** What a submission says about the files that its tasks may have. Paths are absolute, and may lead through links. */
@@ -36,3 +42,32 @@ export interface MachineFolders {
   readonly temporary: string | null;
   readonly env: Variables;
 }
+
+/** Throws a FailureError for an unreadable ignore file. */
+export async function jobScopeOf(
+  job: { readonly id: JobId; readonly taskCount: number },
+  { folder, root, typed, exclude, answers, isOnlyNamed = false, keepsIgnored = false, hasWebhook = false }: ViewScope,
+  { runTool }: { readonly runTool: RunTool },
+): Promise<JobScope> {
+  const keepsSome = keepsIgnored || answers.some(({ subject, travels }) => subject.type === 'pattern' && !travels);
+  return {
+    job: job.id,
+    isSingleTask: job.taskCount === 1,
+    folder,
+    root,
+    typed,
+    exclude,
+    isOnlyNamed,
+    answers,
+    keepsIgnored,
+    gitRules: keepsSome ? await readGitRules(runTool, [await realFolder(root)]) : undefined,
+    jobFileNames: jobFileNamesFor(hasWebhook),
+  };
+}
+
+export const machineFoldersOf = (nodeHome: string): MachineFolders => ({
+  home: homedir(),
+  nodeHome,
+  temporary: process.platform === 'win32' ? null : '/tmp',
+  env: process.env,
+});

@@ -66,10 +66,25 @@ export class Places {
     return this.#onTheWay.has(path);
   }
 
-  /** The job's folder and those above it, then those above the typed paths, and then the typed folders. */
+  /** The folders of the user's fonts. */
+  get fonts(): string[] {
+    return [...this.#fonts];
+  }
+
+  get home(): string {
+    return this.#home;
+  }
+
+  /** Whether the path lies in `/tmp` or in a hidden entry of the home, whatever the job names. */
+  isInPrivatePlace(path: string): boolean {
+    return lineageOf(path).some((entry) => entry === this.#temporary || this.#isHiddenEntry(entry));
+  }
+
+  /** The job's folder and the home with those above them, `/tmp`, the folders above the typed paths, and then the typed folders. */
   foldersAroundNamed(): string[] {
     const aboveTyped = this.#typed.values().flatMap((path) => lineageOf(parentOf(path)));
-    return [...new Set([...this.#jobLineage, ...aboveTyped, ...this.#namedFolders.keys()])];
+    const ofMachine = [...lineageOf(this.#home), ...(this.#temporary === null ? [] : [this.#temporary])];
+    return [...new Set([...this.#jobLineage, ...ofMachine, ...aboveTyped, ...this.#namedFolders.keys()])];
   }
 
   factsOf(path: string, isFolder: boolean): Omit<ConsentFacts, 'access'> {

@@ -26,32 +26,41 @@ export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: W
   return reason === null || awaitsConsent(reason);
 }
 
-/**
- * The name of a member that cannot notice when a task lists a folder, and may run the job. One that is offline counts, since it may
- * return while the job runs.
- */
-export const blindMachineFor = (peer: OutlookDependencies, spec: JobSpec): string | undefined =>
-  findBlindMachine(peer, (node, attributes) => {
+/** A member that may run a job. One that is offline counts, since it may return while the job runs. */
+export interface PossibleWorker {
+  readonly name: string;
+  readonly attributes: MachineAttributes;
+}
+
+export const possibleWorkersFor = (peer: OutlookDependencies, spec: JobSpec): readonly PossibleWorker[] =>
+  findWorkers(peer, (node, attributes) => {
     const worker = peer.jobs.view.workers().find((each) => each.node === node);
     if (worker !== undefined) return wouldRun(peer, spec, worker);
     return isJobAllowedOn(spec, node) && unmetJobRequirements(spec, attributes).length === 0;
   });
 
 /** The same for a job that cannot be planned yet, such as a later step of a workflow. */
-export const blindMachineForLater = (peer: OutlookDependencies, submission: CheckedSubmission): string | undefined =>
-  findBlindMachine(peer, (node, attributes) => {
+export const possibleWorkersForLater = (
+  peer: OutlookDependencies,
+  submission: CheckedSubmission,
+): readonly PossibleWorker[] =>
+  findWorkers(peer, (node, attributes) => {
     const placement = placementOf(submission, (name) => resolveMember(peer.membership, name));
     return isJobAllowedOn(placement, node) && describeUnmetRequirements(placement.needs ?? [], attributes).length === 0;
   });
 
-function findBlindMachine(
+/** The name of one that cannot notice when a task lists a folder. */
+export const blindMachineAmong = (workers: readonly PossibleWorker[]): string | undefined =>
+  workers.find(({ attributes }) => hidesListings(attributes.os))?.name;
+
+function findWorkers(
   peer: OutlookDependencies,
   mayRun: (node: NodeId, attributes: MachineAttributes) => boolean,
-): string | undefined {
+): readonly PossibleWorker[] {
   const { inventory } = peer.replica.state();
-  const blind = workerMembersOf(peer).find((node) => {
+  return workerMembersOf(peer).flatMap((node) => {
     const attributes = inventory.attributesOf(node);
-    return attributes !== null && hidesListings(attributes.os) && mayRun(node, attributes);
+    if (attributes === null || !mayRun(node, attributes)) return [];
+    return { name: nodeRef(peer.membership, node).name, attributes };
   });
-  return blind && nodeRef(peer.membership, blind).name;
 }

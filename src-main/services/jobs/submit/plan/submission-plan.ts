@@ -19,7 +19,7 @@ import type {
 } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
-import type { AppendedFiles } from '../../../../formats/job-records.ts';
+import type { AppendedFiles, ViewScope } from '../../../../formats/job-records.ts';
 import type { AppendedTexts } from '../../../../formats/ledger.ts';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -153,6 +153,13 @@ export interface Tasks extends Stage {
   readonly withheld: string[] | undefined;
 }
 
+/** What the tasks may have in a view. */
+export interface ViewPlan {
+  readonly scope: ViewScope;
+  /** The absolute paths that lead into the view, as the command and its variables spell them. */
+  readonly spellings: readonly string[];
+}
+
 /** The last stage. Only the steps of a real submission add to it: the packages that were solved, and the pieces of split files. */
 export interface SubmissionPlan extends Omit<Tasks, 'stage'> {
   readonly stage: 'plan';
@@ -166,6 +173,7 @@ export interface SubmissionPlan extends Omit<Tasks, 'stage'> {
   >;
   /** A few of the files in the current folder that the tasks do not get, for a hint to the user. */
   readonly unseen: readonly string[] | undefined;
+  readonly view?: ViewPlan;
   readonly environment?: EnvironmentDetails;
   readonly splits?: readonly SplitFile[];
   /** The machines for which the pieces of a split file were sized. */

@@ -213,10 +213,10 @@ const isOfOldPlan = ({ ofPlan }: FolderAnswer): boolean =>
   ofPlan?.subject.type === 'folder' && ofPlan.subject.program === undefined;
 
 /** A set-up reads files too, and may install another program of the same name. */
-const needsOnlyNamedFiles = ({ argv, setup }: CheckedSubmission): boolean =>
+export const needsOnlyNamedFiles = ({ argv, setup }: CheckedSubmission): boolean =>
   setup === undefined && readsOnlyNamedFiles(argv);
 
-function rulesOutFolder(submission: CheckedSubmission): boolean {
+export function rulesOutFolder(submission: CheckedSubmission): boolean {
   const { namedFiles, onlyNamed, unasked, recipe, uses, split, isPiece } = submission;
   // A saved job has a `recipe` too, but may be any command.
   const isRecipe = isRecipeOrPool(submission) || (recipe !== undefined && uses !== undefined);

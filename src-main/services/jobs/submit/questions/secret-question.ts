@@ -8,7 +8,7 @@ import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { findSecrets, isSecretName } from '../../../files/inputs/secret-files.ts';
+import { findSecrets, isSecretName, jobFileNamesFor } from '../../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.ts';
@@ -36,7 +36,8 @@ export async function stayingSecrets(
   // A stored file is a result that is on the workers already.
   const local = files.filter(({ stored, path }) => stored === undefined && path !== stdinStagingPath);
   const candidates = submission.unasked?.sendsSecrets === true ? local.filter(({ path }) => guessed.has(path)) : local;
-  const found = await findSecrets(candidates, guessed, jobFileNamesFor(submission));
+  const jobFileNames = submission.unasked === undefined ? jobFileNamesFor(submission.webhook !== undefined) : undefined;
+  const found = await findSecrets(candidates, guessed, jobFileNames);
   if (found.length === 0) return { paths: new Set(), remarks: [] };
 
   const answers = await Answers.for(peer, submission);
@@ -66,12 +67,6 @@ export async function stayingSecrets(
         ? []
         : [msg('submit.notSentSecret', { names: formatNameList(names), flags: flagsFor('--input', names) })],
   };
-}
-
-/** A project may have very many JSON files, so they are read only for a job that has a webhook. */
-function jobFileNamesFor({ unasked, webhook }: CheckedSubmission): RegExp | undefined {
-  if (unasked !== undefined) return undefined;
-  return webhook === undefined ? /\.ya?ml$/i : /\.(ya?ml|json)$/i;
 }
 
 /** Returns a test for whether an option names that very file: by its path, or by a glob that itself asks for secrets, such as `*.pem`. */

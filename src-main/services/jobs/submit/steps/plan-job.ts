@@ -2,8 +2,9 @@
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import { blindMachineFor } from '../plan/possible-workers.ts';
-import { scopeIfUnwatched } from '../questions/folder-question.ts';
+import { blindMachineAmong, possibleWorkersFor } from '../plan/possible-workers.ts';
+import { mayUseView, planView, typedPathsOf } from '../plan/view-plan.ts';
+import { needsOnlyNamedFiles, scopeIfUnwatched } from '../questions/folder-question.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -22,8 +23,22 @@ export async function planJob(
   messages: ClaimedMessages | null,
   submitting?: Submitting,
 ): Promise<SubmissionPlan> {
+  const plan = await planAhead(peer, submission, messages, submitting);
+  const hasViews = possibleWorkersFor(peer, plan.spec).some(({ attributes }) => attributes.hasView === true);
+  if (!hasViews || !plan.job.rules.mapsPaths || !mayUseView(peer, plan.job.submission)) return plan;
+  const typed = await typedPathsOf(plan.job, plan.items);
+  if (needsOnlyNamedFiles(submission) && !typed.leavesFolder) return plan;
+  return { ...plan, view: await planView(peer, plan, typed) };
+}
+
+async function planAhead(
+  peer: SubmissionPlanDependencies,
+  submission: ResolvedSubmission,
+  messages: ClaimedMessages | null,
+  submitting?: Submitting,
+): Promise<SubmissionPlan> {
   const planAsProject = async (): Promise<SubmissionPlan> =>
-    planJob(peer, await locateSubmission({ ...submission, project: true }), messages, submitting);
+    planAhead(peer, await locateSubmission({ ...submission, project: true }), messages, submitting);
   const job = await resolveJob(peer, submission, messages);
   const inputs = await selectInputSet(peer, job);
   if (inputs === 'whole-folder') return planAsProject();
@@ -32,7 +47,7 @@ export async function planJob(
   if (plan.evidence.partialFolders === undefined) return plan;
 
   const scope = await scopeIfUnwatched(peer, job.submission, {
-    blindMachine: blindMachineFor(peer, plan.spec),
+    blindMachine: blindMachineAmong(possibleWorkersFor(peer, plan.spec)),
     sendsFiles: filesOfPlan(plan).length > 0,
   });
   if (scope === 'folder') return planAsProject();

@@ -45,6 +45,7 @@ export interface SubmitOptions extends ProposeOptions {
 
 export interface SubmitDependencies
   extends SubmissionPlanDependencies, ClaimedMessagesDependencies, EnvironmentParts, LastErrorsDependencies {
+  readonly nodeHome: string;
   readonly signer: Signer;
   readonly jobVariables: JobVariables;
   readonly pieces: Pieces;

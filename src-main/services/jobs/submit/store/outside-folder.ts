@@ -15,12 +15,11 @@ import {
   isRedirectTarget,
   tokenizeWithTargets,
 } from '../../../common/command-words/command-tokenizer.ts';
+import { takesPatterns } from '../../../common/command-words/task-words.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
 
 const windowsPath = /^([A-Za-z]:[\\/]|\\\\\w)/;
-/** For these programs, an argument that begins with a slash may be a pattern rather than a path, as in `sed /^#/d`. */
-const takesPatterns = /(^|\/)(sed|[gm]?awk|[ef]?grep|perl|ex|ed)$/;
 /** A switch of a Windows command, such as the `/q` of `del /q`. */
 const windowsSwitch = /^\/[A-Za-z?](:\w+)?$/;
 /** Only so many tasks are checked. The others are assumed to name the same folders. */

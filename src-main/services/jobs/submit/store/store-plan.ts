@@ -50,6 +50,7 @@ interface StorePlanOptions extends StagingOptions {
   readonly submitter: NodeId | null;
   /** See `JobManifest`. */
   readonly refreshesInputs?: boolean;
+  readonly view?: JobManifest['view'];
   readonly storage?: InputStorage;
   readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone'>;
   /** The absolute patterns that selected the tasks' own files. */
@@ -75,6 +76,7 @@ export async function storePlan(
     patterns = [],
     surroundings,
     refreshesInputs,
+    view,
     onUncopied,
     ...options
   }: StorePlanOptions,
@@ -169,6 +171,7 @@ export async function storePlan(
     ...(selecting.roots && { roots: selecting.roots }),
     ...(submission.each.type === 'machines' && selecting.roots && homeNamedIn(submission.argv)),
     ...plan.evidence,
+    ...(view && { view }),
     ...(mode.sharesTaskFiles && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
     ...(hasUncopied && storage.taskFiles !== 'copy-meanwhile' && { inPlace: true }),

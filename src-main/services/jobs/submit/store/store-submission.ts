@@ -25,9 +25,11 @@ import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/e
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import type { InputStorage } from './input-storage.ts';
+import { viewDetailsOf, type ViewDetailsDependencies } from './view-details.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultLookupDependencies &
+  ViewDetailsDependencies &
   EmptyingDependencies & { readonly jobUploads: JobUploads };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
@@ -38,7 +40,15 @@ export async function storeSubmission(
   peer: StoreDependencies,
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
-  { isFollowed: _isFollowed, isOnTerminal, newOnly = false, failedOf, ...submission }: CheckedSubmission,
+  {
+    isFollowed: _isFollowed,
+    isAwaited: _isAwaited,
+    canAsk: _canAsk,
+    isOnTerminal,
+    newOnly = false,
+    failedOf,
+    ...submission
+  }: CheckedSubmission,
   options: Omit<Parameters<typeof storePlan>[2], 'submitter'> & {
     readonly destination: Destination | undefined;
   },
@@ -51,11 +61,17 @@ export async function storeSubmission(
   const followed = workspace?.emptying && (await emptyingOf(peer, workspace.emptying));
   const refreshesInputs = canRefreshInputs(plan, options.storage);
   const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
+  const view = plan.view && (await viewDetailsOf(peer, plan.view));
   const {
     hash: manifest,
     sharedIn,
     sharedChunks,
-  } = await storePlan({ ...plan, workspace: published }, peer, { ...options, submitter: peer.self, refreshesInputs });
+  } = await storePlan({ ...plan, workspace: published }, peer, {
+    ...options,
+    submitter: peer.self,
+    refreshesInputs,
+    view,
+  });
   const sentFrom = await sourcesOfInputs(plan);
   const changesInputs = rules.apply && plan.splits === undefined && sentFrom?.folder === (await realFolder(folder));
   const order = await peer.ledger.ordinals.next();
@@ -71,6 +87,7 @@ export async function storeSubmission(
       linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom,
       selection: refreshesInputs ? selectionOf(plan) : undefined,
+      view: plan.view?.scope,
       apply: rules.apply,
       keepsOriginals: rules.isStrict && submission.apply === false,
       identity: changesInputs ? await identityOf(folder) : undefined,

@@ -11,7 +11,6 @@ import type { ViewDriver, ViewFlaw, ViewRequest } from '../../../src-main/ports/
 import { MachineViews } from '../../../src-main/services/files/view/machine-views.ts';
 import { MountFolder } from '../../../src-main/services/files/view/mount-folder.ts';
 import { ManualClock } from '../../unit/services/fakes.ts';
-import { hasFuse } from './';
 
 const cleanUps: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -73,7 +72,7 @@ describe.skipIf(process.platform !== 'linux')('the views of a machine', () => {
     expect(calls).toEqual(['peer-unreachable', 'peer-unreachable', 'resume', 'resume']);
   });
 
-  it.skipIf(!hasFuse())('remove the mount of a killed server, and their folder at the end', async () => {
+  it.skipIf(!existsSync('/dev/fuse'))('remove the mount of a killed server, and their folder at the end', async () => {
     const { views, folder } = await machineWith(createViewDriver);
     await folder.prepare();
     const stale = folder.pointFor('ben');

@@ -61,6 +61,7 @@ export class DeliveryIo {
   readonly #stopping: AbortSignal;
   readonly #placements = new ConcurrencyLimiter(concurrentPlacementsMax);
   readonly #freeBytesWhenFull = new WeakMap<OwnJob, number>();
+  readonly #writing = new Map<Promise<unknown>, JobId>();
   readonly #reading = new WeakMap<OwnJob, Promise<void>>();
 
   constructor(options: DeliveryIoOptions, stopping: AbortSignal, onJoined: (task: Task) => void) {
@@ -135,6 +136,11 @@ export class DeliveryIo {
     return this.#place(job, task, name).catch((error: unknown) => this.#describeFailure(job, name, error));
   }
 
+  /** Resolves when the placements of a job that are under way have ended. */
+  async finishWrites(job: JobId): Promise<void> {
+    await Promise.allSettled(this.#writing.keys().filter((writing) => this.#writing.get(writing) === job));
+  }
+
   /** Whether a missing folder is back, or a full disk has gained space. */
   async hasFolderRecovered(job: OwnJob): Promise<boolean> {
     if (job.record === null || (await absenceOf(job.record)) !== null) return false;
@@ -181,13 +187,15 @@ export class DeliveryIo {
     const placed = await this.#placements.run(async () => {
       if (this.#stopping.aborted || !job.stateMachine.results.is(name, 'placing')) return null;
       await this.#prepareFolder(job);
-      return this.placer.place(job, {
+      const writing = this.placer.place(job, {
         ...attempt,
         list,
         isFromWindows,
         isForeign: worker !== undefined && this.#isForeign(worker),
         retainedBlobs: () => retainedBlobsExcept({ manifest, name }),
       });
+      this.#writing.set(writing, job.id);
+      return writing.finally(() => this.#writing.delete(writing));
     });
     if (placed === null) return { type: 'obsolete' };
 

@@ -12,6 +12,7 @@ import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { isDeleted, priorityOf, type Job, type Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import { pause } from '../../common/backoff.ts';
+import { resolveExisting } from '../paths/real-path.ts';
 import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './records/attempt-names.ts';
 import { AwaitedResults, type AwaitedResultsOptions } from './awaited-results.ts';
 import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
@@ -174,6 +175,15 @@ export class ResultDelivery {
     if (size === (job.settledTasks ?? 0)) return;
     await this.#io.changes.settleEndedTasks(job);
     job.settledTasks = size;
+  }
+
+  /** What the views of a job's tasks need in order to hide the results of its other tasks. Null if its record is lost. */
+  async writesOf({ id, manifest }: Pick<Job, 'id' | 'manifest'>) {
+    const { records, undo } = this.#options;
+    const record = await records.read(manifest);
+    if (record === null) return null;
+    const log = undo.logOf(id, manifest, await resolveExisting(record.folder));
+    return { logs: () => [log], finishWrites: () => this.#io.finishWrites(id) };
   }
 
   /** The number of tasks whose results are not in their folder yet. */

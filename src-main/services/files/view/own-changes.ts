@@ -12,7 +12,6 @@ import type { SourceEntry } from '../../../ports/view-source.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import { FollowedHistory } from '../history/followed-history.ts';
-import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { FolderWriter, isTemporaryName } from '../writer/folder-writer.ts';
 import { modeOf, readRange, toNs, type Found, type Location } from './disk-entries.ts';
@@ -73,9 +72,8 @@ export class OwnChanges {
   async entriesBefore(folder: Location, now: readonly Found[]): Promise<readonly Found[]> {
     const entries = new Map<string, Found | null>(now.map((found) => [found.local, found]));
     for (const followed of this.#followed()) {
-      const inside = folder.local === followed.log.folder ? '.' : pathWithin(followed.log.folder, folder.local);
-      const changed = inside === null ? [] : [...(await followed.current()).paths];
-      for (const [name, { original }] of changed) {
+      const inside = followed.log.nameOf(folder.local) || '.';
+      for (const [name, { original }] of [...(await followed.current()).paths]) {
         if (posix.dirname(name) !== inside) continue;
         const local = join(folder.local, posix.basename(name));
         const location = { path: childOf(folder.path, composed(basename(local))), local };
@@ -115,9 +113,9 @@ export class OwnChanges {
 
   async #changeOf(local: string): Promise<Changed | null> {
     for (const followed of this.#followed()) {
-      const name = pathWithin(followed.log.folder, local);
-      const history = name === null ? undefined : (await followed.current()).paths.get(name);
-      if (name !== null && history !== undefined) return { log: followed.log, name, history };
+      const name = followed.log.nameOf(local);
+      const history = (await followed.current()).paths.get(name);
+      if (history !== undefined) return { log: followed.log, name, history };
     }
     return null;
   }

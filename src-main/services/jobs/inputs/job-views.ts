@@ -16,7 +16,7 @@ export interface JobViewsOptions extends Omit<SourceServerOptions, 'sourceOf'> {
   readonly store: ContentStore;
   /** Throws a FailureError. */
   readonly consentOf: (job: Job, view: ViewScope) => Promise<JobConsent>;
-  readonly deliveryOf: (job: Job) => JobDelivery | null;
+  readonly deliveryOf: (job: Job) => Promise<JobDelivery | null> | null;
 }
 
 /** What the attempts of one job share. */
@@ -80,7 +80,7 @@ export class JobViews {
     const { view, submittedAt = job.submittedAt } = (await records.read(job.manifest)) ?? {};
     if (view === undefined) return null;
     // The holder of a lock builds on what the job's earlier tasks have delivered.
-    const delivery = job.spec.lock === null ? deliveryOf(job) : null;
+    const delivery = job.spec.lock === null ? await deliveryOf(job) : null;
     const ownChanges = delivery && new OwnChanges(delivery, store);
     return { view, submittedAt, ownChanges, consent: await consentOf(job, view) };
   }

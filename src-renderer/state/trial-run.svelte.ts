@@ -45,7 +45,7 @@ export class TrialRun {
     try {
       const { job } = await submitJob(
         client.tasks,
-        { ...toTrialSubmission(submission), name, mayReadInPlace: true },
+        { ...toTrialSubmission(submission), name, mayReadInPlace: true, canAsk: true },
         { signal },
       );
       if (signal.aborted) return;

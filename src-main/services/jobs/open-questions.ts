@@ -9,6 +9,7 @@ import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
 import { filesOfPlan } from './submit/plan/planned-files.ts';
 import { blindMachineAmong, possibleWorkersFor, possibleWorkersForLater } from './submit/plan/possible-workers.ts';
+import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from './submit/plan/view-choice.ts';
 import { answersForPlan } from './submit/questions/folder-answer.ts';
 import { scopeIfUnwatched, scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
@@ -22,7 +23,7 @@ export async function openQuestions(
   peer: TasksDependencies,
   submission: CheckedSubmission,
 ): Promise<Unrendered<Question>[]> {
-  const error = await findOpenQuestion(peer, submission);
+  const error = await findOpenQuestion(peer, { ...submission, canAsk: true });
   return error === null ? [] : [error.question];
 }
 
@@ -30,8 +31,25 @@ export async function openQuestions(
 export async function withAnswers(peer: TasksDependencies, submission: CheckedSubmission): Promise<CheckedSubmission> {
   const error = await findOpenQuestion(peer, submission);
   if (error !== null) throw error;
-  return { ...submission, answers: await answersForPlan(await Answers.for(peer, submission), submission) };
+  const answers = await answersForPlan(await Answers.for(peer, submission), submission);
+  // Where views make the answer about the folder needless, the plan is not tied to it.
+  const ignoresFolder = viewChoiceOf(peer, submission)?.hasEveryMachine === true && !keepsWholeFolder(submission);
+  return { ...submission, answers: answers.filter(({ subject }) => !ignoresFolder || subject.type !== 'folder') };
 }
+
+/** Null also if the job names a machine that is unknown, which is reported when it is submitted. */
+function viewChoiceOf(peer: TasksDependencies, submission: CheckedSubmission): ViewChoice | null {
+  try {
+    return viewChoiceFor(peer, submission, possibleWorkersForLater(peer, submission));
+  } catch (error) {
+    if (error instanceof FailureError) return null;
+    throw error;
+  }
+}
+
+/** Whether the job would run on the machines that have a view, rather than stop for a question. */
+const fallsBackOnViews = (peer: TasksDependencies, submission: CheckedSubmission): boolean =>
+  viewChoiceOf(peer, submission)?.asks === false;
 
 /** Null if there is none. Whatever else is wrong with the submission is reported when it is submitted. */
 async function findOpenQuestion(
@@ -53,7 +71,7 @@ async function findOpenQuestion(
 /** Asks even if the tasks get all that the folder has now, since it may have more when a plan runs. Throws a FailureError. */
 async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   const plan = await planOnly(peer, given);
-  if (!plan.watchFor.listings) return;
+  if (!plan.watchFor.listings || fallsBackOnViews(peer, plan.job.submission)) return;
   await scopeIfUnwatched(peer, plan.job.submission, {
     blindMachine: blindMachineAmong(possibleWorkersFor(peer, plan.spec)),
     sendsFiles: filesOfPlan(plan).length > 0,
@@ -64,6 +82,7 @@ async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): 
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   requireAbsolute(given.cwd);
   const located = expandOnAll(peer, await locateSubmission(given));
+  if (fallsBackOnViews(peer, located)) return;
   const project = located.project ?? (await sendsWholeFolder(peer, located));
   const submission = await locateSubmission({ ...located, project });
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {

@@ -100,6 +100,7 @@
         ...answered.submission,
         skipOwnResults: true,
         mayReadInPlace: true,
+        canAsk: true,
       });
       app.router.go('tasks', String(job));
     });

@@ -62,7 +62,7 @@
 
   async function previewOrQuestion(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal) {
     try {
-      return { preview: await client.tasks.preview(submission, { signal }) };
+      return { preview: await client.tasks.preview({ ...submission, canAsk: true }, { signal }) };
     } catch (error) {
       const found = failureOf(error).code === 'needs-answer' ? await firstQuestion(client, [{ submission }]) : null;
       if (found === null) throw error;

@@ -11,7 +11,7 @@ import { t, translated } from '../../../shared/language/i18n.ts';
 import type { Submission } from '../../../shared/contract/submission.ts';
 import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
-const defaults = { awaitsWriters: true, mayReadInPlace: true };
+const defaults = { awaitsWriters: true, mayReadInPlace: true, canAsk: true };
 
 /** One job or several steps, with an optional schedule, as `jobFiles.read` returns them. */
 export interface JobsToSubmit {

@@ -49,7 +49,15 @@ test('a trial runs only the first element, without dependencies or a results que
   const trial = new TrialRun();
   await trial.run(client, 'Trial: pack', whole);
   const { argv, cwd, each, needs } = whole;
-  const alone = { mayReadInPlace: true, firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
+  const alone = {
+    mayReadInPlace: true,
+    canAsk: true,
+    firstOnly: true,
+    outputs: [],
+    noOutput: true,
+    retries: 0,
+    priority: 'high',
+  };
   expect(calls).toEqual([
     ['submit', { argv, cwd, each, needs, ...alone, name: 'Trial: pack', ticket: expect.any(String) }],
   ]);

@@ -5,6 +5,7 @@ const submission = {
   argv: ['sort', '{file}'],
   cwd: '/home/ada',
   mayReadInPlace: true,
+  canAsk: true,
   awaitsWriters: true,
 };
 

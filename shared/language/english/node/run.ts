@@ -23,7 +23,7 @@ export const run = {
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',
   'run.changesNotReturned': 'not all changes could be returned. {reason}',
   'run.leftInHome':
-    'the command wrote {path}, but on another machine ~ is not your home folder, so that file was discarded. Write it into the job’s folder instead, or run the command on your own machine',
+    'the command wrote {path}, but on another machine ~ is not your home folder, so that file was discarded. Write it into the job’s folder and say with --into where results go, or run the command on your own machine',
   'run.scriptNamesRoot':
     'line {line} of {script} names the job’s folder by its absolute path, which a task does not have on this machine. Use a relative path',
   'run.leftInTemporary':

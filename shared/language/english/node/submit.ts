@@ -41,7 +41,7 @@ export const submit = {
     'Not sent, because it is outside this folder: {names}. To send it, add {flags} and use its bare name in the command.',
   'submit.pathInHome': 'The command names {path}, which is in your home folder. Other machines do not have it.',
   'submit.pathInHomeHint':
-    'Run the command in a folder that contains it, with a relative path, or send it with --input and use its bare name. For homes on a shared drive, add --real-home.',
+    'Run the command in a folder that contains it, with a relative path, or send it with --input and use its bare name. To have results arrive there, give them a bare name and name the folder with --into. For homes on a shared drive, add --real-home.',
   'submit.scriptNamesHome':
     'Line {line} of {script} names {path}, which is in your home folder. Other machines do not have it.',
   'submit.scriptNamesHomeHint':
@@ -51,7 +51,8 @@ export const submit = {
   'submit.scriptNamesFolderByHomeHint':
     'Use a relative path. If the job does not need that path, end the line with the comment “{mark}”.',
   'submit.pathAbove': 'The command names {path}, which is outside the folder that travels. A task does not have it.',
-  'submit.pathAboveHint': 'Run the command from {folder}, with paths that start there.',
+  'submit.pathAboveHint':
+    'Run the command from {folder}, with paths that start there. To have results arrive in another folder, add --into.',
   'submit.scriptNamesPathAbove':
     'Line {line} of {script} names {path}, which is outside the folder that travels. A task does not have it.',
   'submit.scriptNamesPathAboveHint':
@@ -122,7 +123,8 @@ export const submit = {
   'submit.commandTooLarge': 'Command and environment take {bytes} bytes, more than {max}.',
   'submit.useInputFile': 'Put long data into an input file.',
   'submit.outputOutsideFolder': "The output {output} is not inside the task's own folder.",
-  'submit.useRelativeOutputs': 'Name outputs relative to the folder the program runs in.',
+  'submit.useRelativeOutputs':
+    'Name outputs relative to the folder the program runs in. To have them arrive elsewhere, add --into.',
   'submit.noJobNumber': 'The log gave the job no number.',
   'submit.moreWarnings': 'And {count} more like these.',
   'submit.folderPerTask':
@@ -232,6 +234,8 @@ export const submit = {
     'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
   'submit.upstreamBeside':
     'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
+  'submit.leftOutWithoutView':
+    'The command may need files that are not sent ahead. These machines cannot fetch files on demand, and are left out: {names}.',
   'submit.sendingFolder': 'Sending the folder {folder} ({size}).',
   'submit.itemsGoEverywhere':
     'The items are large or many, and every machine gets all of them. If a task needs only its own, this is faster: skein submit --only-named',

@@ -26,7 +26,7 @@ export const run: Record<keyof typeof english, string> = {
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
   'run.changesNotReturned': 'nicht alle Änderungen konnten zurückgegeben werden. {reason}',
   'run.leftInHome':
-    'der Befehl hat {path} geschrieben, aber auf einem anderen Rechner ist ~ nicht dein persönlicher Ordner; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags, oder führe den Befehl auf deinem eigenen Rechner aus',
+    'der Befehl hat {path} geschrieben, aber auf einem anderen Rechner ist ~ nicht dein persönlicher Ordner; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder führe den Befehl auf deinem eigenen Rechner aus',
   'run.scriptNamesRoot':
     'Zeile {line} von {script} nennt den Ordner des Auftrags mit seinem absoluten Pfad, den eine Aufgabe auf diesem Rechner nicht hat. Nutze einen relativen Pfad',
   'run.leftInTemporary':

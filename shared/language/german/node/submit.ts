@@ -51,7 +51,7 @@ export const submit: Record<keyof typeof english, string> = {
     'Nicht mitgeschickt, weil es außerhalb dieses Ordners liegt: {names}. Zum Mitschicken trag es unter --input ein und nenne im Befehl nur den Dateinamen.',
   'submit.pathInHome': 'Der Befehl nennt {path} in deinem Benutzerordner. Andere Rechner haben das nicht.',
   'submit.pathInHomeHint':
-    'Führe den Befehl mit einem relativen Pfad in einem Ordner aus, der es enthält, oder trag es unter --input ein und nenne nur den Namen. Für Benutzerordner auf einem gemeinsamen Laufwerk wähle --real-home.',
+    'Führe den Befehl mit einem relativen Pfad in einem Ordner aus, der es enthält, oder trag es unter --input ein und nenne nur den Namen. Sollen Ergebnisse dort ankommen, nenne nur ihren Namen und trag den Ordner unter --into ein. Für Benutzerordner auf einem gemeinsamen Laufwerk wähle --real-home.',
   'submit.scriptNamesHome':
     'Zeile {line} von {script} nennt {path} in deinem Benutzerordner. Andere Rechner haben das nicht.',
   'submit.scriptNamesHomeHint':
@@ -61,7 +61,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.scriptNamesFolderByHomeHint':
     'Nutze einen relativen Pfad. Braucht der Auftrag den Pfad nicht, beende die Zeile mit dem Kommentar „{mark}“.',
   'submit.pathAbove': 'Der Befehl nennt {path} außerhalb des Ordners, der gesendet wird. Eine Aufgabe hat das nicht.',
-  'submit.pathAboveHint': 'Führe den Befehl in {folder} aus, mit Pfaden, die dort beginnen.',
+  'submit.pathAboveHint':
+    'Führe den Befehl in {folder} aus, mit Pfaden, die dort beginnen. Sollen Ergebnisse in einem anderen Ordner ankommen, trag ihn unter --into ein.',
   'submit.scriptNamesPathAbove':
     'Zeile {line} von {script} nennt {path} außerhalb des Ordners, der gesendet wird. Eine Aufgabe hat das nicht.',
   'submit.scriptNamesPathAboveHint':
@@ -138,7 +139,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.commandTooLarge': 'Befehl und Umgebung brauchen {bytes} Bytes, mehr als {max}.',
   'submit.useInputFile': 'Schreib lange Daten in eine Eingabedatei.',
   'submit.outputOutsideFolder': 'Das Ergebnis {output} liegt nicht im eigenen Ordner der Aufgabe.',
-  'submit.useRelativeOutputs': 'Nenne Ergebnisse vom Ordner aus, in dem das Programm läuft.',
+  'submit.useRelativeOutputs':
+    'Nenne Ergebnisse vom Ordner aus, in dem das Programm läuft. Sollen sie anderswo ankommen, trag den Ordner unter --into ein.',
   'submit.noJobNumber': 'Das Protokoll hat dem Auftrag keine Nummer gegeben.',
   'submit.moreWarnings': 'Und {count} weitere dieser Art.',
   'submit.folderPerTask':
@@ -254,6 +256,8 @@ export const submit: Record<keyof typeof english, string> = {
     'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
   'submit.upstreamBeside':
     'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder lass die Schritte vorhandene Dateien ersetzen.',
+  'submit.leftOutWithoutView':
+    'Der Befehl braucht womöglich Dateien, die nicht vorab gesendet werden. Diese Rechner können keine Dateien bei Bedarf holen und bleiben außen vor: {names}.',
   'submit.sendingFolder': 'Der Ordner {folder} wird gesendet (<t>{size}</t>).',
   'submit.itemsGoEverywhere':
     'Die Elemente sind groß oder zahlreich, und jeder Rechner bekommt alle. Braucht eine Aufgabe nur ihr eigenes, geht es schneller, wenn du den Ordner nicht als Projekt sendest.',

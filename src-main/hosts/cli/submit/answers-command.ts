@@ -118,7 +118,8 @@ async function storedAnswers(context: CliContext, folder: string): Promise<reado
 /** What Skein would ask next if the whole folder were sent. */
 async function openItems(context: CliContext, cwd: string): Promise<readonly QuestionItem[]> {
   const { client } = await context.node();
-  const { questions } = await client.tasks.questions({ argv: ['true'], cwd, project: true });
+  // Such a job uses no view, which would make the questions needless.
+  const { questions } = await client.tasks.questions({ argv: ['true'], cwd, project: true, namedFiles: false });
   return questions.flatMap(({ items }) => items);
 }
 

@@ -104,8 +104,12 @@ export async function secretKindOf(
   read: TextReader,
 ): Promise<'key' | 'secret' | null> {
   if (!(await isSecret(file, mayBeKey(file.path), jobFileNames, read))) return null;
-  return isKeyName(file.path) || (await contains(file, privateKey, read)) ? 'key' : 'secret';
+  return (await isKey(file, read)) ? 'key' : 'secret';
 }
+
+/** Whether a file that is a secret is a private key. */
+export const isKey = async (file: SelectedFile, read: TextReader = readText): Promise<boolean> =>
+  isKeyName(file.path) || contains(file, privateKey, read);
 
 type TextReader = (file: SelectedFile) => Promise<string>;
 

@@ -38,7 +38,7 @@ const triesMax = 3;
  */
 export async function refreshInputs(
   peer: SubmissionPlanDependencies,
-  { manifest: submitted }: Job,
+  { manifest: submitted, spec }: Job,
   { index, attempt }: AttemptKey,
   signal: AbortSignal,
 ): Promise<ContentHash | null> {
@@ -54,6 +54,7 @@ export async function refreshInputs(
   const job: ResolvedJob = {
     // The stored request has been resolved.
     ...(await resolveJob(peer, withFixedReferences(peer, request as ResolvedSubmission, selection), null)),
+    isOnDemand: spec.needsView === true,
     sentBefore: parentsOf(paths.map((path) => `${path}/`)),
   };
   using hold = store.hold();

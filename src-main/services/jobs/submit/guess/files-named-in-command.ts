@@ -65,6 +65,8 @@ interface Job {
   readonly sendsOwnResults?: boolean;
   /** Whether the folders that the command names, and the matches of its wildcards, are sent. */
   readonly sendsFolders?: boolean;
+  /** Whether the tasks fetch what is not sent, so that only an excluded path needs a hint. */
+  readonly isOnDemand?: boolean;
 }
 
 type Reason = WithheldReason | 'output' | 'glob';
@@ -162,6 +164,7 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     // Words that name no file need no I/O, so a long list would otherwise block the event loop.
     await setImmediate();
   }
+  if (job.isOnDemand === true) for (const [path, reason] of withheld) if (reason !== 'excluded') withheld.delete(path);
   const unreachable = new Map([...withheld].filter(([, reason]) => reason === 'link'));
   return { shared, folders, perTask, perTaskExtras, remarks: hintsFor(withheld), unreachable: hintsFor(unreachable) };
 }

@@ -34,7 +34,9 @@ export async function isGitUnanswered(peer: AnswerDependencies, { submission }: 
 export async function leaveOutSecrets(peer: AnswerDependencies, inputs: InputSet): Promise<InputSet> {
   const { job, shared, workspace } = inputs;
   const namedPaths = new Set(namedFilesOf(inputs).map(({ path }) => path));
-  const { paths, remarks } = await stayingSecrets(peer, job.submission, filesOfPlan(inputs), namedPaths);
+  const taskFiles = new Set(inputs.items.flatMap(({ file, sentAs }) => sentAs ?? file?.path ?? []));
+  const onDemand = job.isOnDemand === true ? { taskFiles } : undefined;
+  const { paths, remarks } = await stayingSecrets(peer, job.submission, filesOfPlan(inputs), namedPaths, onDemand);
   if (paths.size === 0) return inputs;
   const stays = (entry: SelectedEntry | null): boolean => entry?.type === 'file' && paths.has(entry.absolute);
   const items = inputs.items

@@ -26,7 +26,7 @@ export async function planEvidence(
   isUpload: boolean,
 ): Promise<Pick<SubmissionPlan, 'evidence' | 'unseen'>> {
   const { listings, git } = tasks.watchFor;
-  const namesUnseen = !isUpload && (await mayMissFiles(tasks.job));
+  const namesUnseen = !isUpload && tasks.job.isOnDemand !== true && (await mayMissFiles(tasks.job));
   const gaps = listings || namesUnseen ? await findGaps(tasks) : [];
   const partialFolders = listings ? [...new Set(gaps.map(({ folder }) => folder))] : [];
   // Hidden files come last, because the user is least likely to have meant them.

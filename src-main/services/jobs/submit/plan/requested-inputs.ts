@@ -62,7 +62,7 @@ export async function selectRequestedInputs(
     destinations: { appended, folders: written.shared.folders },
     remarks: [
       ...named.remarks,
-      ...written.appended.remarks(isSent),
+      ...(job.isOnDemand === true ? [] : written.appended.remarks(isSent)),
       ...(mode.addsOutputsToChanges ? [] : unreturnedAppends(appended, template.outputs)),
       ...declared.remarks,
     ],
@@ -101,7 +101,7 @@ export async function readNamedFolders(
 
 /** Finds what the command writes to, and the files that it names besides `entries`. */
 async function readCommandOf(
-  { submission, selecting, template, folder, mode, rules, messages }: ResolvedJob,
+  { submission, selecting, template, folder, mode, rules, messages, isOnDemand = false }: ResolvedJob,
   elements: Elements,
   entries: readonly SelectedEntry[],
 ) {
@@ -121,9 +121,10 @@ async function readCommandOf(
     },
     selecting,
   );
-  const sendsFolders = rules.isStrict && !rules.declaresInputs && !(await keepsFoldersHere(submission, folder.root));
+  const sendsFolders =
+    !isOnDemand && rules.isStrict && !rules.declaresInputs && !(await keepsFoldersHere(submission, folder.root));
   const named = sendsNamedFiles
-    ? await findNamedFiles({ ...command, entries, written, sendsFolders }, selecting)
+    ? await findNamedFiles({ ...command, entries, written, sendsFolders, isOnDemand }, selecting)
     : noNamedFiles;
   return { written, named };
 }

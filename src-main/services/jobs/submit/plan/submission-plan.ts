@@ -58,6 +58,8 @@ export interface ResolvedJob {
   readonly packages: PackagePlan | null;
   /** The specification as it was asked for. Later stages have their own, completed one. */
   readonly requestedSpec: JobSpec;
+  /** Every task runs in a view. So only the named files, or the project, are sent ahead, and nothing is asked or checked about the rest. */
+  readonly isOnDemand?: boolean;
   /** Set when a task's files are selected again: the paths that it was submitted with, and their parents. */
   readonly sentBefore?: ReadonlySet<string>;
 }
@@ -102,7 +104,7 @@ export interface WorkspacePlan {
   /** For a project: what decides whether its workspaces are emptied first. */
   readonly emptying?: ProjectToEmpty;
   /** The topmost paths of a project that are not sent. */
-  readonly unsent?: readonly string[];
+  readonly unsent?: readonly string[] | undefined;
   /** The installed dependencies that stay here although the job has no set-up, as the user would type them. */
   readonly dependencies?: readonly string[];
   /** The shared files that `newOnly` does not compare, because they are the tasks' own files or results. */

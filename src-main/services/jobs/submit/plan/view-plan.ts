@@ -1,34 +1,17 @@
-/** Decides whether a job may use a view, and plans what its tasks may have there. */
+/** Plans what a job's tasks may have in a view. */
 import { join, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
-import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import { wordsOfTasks } from '../../../common/command-words/task-words.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
-import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { findTypedPaths, type TypedPaths } from '../guess/typed-paths.ts';
 import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { folderAnswerFor } from '../questions/folder-answer.ts';
-import { rulesOutFolder } from '../questions/folder-question.ts';
-import { isStrict } from '../resolve/file-rules.ts';
-import { valuesOfItem, type ResolvedJob, type Tasks, type ViewPlan } from './submission-plan.ts';
-
-/** Whether the job's options allow a view. Its program and its machines may still rule one out. */
-export function mayUseView(
-  { jobUploads }: { readonly jobUploads: Pick<JobUploads, 'contains'> },
-  submission: CheckedSubmission,
-): boolean {
-  const { uses, realHome, each, state, port, answers = [] } = submission;
-  if (!isStrict(submission) || rulesOutFolder(submission) || jobUploads.contains(submission.cwd)) return false;
-  if (realHome === true || each.type === 'machines') return false;
-  // These run for so long that the files will change meanwhile.
-  const { isService } = traitsOf({ ...submission, lock: null });
-  if (isService || port !== undefined || state !== undefined) return false;
-  // A plan that was stored with this answer goes on without a new question.
-  const keepsToNamed = answers.some(({ subject, travels }) => subject.type === 'folder' && !travels);
-  return uses === undefined && !keepsToNamed;
-}
+import type { PossibleWorker } from './possible-workers.ts';
+import { valuesOfItem, type ResolvedJob, type SubmissionPlan, type Tasks, type ViewPlan } from './submission-plan.ts';
+import { hasView } from './view-choice.ts';
 
 export async function typedPathsOf(
   { submission, template, folder, selecting, messages }: ResolvedJob,
@@ -65,10 +48,16 @@ export async function planView(
   const { exclude = [], project, setup, eachResult, isFollowed, isAwaited, canAsk } = submission;
   const answers = await Answers.for(peer, submission);
   const hasKeptFolder = answers.all.some(({ subject, travels }) => subject.type === 'folder' && !travels);
+  // Naming a secret does not take back the answer that it stays.
+  const keptSecrets = new Set(
+    answers.all.flatMap(({ subject, travels }) =>
+      subject.type === 'secret' && !travels ? resolve(answers.folder, subject.path) : [],
+    ),
+  );
   const scope = {
     folder: answers.workdir,
     root: answers.folder,
-    typed: [...typed.paths],
+    typed: typed.paths.filter((path) => !keptSecrets.has(path)),
     exclude: { base: folder.root, patterns: exclude },
     isOnlyNamed:
       project === undefined && hasKeptFolder && (await folderAnswerFor(answers, submission)).travels === false,
@@ -80,4 +69,23 @@ export async function planView(
     cannotAsk: (isFollowed === true || isAwaited === true) && canAsk !== true,
   };
   return { scope, spellings: [folder.root, ...(selecting.roots ?? []), ...typed.spellings] };
+}
+
+/** Restricts a job to the machines that have a view, and says which of `workers` that leaves out. */
+export function onlyInViews(plan: SubmissionPlan, workers: readonly PossibleWorker[]): SubmissionPlan {
+  const leftOut = workers.filter((worker) => !hasView(worker)).map(({ name }) => name);
+  const hasOtherSystem = workers
+    .filter(hasView)
+    .some(({ attributes }) => attributes.os !== process.platform || attributes.arch !== process.arch);
+  const { workspace } = plan;
+  return {
+    ...plan,
+    spec: { ...plan.spec, needsView: true },
+    // What is not sent ahead still comes on demand, apart from dependencies that were installed for another system.
+    workspace: workspace && { ...workspace, unsent: undefined, ...(!hasOtherSystem && { dependencies: [] }) },
+    remarks: [
+      ...(leftOut.length === 0 ? [] : [msg('submit.leftOutWithoutView', { names: formatNameList(leftOut) })]),
+      ...plan.remarks,
+    ],
+  };
 }

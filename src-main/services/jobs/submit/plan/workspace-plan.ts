@@ -64,9 +64,9 @@ async function planMirror(
   spec: JobSpec,
   requested: RequestedInputs,
 ): Promise<PlannedWorkspace> {
-  const { submission, folder, mode } = job;
+  const { submission, folder, mode, isOnDemand = false } = job;
   const named = [...requested.shared, ...requested.items.flatMap(filesOfItem)];
-  const project = await selectWholeFolder(peer, submission, named, job.sentBefore);
+  const project = await selectWholeFolder(peer, submission, named, job);
 
   // These are sent whatever the project's ignore rules say.
   const inputs = await placeInProject(peer, job, requested.shared, project.gitFolders);
@@ -78,7 +78,7 @@ async function planMirror(
   const linked = await withPortableLinks(
     folder.root,
     lastOfEachPath([...because('folder', project.entries), ...added]),
-    job.rules.isStrict && !job.rules.declaresInputs,
+    !isOnDemand && job.rules.isStrict && !job.rules.declaresInputs,
   );
   const details = {
     root: submission.cwd,
@@ -92,8 +92,8 @@ async function planMirror(
     workspace: { details, emptying, unsent, dependencies: project.dependencies.slice(0, unsentMax) },
     shared: linked.entries,
     addedOutputs: ignoredAppendTargets(job, requested, project.ignored),
-    lacksGit: project.lacksGit && job.rules.isStrict,
-    remarks: [...project.remarks, ...linked.remarks],
+    lacksGit: !isOnDemand && project.lacksGit && job.rules.isStrict,
+    remarks: [...project.remarks, ...(isOnDemand ? [] : linked.remarks)],
   };
 }
 

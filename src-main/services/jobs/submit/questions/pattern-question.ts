@@ -35,6 +35,8 @@ export interface IgnoredFolder {
   readonly delivered: ReadonlySet<string>;
   /** Set if the job has been submitted already. A pattern without an answer then travels if it did at first. */
   readonly sentBefore?: ReadonlySet<string> | undefined;
+  /** Whether the tasks fetch the files that are not sent. A pattern without an answer then needs none. */
+  readonly isOnDemand?: boolean;
   /** The files of `.git`, if that can be offered. */
   readonly gitFiles: (() => AsyncIterable<LocalFile>) | undefined;
 }
@@ -69,7 +71,7 @@ export async function travellingPatterns(
       const owned = await ownFilesOf(peer, folder, matched);
       // Secrets have a question of their own.
       const isOpen = owned === 'others' && inputs.length === 0;
-      if (isOpen && folder.sentBefore === undefined) open.push(matched);
+      if (isOpen && folder.sentBefore === undefined && folder.isOnDemand !== true) open.push(matched);
       if (isOpen) travels = matched.matches.some(([path]) => folder.sentBefore?.has(composed(path)) === true);
       else travels = owned === 'none' || inputs.length === 0;
     }

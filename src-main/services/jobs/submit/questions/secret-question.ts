@@ -8,7 +8,7 @@ import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { findSecrets, isSecretName, jobFileNamesFor } from '../../../files/inputs/secret-files.ts';
+import { findSecrets, isKey, isSecretName, jobFileNamesFor } from '../../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { Answers, OpenQuestionError, type AnswerDependencies } from './answers.ts';
@@ -25,13 +25,14 @@ export interface StayingSecrets {
 
 /**
  * Finds the secrets among a job's files that must not be sent. `guessed` are the paths of those that only the command names.
- * Throws an OpenQuestionError.
+ * `onDemand` is for tasks that fetch a file when they open it, and has the paths of their own files. Throws an OpenQuestionError.
  */
 export async function stayingSecrets(
   peer: AnswerDependencies,
   submission: CheckedSubmission,
   files: readonly SelectedFile[],
   guessed: ReadonlySet<string>,
+  onDemand?: { readonly taskFiles: ReadonlySet<string> },
 ): Promise<StayingSecrets> {
   // A stored file is a result that is on the workers already.
   const local = files.filter(({ stored, path }) => stored === undefined && path !== stdinStagingPath);
@@ -48,12 +49,19 @@ export async function stayingSecrets(
     pathWithin(answers.folder, resolve(realCwd, pathWithin(cwd, absolute) ?? absolute)) ?? absolute;
   const secrets = [...new Map(found.filter((file) => !isNamed(file)).map((file) => [pathOf(file), file]))];
   const answerFor = (path: string): boolean | undefined => answers.travels({ type: 'secret', path });
-  const unanswered = secrets.filter(([path]) => answerFor(path) === undefined);
+  const unanswered: typeof secrets = [];
+  for (const [path, file] of secrets) {
+    // A view never offers a key, and a task cannot start without its own file.
+    const isLeftToView = onDemand !== undefined && !onDemand.taskFiles.has(file.path) && !(await isKey(file));
+    if (answerFor(path) === undefined && !isLeftToView) unanswered.push([path, file]);
+  }
 
   // A secret that has appeared since an answer must not stop a script or a stored plan.
   const answeredAt = Math.max(...answers.all.map(({ subject, at = 0 }) => (subject.type === 'secret' ? at : 0)), 0);
   const isStored = (submission.answers ?? submission.unasked) !== undefined;
-  const open = unanswered.filter(([, { changedMs }]) => answeredAt === 0 || changedMs < answeredAt);
+  const isWanted = ({ path }: SelectedFile): boolean =>
+    onDemand === undefined || onDemand.taskFiles.has(path) || guessed.has(path);
+  const open = unanswered.filter(([, file]) => isWanted(file) && (answeredAt === 0 || file.changedMs < answeredAt));
   // A job on every machine asks nothing, unless it sends a project.
   const isAboutMachines = submission.each.type === 'machines' && !submission.project;
   if (open.length > 0 && !isStored && !isAboutMachines) throw await questionAbout(answers, open);

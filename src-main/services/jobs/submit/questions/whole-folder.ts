@@ -33,7 +33,13 @@ import { selectInputs } from '../select/input-files.ts';
 import { gitIgnoredIn } from '../select/input-warnings.ts';
 import { Answers, isGitDeclined, type AnswerDependencies } from './answers.ts';
 import { LocalFiles } from './local-files.ts';
-import { matchedPatterns, outwardLinks, travellingPatterns, type MatchedPattern } from './pattern-question.ts';
+import {
+  matchedPatterns,
+  outwardLinks,
+  travellingPatterns,
+  type IgnoredFolder,
+  type MatchedPattern,
+} from './pattern-question.ts';
 
 export interface WholeFolderDependencies extends AnswerDependencies {
   readonly store: Pick<ContentStore, 'statReader'>;
@@ -64,7 +70,7 @@ export async function selectWholeFolder(
   peer: WholeFolderDependencies,
   submission: CheckedSubmission,
   named: readonly Pick<SelectedEntry, 'path'>[],
-  sentBefore?: ReadonlySet<string>,
+  { sentBefore, isOnDemand = false }: Pick<IgnoredFolder, 'sentBefore' | 'isOnDemand'> = {},
 ): Promise<WholeFolder> {
   const root = resolve(submission.cwd);
   const answers = await Answers.for(peer, submission);
@@ -84,7 +90,7 @@ export async function selectWholeFolder(
 
   const { scan, staying, links } =
     submission.unasked === undefined
-      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit, sentBefore })
+      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit, sentBefore, isOnDemand })
       : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined, links: [] };
   if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
 
@@ -133,13 +139,14 @@ interface Project {
   readonly named: readonly Pick<SelectedEntry, 'path'>[];
   readonly lacksGit: boolean;
   readonly sentBefore: ReadonlySet<string> | undefined;
+  readonly isOnDemand: boolean;
 }
 
 /** The first scan does not enter ignored folders, which may be too large to travel. The second enters those that do. */
 async function scanTravelling(
   peer: WholeFolderDependencies,
   submission: CheckedSubmission,
-  { root, answers, git, outer, named, lacksGit, sentBefore }: Project,
+  { root, answers, git, outer, named, lacksGit, sentBefore, isOnDemand }: Project,
 ): Promise<{ readonly scan: TreeScan; readonly staying: readonly IgnorePattern[]; readonly links: readonly string[] }> {
   const { statReader } = peer.store;
   const unignored = await peer.projectIndexes.scan(root, { ignore: { ...outer, staying: [everyPattern] }, git });
@@ -152,6 +159,7 @@ async function scanTravelling(
     patterns,
     files,
     sentBefore,
+    isOnDemand,
     named: new Set(patterns.length === 0 ? [] : named.map(({ path }) => path)),
     delivered: patterns.length === 0 ? new Set() : await peer.projectLogs.deliveredIn(answers.folder),
     gitFiles: lacksGit
@@ -160,7 +168,7 @@ async function scanTravelling(
   });
 
   // A pattern that has no file here stays only if the user has said so.
-  const unmatched =
+  const declined =
     submission.gitignore === true
       ? allPatterns(root, unignored, outer, git)
       : answers.all.flatMap(({ subject, travels }) =>
@@ -168,14 +176,17 @@ async function scanTravelling(
         );
   const isAmong = (list: readonly MatchedPattern[], one: IgnorePattern): boolean =>
     list.some(({ pattern }) => isSamePattern(pattern, one));
-  const staying = [
+  const unsent = [
     ...patterns.filter((matched) => !travelling.includes(matched)).map(({ pattern }) => pattern),
-    ...unmatched.filter((pattern) => !isAmong(patterns, pattern)),
+    ...declined.filter((pattern) => !isAmong(patterns, pattern)),
   ];
   const scan =
     travelling.length === 0
       ? unignored
-      : await peer.projectIndexes.scan(root, { ignore: { ...outer, staying }, git }, 'travelling');
+      : await peer.projectIndexes.scan(root, { ignore: { ...outer, staying: unsent }, git }, 'travelling');
+  // What a task writes under a pattern that comes on demand is a result like any other.
+  const isDeclined = (pattern: IgnorePattern): boolean => declined.some((other) => isSamePattern(other, pattern));
+  const staying = isOnDemand && submission.gitignore !== true ? unsent.filter(isDeclined) : unsent;
   return { scan, staying, links: await outwardLinks(answers, files, travelling) };
 }
 

@@ -78,7 +78,7 @@ async function narrow(peer: InputSetDependencies, onDisk: InputSet): Promise<Inp
 
 /** The files as they lie in the folder, whichever job has made them. */
 async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
-  const { submission } = job;
+  const { submission, isOnDemand = false } = job;
   // These come first, because a schedule is checked when its files may not exist yet.
   const tolerated = refuseMistakes(submission, [
     ...commandMistakes(job, peer.programs.placeholders),
@@ -86,12 +86,12 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   ]);
   const elements = await listElements(peer, job);
   const toleratedInFiles = refuseMistakes(submission, await splitMistakes(job, elements.items));
-  const folderPaths = await refuseHomePaths(job, elements.items, peer.self);
+  const folderPaths = isOnDemand ? [] : await refuseHomePaths(job, elements.items, peer.self);
   const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
   const named = await selectRequestedInputs(job, patterns, elements);
-  const scope = job.mode.findsFilesInCommand ? await scopeOfJob(peer, job, named) : 'named';
+  const scope = job.mode.findsFilesInCommand && !isOnDemand ? await scopeOfJob(peer, job, named) : 'named';
   if (scope === 'folder') return 'whole-folder';
-  await refusePathsAbove(job, elements.items);
+  if (!isOnDemand) await refusePathsAbove(job, elements.items);
   const warnings = [...tolerated, ...toleratedInFiles];
   return completeInputs(peer, job, named, { elements, scope, folderPaths, warnings });
 }

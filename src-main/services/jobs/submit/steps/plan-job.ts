@@ -1,14 +1,16 @@
 /** The first step of a submission, which previews and dry runs share. `plan/submission-plan.ts` describes its stages. */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
+import { FailureError } from '../../../../../shared/domain/failure.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import { blindMachineAmong, possibleWorkersFor } from '../plan/possible-workers.ts';
-import { mayUseView, planView, typedPathsOf } from '../plan/view-plan.ts';
-import { needsOnlyNamedFiles, scopeIfUnwatched } from '../questions/folder-question.ts';
+import { blindMachineAmong, possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
+import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
+import { onlyInViews, planView, typedPathsOf } from '../plan/view-plan.ts';
+import { scopeIfUnwatched } from '../questions/folder-question.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
-import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import type { ResolvedJob, SubmissionPlan } from '../plan/submission-plan.ts';
 import { planTasks, type TasksDependencies } from '../stages/plan-tasks.ts';
 import { resolveJob } from '../stages/resolve-job.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
@@ -23,23 +25,55 @@ export async function planJob(
   messages: ClaimedMessages | null,
   submitting?: Submitting,
 ): Promise<SubmissionPlan> {
-  const plan = await planAhead(peer, submission, messages, submitting);
-  const hasViews = possibleWorkersFor(peer, plan.spec).some(({ attributes }) => attributes.hasView === true);
-  if (!hasViews || !plan.job.rules.mapsPaths || !mayUseView(peer, plan.job.submission)) return plan;
-  const typed = await typedPathsOf(plan.job, plan.items);
-  if (needsOnlyNamedFiles(submission) && !typed.leavesFolder) return plan;
-  return { ...plan, view: await planView(peer, plan, typed) };
+  const job = await resolveJob(peer, submission, messages);
+  const workers = possibleWorkersFor(peer, job.requestedSpec);
+  const choice = job.rules.mapsPaths ? viewChoiceFor(peer, job.submission, workers) : null;
+  if (choice === null) return runStages(peer, job, submitting);
+  const forAll = choice.isRequired ? null : await planForEveryMachine(peer, job, choice, submitting);
+  return forAll ?? planOnDemand(peer, job, workers, submitting);
 }
 
-async function planAhead(
+/** Plans for workers with and without a view. Returns null if only those with one can give the right result. */
+async function planForEveryMachine(
   peer: SubmissionPlanDependencies,
-  submission: ResolvedSubmission,
-  messages: ClaimedMessages | null,
-  submitting?: Submitting,
+  job: ResolvedJob,
+  { asks, isOfNoUse, hasEveryMachine }: ViewChoice,
+  submitting: Submitting | undefined,
+): Promise<SubmissionPlan | null> {
+  const isDecided = keepsWholeFolder(job.submission);
+  // This comes before any question, whose answer would make no difference.
+  if (!isDecided && (await typedPathsOf(job, [])).leavesFolder) return null;
+  const plan = await runStages(peer, job, submitting).catch((error: unknown) => {
+    const code = error instanceof FailureError ? error.failure.code : undefined;
+    if (code === 'bad-input' || (code === 'needs-answer' && !asks)) return null;
+    throw error;
+  });
+  if (plan === null) return null;
+  const typed = await typedPathsOf(plan.job, plan.items);
+  if (!isDecided && (typed.leavesFolder || (hasEveryMachine && plan.job.mode.sendsFolder))) return null;
+  return isOfNoUse && !typed.leavesFolder ? plan : { ...plan, view: await planView(peer, plan, typed) };
+}
+
+async function planOnDemand(
+  peer: SubmissionPlanDependencies,
+  job: ResolvedJob,
+  workers: readonly PossibleWorker[],
+  submitting: Submitting | undefined,
 ): Promise<SubmissionPlan> {
-  const planAsProject = async (): Promise<SubmissionPlan> =>
-    planAhead(peer, await locateSubmission({ ...submission, project: true }), messages, submitting);
-  const job = await resolveJob(peer, submission, messages);
+  const plan = await runStages(peer, { ...job, isOnDemand: true }, submitting);
+  const view = await planView(peer, plan, await typedPathsOf(plan.job, plan.items));
+  return onlyInViews({ ...plan, view }, workers);
+}
+
+async function runStages(
+  peer: SubmissionPlanDependencies,
+  job: ResolvedJob,
+  submitting: Submitting | undefined,
+): Promise<SubmissionPlan> {
+  const planAsProject = async (): Promise<SubmissionPlan> => {
+    const project = await locateSubmission({ ...job.asked, project: true });
+    return runStages(peer, await resolveJob(peer, project, job.messages), submitting);
+  };
   const inputs = await selectInputSet(peer, job);
   if (inputs === 'whole-folder') return planAsProject();
   const tasks = await planTasks(peer, inputs, submitting);

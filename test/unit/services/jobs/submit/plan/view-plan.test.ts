@@ -4,10 +4,14 @@ import { dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Answer } from '../../../../../../shared/contract/questions.ts';
 import type { Submission } from '../../../../../../shared/contract/submission.ts';
+import { toFailure } from '../../../../../../shared/domain/failure.ts';
+import { english } from '../../../../../../shared/language/message.ts';
 import { runTool } from '../../../../../../src-main/adapters/process/local-tool.ts';
 import { supportedLevel } from '../../../../../../src-main/core/levels/feature-levels.ts';
 import { NameHashes } from '../../../../../../src-main/services/files/view/name-hashes.ts';
 import { toViewPath } from '../../../../../../src-main/services/files/view/view-paths.ts';
+import { filesOfPlan } from '../../../../../../src-main/services/jobs/submit/plan/planned-files.ts';
+import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { viewDetailsOf } from '../../../../../../src-main/services/jobs/submit/store/view-details.ts';
 import { testFileStats } from '../../../fakes.ts';
 import { planOnDisk } from '../plan-on-disk.ts';
@@ -23,6 +27,7 @@ beforeAll(async () => {
     'work/b.txt',
     'work/fit.py',
     'work/.env',
+    'work/id_rsa',
     'work/data/one.csv',
     'other/c.csv',
     'other/prod.env',
@@ -74,6 +79,9 @@ function plan(argv: readonly string[], options: Partial<Submission> = {}, swarm:
   });
 }
 
+const sentBy = (planned: SubmissionPlan): string[] => filesOfPlan(planned).map(({ path }) => path);
+const sh = (script: string): string[] => ['sh', '-c', script];
+
 describe('which jobs use a view', () => {
   it.each<[string, Partial<Submission>]>([
     ['--only-named', { onlyNamed: true }],
@@ -87,6 +95,124 @@ describe('which jobs use a view', () => {
   it('not a program that reads only what it names, unless that lies outside the folder', async () => {
     expect((await plan(['sort', 'a.txt'])).view).toBeUndefined();
     expect((await plan(['sort', 'a.txt', '-o', '../sorted.txt'])).view).toBeDefined();
+  });
+});
+
+describe('where every machine has a view', () => {
+  const wholeFolder = { subject: { type: 'folder' }, travels: true } as const;
+
+  it('a script is not asked about, and only the named files go ahead, whatever is remembered', async () => {
+    for (const answers of [[], [wholeFolder]]) {
+      const planned = await plan(sh('python fit.py a.txt data *.txt ~/Exports/x ../other'), {}, { answers });
+      expect(sentBy(planned)).toEqual(['fit.py', 'a.txt']);
+      expect(planned).toMatchObject({ spec: { needsView: true }, evidence: {}, unseen: undefined });
+      expect(english(planned.remarks)).toEqual([expect.stringContaining('that the command names')]);
+    }
+  });
+
+  it('a program that reads only what it names gets a view instead of a question', async () => {
+    const planned = await plan(['cp', '-r', 'data', 'copy'], { canAsk: true }, { answers: [] });
+    expect(planned.spec.needsView).toBe(true);
+  });
+
+  it('a project goes ahead without its secrets and ignored files, which stay for good only by an answer', async () => {
+    const logs = { folder: '.', line: 'logs/' };
+    const answers = [{ subject: { type: 'pattern', ...logs }, travels: false } as const];
+    const planned = await plan(['make'], { cwd: join(home, 'project'), project: true }, { answers });
+    expect(sentBy(planned).sort()).toEqual(['.gitignore', 'main.c']);
+    expect(planned.workspace?.details.ignore.staying).toEqual([logs]);
+  });
+
+  it('a typed secret comes on demand unless the user has said no, and a typed key is asked about', async () => {
+    const planned = await plan(['tool', '.env']);
+    expect(sentBy(planned)).toEqual([]);
+    expect(planned.view?.scope.typed).toEqual([join(home, 'work/.env')]);
+    const answers = [{ subject: { type: 'secret', path: '.env' }, travels: false } as const];
+    expect((await plan(['tool', '.env'], {}, { answers })).view?.scope.typed).toEqual([]);
+    expect(await plan(['tool', 'id_rsa']).catch(toFailure)).toMatchObject({ code: 'needs-answer' });
+  });
+
+  it('"only the named files" holds for its program', async () => {
+    const answers = [{ subject: { type: 'folder', program: 'tool' }, travels: false } as const];
+    expect((await plan(['tool', 'a.txt'], {}, { answers })).view?.scope.isOnlyNamed).toBe(true);
+    expect((await plan(['other', 'a.txt'], {}, { answers })).view?.scope.isOnlyNamed).toBe(false);
+  });
+
+  it('a stored plan keeps the answer with which it was stored', async () => {
+    const whole = await plan(['python', 'fit.py'], { answers: [wholeFolder], exclude: ['.env', 'id_rsa'] });
+    expect(sentBy(whole)).toContain('b.txt');
+    const named = await plan(['python', 'fit.py'], { answers: [{ ...wholeFolder, travels: false }] });
+    expect([named.view, named.spec.needsView]).toEqual([undefined, undefined]);
+  });
+
+  it('a task cannot ask if the caller waits without a terminal', async () => {
+    const cannotAsk = async (options: Partial<Submission>) => (await plan(['tool'], options)).view?.scope.cannotAsk;
+    expect(await cannotAsk({ isAwaited: true })).toBe(true);
+    expect(await cannotAsk({ isFollowed: true, canAsk: true })).toBe(false);
+    expect(await cannotAsk({})).toBe(false);
+  });
+});
+
+describe('where only some machines have a view', () => {
+  const mixed = { withView: ['n1'] };
+
+  it('the user is asked, and a script uses those machines and names the others', async () => {
+    const asked = await plan(['python', 'fit.py'], { canAsk: true }, mixed).catch(toFailure);
+    expect(asked).toMatchObject({ code: 'needs-answer' });
+    const planned = await plan(['python', 'fit.py'], {}, mixed);
+    expect(planned.spec.needsView).toBe(true);
+    expect(english(planned.remarks)[0]).toMatch(/left out: there/);
+  });
+
+  it('a path that only a view can serve is neither asked about nor refused', async () => {
+    const planned = await plan(['python', 'fit.py', '../other/c.csv'], { canAsk: true }, mixed);
+    expect(planned.spec.needsView).toBe(true);
+  });
+
+  it('a job without a question runs on all of them', async () => {
+    const planned = await plan(['tool', 'a.txt'], {}, mixed);
+    expect([planned.view !== undefined, planned.spec.needsView]).toEqual([true, undefined]);
+  });
+
+  it('a result in the home is refused with a word about --into if the job asks for another machine', async () => {
+    const argv = ['sort', 'a.txt', '-o', join(home, 'Exports/a.txt')];
+    const refusal = await plan(argv, { on: 'there' }, mixed).catch(toFailure);
+    expect(english(refusal)).toMatchObject({ hint: expect.stringContaining('--into') });
+  });
+});
+
+describe.skipIf(process.platform === 'win32')('the typed paths outside the folder', () => {
+  async function typedOutside(argv: readonly string[], options: Partial<Submission> = {}): Promise<string[]> {
+    const spelled = argv.map((word) => word.replace(/(?<!\$)HOME/, home));
+    const { view } = await plan(spelled, options);
+    const outside = (view?.scope.typed ?? []).filter((path) => !path.startsWith(join(home, 'work')));
+    return outside.map((path) => path.replace(home, '~'));
+  }
+
+  it.each<[string[], string[]]>([
+    [
+      ['tool', '../other/c.csv', '--out=HOME/Exports/new.txt'],
+      ['~/other/c.csv', '~/Exports/new.txt'],
+    ],
+    [sh('tool > ~/Exports/new.txt; ../other/run.sh'), ['~/Exports/new.txt', '~/other/run.sh']],
+    [sh('tool ../other/*'), ['~/other', '~/other/c.csv']],
+    [sh('tool ../*.csv ~/*.txt /*'), []],
+    [['tool', 'HOME/.config/tool/settings', 'HOME/.cache/new'], ['~/.config/tool/settings']],
+    [['HOME/.local/bin/tool', '/etc/hosts', '/dev/null', '/usr/bin/env', '/no-such-folder/a'], []],
+    [['tool', '..', '/', '~', '../..', 's/../../'], []],
+    [sh('echo ../other ~/Exports | tool'), []],
+    [['awk', 'HOME/other/', 'a.txt'], []],
+    [['grep', '-r', 'x', 'HOME/other'], ['~/other']],
+  ])('of %j are %j', async (argv, expected) => {
+    expect(await typedOutside(argv)).toEqual(expected);
+  });
+
+  it('include the values of placeholders and variables', async () => {
+    const options = {
+      each: { type: 'lines', lines: ['c.csv'] },
+      env: { OUT: '../Exports' },
+    } satisfies Partial<Submission>;
+    expect(await typedOutside(['tool', '../other/{}'], options)).toEqual(['~/other/c.csv', '~/Exports']);
   });
 });
 

@@ -1,0 +1,55 @@
+/** Decides from a job's options and machines whether its tasks run in a view, which fetches the files that they open. */
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
+import { needsOnlyNamedFiles, rulesOutFolder } from '../questions/folder-question.ts';
+import { isStrict } from '../resolve/file-rules.ts';
+import type { PossibleWorker } from './possible-workers.ts';
+
+export interface ViewChoice {
+  /** Whether every machine that may run the job has a view. */
+  readonly hasEveryMachine: boolean;
+  /** The job is planned for views alone. Otherwise it is only if it cannot be planned for every machine. */
+  readonly isRequired: boolean;
+  /** Whether the user is asked which files travel, so that the machines without a view can take part. */
+  readonly asks: boolean;
+  /** The program reads only the files that it names. */
+  readonly isOfNoUse: boolean;
+}
+
+/** Null if the job uses no view. */
+export function viewChoiceFor(
+  { jobUploads }: { readonly jobUploads: Pick<JobUploads, 'contains'> },
+  submission: CheckedSubmission,
+  workers: readonly PossibleWorker[],
+): ViewChoice | null {
+  if (!workers.some(hasView) || !allowsView(submission) || jobUploads.contains(submission.cwd)) return null;
+  const hasEveryMachine = workers.every(hasView);
+  // In a project, the files that a command names are not sent for that reason.
+  const isOfNoUse = !submission.project && needsOnlyNamedFiles(submission);
+  return {
+    hasEveryMachine,
+    isRequired: hasEveryMachine && !isOfNoUse && !keepsWholeFolder(submission),
+    // Nobody is there when a stored plan runs.
+    asks: !hasEveryMachine && submission.canAsk === true && submission.answers === undefined,
+    isOfNoUse,
+  };
+}
+
+export const hasView = ({ attributes }: PossibleWorker): boolean => attributes.hasView === true;
+
+/** A plan that was stored with this answer may rely on the project's defaults, or on a wide folder's files. */
+export const keepsWholeFolder = (submission: CheckedSubmission): boolean => storedAnswerOf(submission) === true;
+
+const storedAnswerOf = ({ answers }: CheckedSubmission): boolean | undefined =>
+  answers?.findLast(({ subject }) => subject.type === 'folder')?.travels;
+
+function allowsView(submission: CheckedSubmission): boolean {
+  const { uses, realHome, each, state, port } = submission;
+  if (!isStrict(submission) || rulesOutFolder(submission) || uses !== undefined) return false;
+  if (realHome === true || each.type === 'machines') return false;
+  // These run for so long that the files will change meanwhile.
+  if (traitsOf({ ...submission, lock: null }).isService || port !== undefined || state !== undefined) return false;
+  // A plan that was stored with "only the named files" goes on without a new question.
+  return storedAnswerOf(submission) !== false;
+}

@@ -101,7 +101,7 @@ export const variableGroups: readonly VariableGroup[] = [
     intro: 'Do not set or remove these.',
     variables: {
       SKEIN_TREE: 'marks the processes of a task or of a client’s command, so that Skein can stop all of them',
-      SKEIN_VIEW: 'in a task, marks the processes that may use its files on demand',
+      SKEIN_VIEW_MARK: 'in a task, marks the processes that may use its files on demand',
       SKEIN_REPLACES_PARENT: 'marks a node that its predecessor has started for a restart on Windows',
       SKEIN_FOLDER: 'passes a folder to the script that adds the command line to `PATH` on Windows',
     },

@@ -25,7 +25,7 @@ export interface AllExecutionParts extends ExecutionParts {
 
 export function createExecutionParts(
   machine: MachineContext,
-  { self, home, replica, network, membership, connected, roleOf, rpc }: StackWithJobs,
+  { self, home, replica, network, membership, connected, roleOf, nameOf, rpc }: StackWithJobs,
   parts: AllSchedulingParts & LockParts & AllFileParts,
   peer: () => RunningPeer,
 ): AllExecutionParts {
@@ -47,6 +47,8 @@ export function createExecutionParts(
     workspaces,
     sandboxPolicy,
     machineViews: machine.machineViews,
+    rpc,
+    nameOf,
     attachedTasks,
     outsideResults: new OutsideResults({ ...parts, self, replica, rpc, connected }),
     gpus,

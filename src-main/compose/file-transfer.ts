@@ -60,6 +60,9 @@ import { RememberedAnswers } from '../services/files/projects/remembered-answers
 import { ProjectLogs } from '../services/files/projects/project-logs.ts';
 import { lastDepartureFrom } from '../services/swarm/membership-archive.ts';
 import { JobVariables } from '../services/jobs/variables/job-variables.ts';
+import { JobViews } from '../services/jobs/inputs/job-views.ts';
+import { JobConsent } from '../services/files/view/job-consent.ts';
+import { jobScopeOf, machineFoldersOf } from '../services/files/view/job-scope.ts';
 import { LockTurns } from '../services/jobs/inputs/lock-turns.ts';
 import { refreshInputs } from '../services/jobs/submit/refresh-inputs.ts';
 
@@ -72,6 +75,7 @@ export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly uploader: ResultUploader;
   readonly unsentFiles: UnsentFiles;
   readonly lockTurns: LockTurns;
+  readonly jobViews: JobViews;
 }
 
 export async function openFileParts(
@@ -218,6 +222,7 @@ export async function openFileParts(
   const departedAt = await lastDepartureFrom(home, membership.swarm);
   const outputReader = new OutputReader({ ...output, runner, departedAt });
   const answers = new RememberedAnswers(home.root, logger, common.clock);
+  const taskQuestions = new TaskQuestions({ answers, nameOf, changed: () => changes.changed() });
   const files = {
     store,
     disk,
@@ -269,7 +274,17 @@ export async function openFileParts(
     projectLogs,
     projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
     answers,
-    taskQuestions: new TaskQuestions({ answers, nameOf, changed: () => changes.changed() }),
+    taskQuestions,
+    jobViews: new JobViews({
+      ...common,
+      consentOf: async (job, view) =>
+        JobConsent.of(
+          await jobScopeOf(job, view, { runTool }),
+          machineFoldersOf(home.root),
+          await taskQuestions.questionerFor(job.id, view),
+        ),
+      deliveryOf: () => null,
+    }),
     traffic,
     recorder,
     departedAt,

@@ -13,6 +13,7 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
   const unsubscribes = [
     membership.onChange(() => fillInventory(machine, stack)),
     replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
+    replica.onJobEvent(() => parts.jobViews.forgetEnded()),
     cleanUpDeletedJobs({ replica, delivery, home, logger: machine.logger }),
     membership.onChange(() => {
       const before = role;

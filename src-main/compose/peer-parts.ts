@@ -84,6 +84,7 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.exchange.holders,
     parts.inputReader,
     parts.absentInputs,
+    parts.jobViews,
     parts.packages,
   ])
     part.stop();

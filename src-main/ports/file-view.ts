@@ -3,14 +3,29 @@ import type { Text } from '../../shared/language/message.ts';
 import type { ViewJournal } from './view-journal.ts';
 import type { SourceEntry, ViewSource } from './view-source.ts';
 
+/** An entry that exists in a view without being on a disk. A file is empty, and serves only as a mount point. */
+export type FixedEntry = { readonly type: 'folder' | 'file' } | { readonly type: 'link'; readonly target: string };
+
+/** The kernel remembers a view's name for a moment, so the next view with that name opens only this long after the last has ended. */
+export const nameReuseMs = 50;
+
 export interface ViewRequest {
   readonly source: ViewSource;
+  /** The last part of the view's path, which no other open view may have. By default it is random. */
+  readonly name?: string;
   /**
    * An existing folder that stands for the view's root. Its entries were sent ahead: they hide the source's, and are used without a
    * call to it. Its folders are merged with the source's. Nothing else may change it while the view is open. It only ever holds
    * whole files, and has the task's changes once `close` has succeeded. `os/own-layout.ts` must recognise it and `scratch`.
    */
   readonly backing: string;
+  /** A folder on the same file system that takes the backing folder's place from `path` down. */
+  readonly taskFolder?: { readonly path: string; readonly local: string };
+  /**
+   * By path, entries that count as sent ahead where the backing folder has none, with the folders above them. The task cannot remove or
+   * rename those folders, nor the ones that lead to `taskFolder`.
+   */
+  readonly fixed?: ReadonlyMap<string, FixedEntry>;
   /** An empty folder on the same file system, for fetched ranges and unfinished files. The caller deletes it after the view. */
   readonly scratch: string;
   /**

@@ -21,6 +21,8 @@ export interface ProcessRequest {
   /** The executable and its arguments; never interpreted by a shell. */
   readonly argv: readonly string[];
   readonly cwd: string;
+  /** The process itself changes into this folder before it runs `argv`, so that no process of Skein's touches it. Linux only. */
+  readonly entersFolder?: string | undefined;
   /** The whole environment: nothing is inherited. */
   readonly env: Readonly<Record<string, string>>;
   /**
@@ -48,6 +50,8 @@ export interface ProcessRequest {
   readonly folders?: readonly string[];
   /** More folders or paths for a sandboxed process. It starts in the first of them that contains `cwd`. */
   readonly mounts?: readonly FolderMount[];
+  /** A folder that a sandboxed process has as its root, below the system and the mounts. It must have the `mountPoints` of the sandbox. */
+  readonly root?: string | undefined;
   /** The real path of a folder, as the process sees it. When the process has exited, those that it left are waited for while they write there or to its output. */
   readonly awaitsWritersIn?: string | undefined;
   /** A reader will follow the output from its first byte, and reports its position with `acknowledgeOutput`. */
@@ -112,6 +116,8 @@ export interface StrayFile {
 
 export interface HomeUse {
   readonly path: string;
+  /** Where the process finds it. */
+  readonly shownAt: string;
   /** The folder to which the home's caches link. */
   readonly caches: string;
   /** When the process started, on the file system's clock. */

@@ -1,4 +1,9 @@
+import type { FixedEntry } from './file-view.ts';
 import type { ProcessRequest } from './process-runner.ts';
+
+/** Where a process finds its folder for temporary files. With a `root`, `/tmp` is part of that. */
+export const temporaryPathIn = ({ root }: Pick<ProcessRequest, 'root'>): string =>
+  root === undefined ? '/tmp' : '/var/tmp';
 
 /** Where a sandboxed process may write besides its working folder. All of these paths exist. */
 export interface SandboxPaths {
@@ -26,6 +31,8 @@ export interface Sandbox {
    * `reserved` folders. None if the first cannot be used.
    */
   freePaths(wanted: readonly string[], reserved: readonly string[]): Promise<readonly string[]>;
+  /** By absolute path, what the `root` of a request needs for the system and the tools. */
+  mountPoints(): Promise<ReadonlyMap<string, FixedEntry>>;
   /** Returns the request wrapped to run in the sandbox, where it can read the system-wide files. */
   confine(request: ProcessRequest, paths: SandboxPaths, network: boolean): Promise<ProcessRequest>;
 }

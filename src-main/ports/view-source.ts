@@ -49,6 +49,8 @@ export const readAheadFilesMax = 256;
  * something that it could not find out. `program` is the name of the asking process, for the question to the user; a task can choose it.
  */
 export interface ViewSource {
+  /** Whether it is known without asking that the name does not exist. */
+  lacks?(path: string): boolean;
   /**
    * Never asks the user. Null if the name does not exist for the task, also if its folder does not. The root is not looked up. Only
    * the spelling that `list` gives exists, even if the submitter's disk ignores case.

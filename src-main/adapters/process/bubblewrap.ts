@@ -1,9 +1,10 @@
 import { execFile } from 'node:child_process';
-import { readdirSync, realpathSync } from 'node:fs';
+import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, writeFile } from 'node:fs/promises';
 import { delimiter, isAbsolute, join, relative } from 'node:path';
+import type { FixedEntry } from '../../ports/file-view.ts';
 import type { ProcessRequest } from '../../ports/process-runner.ts';
-import type { Sandbox, SandboxFlaw, SandboxPaths } from '../../ports/sandbox.ts';
+import { temporaryPathIn, type Sandbox, type SandboxFlaw, type SandboxPaths } from '../../ports/sandbox.ts';
 import { SandboxToolMounts, isWithin, type Mount } from './sandbox-tool-mounts.ts';
 import { freePathsAmong, parentsInScratch } from './sandbox-paths.ts';
 import { commandForEnv } from './command-escaping.ts';
@@ -31,7 +32,7 @@ export const bubblewrap: Sandbox = {
   async flaw() {
     if (process.platform !== 'linux') return absent('Skein has a sandbox on Linux only.');
     secrets = null;
-    systemArguments = null;
+    systemEntries = null;
     lastTools = null;
     const folder = await makeTemporaryFolder('sandbox');
     try {
@@ -57,13 +58,24 @@ export const bubblewrap: Sandbox = {
     const system = ['/proc', '/sys', '/dev', '/etc', ...systemFolders, ...systemParts];
     return freePathsAmong(wanted, [...system, ...reserved, ...real, ...[...mounts, ...links].map(([path]) => path)]);
   },
-  confine: async (request, place, network) => ({ ...request, ...(await wrapCommand(request, place, network)) }),
+  async mountPoints() {
+    const tools = await homeTools();
+    const own = ['/proc', '/dev', '/sys', '/etc', temporaryPathIn({ root: '/' })];
+    const paths = [...own, ...systemParts, realPathOr(resolverFile), ...tools.mounts.map(([path]) => path)];
+    const links = tools.links.map(([path, target]) => [path, { type: 'link', target }] as const);
+    return new Map([...(systemEntries ??= findSystemEntries()), ...paths.flatMap(mountPointFor), ...links]);
+  },
+  confine: async (request, place, network) => ({
+    ...request,
+    ...(await wrapCommand(request, place, network)),
+    entersFolder: undefined,
+  }),
 };
 
-type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'env' | 'folders' | 'mounts'>;
+type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'entersFolder' | 'env' | 'folders' | 'mounts' | 'root'>;
 
 async function wrapCommand(
-  { argv, cwd, env, folders = [cwd], mounts = [] }: Command,
+  { argv, cwd, entersFolder, env, folders = [cwd], mounts = [], root }: Command,
   { temporary, sharedMemory, files, hidden }: SandboxPaths,
   network: boolean,
 ): Promise<Command> {
@@ -78,20 +90,29 @@ async function wrapCommand(
     ...tools.mounts,
   ];
   const hiddenPaths = [...new Set([realpathSync.native(hidden), hidden])];
-  const parents = parentsInScratch(mounts.map(({ path }) => path));
+  const parents = root === undefined ? parentsInScratch(mounts.map(({ path }) => path)) : [];
+  const temporaryPath = temporaryPathIn({ root });
+  const system = [...(systemEntries ??= findSystemEntries())];
+  // A given root has the links already, unless a mount hides them.
+  const links = [
+    ...system.flatMap(([path, entry]) => (entry.type === 'link' ? [[path, entry.target] as const] : [])),
+    ...tools.links,
+  ].filter(([path]) => root === undefined || overlays.some(([folder]) => isWithin(path, folder)));
   const start = mounts.find(({ folder }) => isWithin(cwd, folder));
   // `--die-with-parent` would kill the processes that finish the command's work. The sandbox's first process belongs to the
   // command's tree, and takes all others with it when that is killed.
   const options = [
-    ...['--unshare-all', '--cap-drop', 'ALL', '--proc', '/proc', '--dev', '/dev', '--ro-bind', '/etc', '/etc'],
+    ...['--unshare-all', '--cap-drop', 'ALL'],
+    ...(root === undefined ? [] : ['--bind', root, '/']),
+    ...['--proc', '/proc', '--dev', '/dev', '--ro-bind', '/etc', '/etc'],
     ...(network ? ['--share-net'] : []),
-    ...(systemArguments ??= systemFolders.flatMap(systemFolderArguments)),
+    ...system.flatMap(([path, { type }]) => (type === 'link' ? [] : mountArguments(path, 'shown'))),
     ...[...systemParts, ...names].flatMap((path) => mountArguments(path, 'shown')),
     ...devices.flatMap((path) => ['--dev-bind-try', path, path]),
-    ...['--bind', temporary, '/tmp', '--bind', sharedMemory, '/dev/shm'],
+    ...['--bind', temporary, temporaryPath, '--bind', sharedMemory, '/dev/shm'],
     ...parents.flatMap((path) => mountArguments(path, 'masked-folder')),
     ...overlays.flatMap(([path, mount]) => mountArguments(path, mount)),
-    ...tools.links.flatMap(([path, target]) => ['--symlink', target, path]),
+    ...links.flatMap(([path, target]) => ['--symlink', target, path]),
     ...overlays.flatMap(([path, mount]) => (mount === 'masked-folder' ? ['--remount-ro', path] : [])),
     ...hiddenPaths.flatMap((path) => mountArguments(path, 'masked-folder')),
     ...[...folders, ...files].flatMap((path) => ['--bind', path, path]),
@@ -100,10 +121,10 @@ async function wrapCommand(
     ...[...hiddenPaths, ...parents, '/dev'].flatMap((path) => ['--remount-ro', path]),
     // Last, because it brings many mounts, and bubblewrap reads the table of all mounts for each one that it makes.
     ...mountArguments('/sys', 'shown'),
-    ...['--remount-ro', '/'],
-    ...['--chdir', start === undefined ? cwd : join(start.path, relative(start.folder, cwd))],
+    ...(root === undefined ? ['--remount-ro', '/'] : []),
+    ...['--chdir', entersFolder ?? (start === undefined ? cwd : join(start.path, relative(start.folder, cwd)))],
   ];
-  const { carriers, envArguments } = carryVariables({ ...env, TMPDIR: '/tmp' });
+  const { carriers, envArguments } = carryVariables({ ...env, TMPDIR: temporaryPath });
   return {
     argv: [...ignoreSigterm, 'bwrap', ...options, '--', ...restoreSigterm, ...envArguments, ...commandForEnv(argv)],
     cwd: '/',
@@ -131,14 +152,24 @@ function mountArguments(path: string, mount: Mount): readonly string[] {
 }
 
 /** Cached between self-tests. */
-let systemArguments: readonly string[] | null = null;
+let systemEntries: ReadonlyMap<string, FixedEntry> | null = null;
 
 /** Most systems have `/bin` and others as links into `/usr`, and a link costs much less than a mount. */
-function systemFolderArguments(path: string): readonly string[] {
-  const real = realPathOr(path);
-  return real !== path && real.startsWith('/usr/')
-    ? ['--symlink', relative('/', real), path]
-    : mountArguments(path, 'shown');
+const findSystemEntries = (): ReadonlyMap<string, FixedEntry> =>
+  new Map(
+    systemFolders.flatMap((path) => {
+      const real = realPathOr(path);
+      const isLink = real !== path && real.startsWith('/usr/');
+      return isLink ? [[path, { type: 'link', target: relative('/', real) }] as const] : mountPointFor(path);
+    }),
+  );
+
+function mountPointFor(path: string): readonly (readonly [string, FixedEntry])[] {
+  try {
+    return [[path, { type: statSync(path).isDirectory() ? 'folder' : 'file' }]];
+  } catch {
+    return [];
+  }
 }
 
 /** Synchronous, because it runs for each task, which keeps its slot meanwhile. */

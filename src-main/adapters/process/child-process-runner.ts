@@ -7,6 +7,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { folderIdentity } from '../../os/folder-identity.ts';
 import { nodeExecutable, programFolder } from '../../os/program-files.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { commandIn } from './command-escaping.ts';
 import type { MemoryMeter } from '../../ports/memory-meter.ts';
 import type {
   ProcessExit,
@@ -129,7 +130,8 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
   }
 
   async start(wanted: ProcessRequest): Promise<Result<RunningProcess>> {
-    const request = wanted.hasTerminal === true ? inTerminal(wanted) : wanted;
+    const entering = { ...wanted, argv: commandIn(wanted.entersFolder, wanted.argv) };
+    const request = wanted.hasTerminal === true ? inTerminal(entering) : entering;
     if (this.#stopped) return fail('not-running', msg('run.nodeStopping'));
     if (this.#children.size >= processesMax)
       return fail('limit-reached', msg('run.tooManyProcesses', { max: String(processesMax) }));

@@ -18,3 +18,7 @@ export function commandForEnv(argv: readonly string[]): readonly string[] {
   if (program.startsWith('-')) return ['/usr/bin/nice', '-n', '0', '--', ...command];
   return program.includes('=') ? ['/bin/sh', '-c', 'exec "$0" "$@"', ...command] : command;
 }
+
+/** The command that changes into `folder`, if there is one, and then becomes `argv`. */
+export const commandIn = (folder: string | undefined, argv: readonly string[]): readonly string[] =>
+  folder === undefined ? argv : ['/usr/bin/env', '-C', folder, '--', ...commandForEnv(argv)];

@@ -14,6 +14,7 @@ const versionCharsMax = 256;
 export async function callSource(source: ViewSource, call: SourceCall, signal: AbortSignal): Promise<SourceAnswer> {
   switch (call.method) {
     case 'lookUp': {
+      if (source.lacks?.(call.path) === true) return 'lacks';
       const entry = await source.lookUp(call.path, signal);
       return checked(entry, entry === null || isValidEntry(entry), call.path);
     }

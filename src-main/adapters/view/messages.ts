@@ -13,7 +13,9 @@ export type SourceCall =
   | { readonly method: 'read'; readonly file: FileVersion; readonly start: number; readonly length: number }
   | { readonly method: 'readAhead'; readonly files: readonly FileVersion[] };
 
-export type SourceAnswer<Call extends SourceCall = SourceCall> = Awaited<ReturnType<ViewSource[Call['method']]>>;
+/** `lacks`: the source knew at once that the name does not exist. */
+export type SourceAnswer<Call extends SourceCall = SourceCall> =
+  Awaited<ReturnType<ViewSource[Call['method']]>> | ('lookUp' extends Call['method'] ? 'lacks' : never);
 
 export interface ViewSettings extends Omit<ViewRequest, 'source'> {
   /** The view's folder in the mount. */

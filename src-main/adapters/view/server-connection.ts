@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { makeFailure, ok, toFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { FileView, ViewFlaw, ViewRequest } from '../../ports/file-view.ts';
+import { nameReuseMs, type FileView, type ViewFlaw, type ViewRequest } from '../../ports/file-view.ts';
 import type { HelperProcess } from '../../ports/helper-process.ts';
 import type { ViewJournal } from '../../ports/view-journal.ts';
 import type { ViewSource } from '../../ports/view-source.ts';
@@ -13,6 +14,7 @@ import { restoreFailure, restoreFlaw } from './restore-texts.ts';
 export type StartServer = (onReport: (report: ServerReport) => void) => HelperProcess<ServerCommand>;
 
 interface OpenView {
+  readonly name: string;
   readonly source: ViewSource;
   readonly calls: AbortController;
   readonly failed: PromiseWithResolvers<Failure>;
@@ -33,6 +35,8 @@ export class ServerConnection {
   readonly #mount = Promise.withResolvers<string | ViewFlaw>();
   readonly #views = new Map<number, OpenView>();
   readonly #requests = new Map<number, (result: Result<ViewJournal | null>) => void>();
+  /** The names that the kernel may still remember, each with the end of that time. */
+  readonly #recentNames = new Map<string, Promise<void>>();
   readonly #onIdle: () => void;
   /** Why the server can no longer be used. */
   #end: Failure | null = null;
@@ -67,9 +71,15 @@ export class ServerConnection {
     return typeof mount === 'string' ? null : mount;
   }
 
-  async open({ source, ...folders }: ViewRequest): Promise<Result<FileView>> {
+  async open({ source, name = randomBytes(8).toString('hex'), ...folders }: ViewRequest): Promise<Result<FileView>> {
     const number = ++this.#lastView;
-    const view: OpenView = { source, calls: new AbortController(), failed: Promise.withResolvers(), failure: null };
+    const view: OpenView = {
+      name,
+      source,
+      calls: new AbortController(),
+      failed: Promise.withResolvers(),
+      failure: null,
+    };
     this.#views.set(number, view);
     const mount = await this.#mount.promise;
     if (typeof mount !== 'string') {
@@ -77,7 +87,8 @@ export class ServerConnection {
       return { ok: false, failure: makeFailure('precondition-failed', mount.reason, mount.remedy) };
     }
 
-    const settings = { ...folders, name: randomBytes(8).toString('hex'), mark: randomBytes(16).toString('hex') };
+    await this.#recentNames.get(name);
+    const settings = { ...folders, name, mark: randomBytes(16).toString('hex') };
     const opened = await this.#within(silenceMs, this.#request({ type: 'open', view: number, settings }));
     if (!opened.ok) {
       this.#forget(number);
@@ -86,12 +97,14 @@ export class ServerConnection {
     let closed: Promise<Result<ViewJournal>> | undefined;
     return ok({
       path: join(mount, settings.name),
-      env: { SKEIN_VIEW: settings.mark },
+      env: { SKEIN_VIEW_MARK: settings.mark },
       failed: view.failed.promise,
       close: () => (closed ??= this.#close(number, view)),
       discard: async () => {
+        if (!this.#views.has(number)) return;
         this.#forget(number);
         await this.#within(silenceMs, this.#request({ type: 'discard', view: number }));
+        this.#retire(name);
       },
     });
   }
@@ -114,6 +127,7 @@ export class ServerConnection {
     const result = await this.#request({ type: 'close', view: number });
     if (!result.ok) this.#fail(number, result.failure);
     this.#forget(number);
+    this.#retire(view.name);
     if (view.failure === null && result.ok && result.value !== null) return ok(result.value);
     return { ok: false, failure: view.failure ?? stopped };
   }
@@ -175,6 +189,13 @@ export class ServerConnection {
     this.#views.delete(number);
     view?.calls.abort();
     if (this.isIdle && this.isUsable) this.#onIdle();
+  }
+
+  #retire(name: string): void {
+    const forgotten = sleep(nameReuseMs).then(() => {
+      if (this.#recentNames.get(name) === forgotten) this.#recentNames.delete(name);
+    });
+    this.#recentNames.set(name, forgotten);
   }
 
   #endAll(failure: Failure): void {

@@ -1,6 +1,7 @@
 /** Encodes the bodies of replies to the kernel. Each function is named after its structure in `linux/fuse.h`. */
 import { constants, type StatsFs } from 'node:fs';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { nameReuseMs } from '../../../ports/file-view.ts';
 import { transferBytesMax } from './requests.ts';
 
 export interface Stat {
@@ -82,6 +83,14 @@ export function entryOut(view: number, node: ShownNode | null, out = zeroed(entr
   out.writeUInt32LE(view, 4);
   out.writeUInt32LE(cacheSeconds, 24);
   writeAttr(out, node, 40);
+  return out;
+}
+
+/** Views reuse their names, so the kernel must soon ask again. Its clock may tick as slowly as every 10 ms. */
+export function viewEntryOut(view: number, root: ShownNode): Buffer {
+  const out = entryOut(view, root);
+  out.writeUInt32LE(0, 16);
+  out.writeUInt32LE((nameReuseMs / 2) * 1_000_000, 32);
   return out;
 }
 

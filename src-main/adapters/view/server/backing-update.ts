@@ -1,9 +1,9 @@
 import { chmodSync, linkSync, mkdirSync, symlinkSync, unlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { moveTreeSync } from '../../../os/own-folders.ts';
 import { removeEmptyFolderSync } from '../../../os/single-files.ts';
 import type { SystemCalls } from '../kernel/system-calls.ts';
+import type { BackingFolder } from './backing-folder.ts';
 import {
   depthOf,
   isAt,
@@ -30,7 +30,7 @@ const isLocal = (node: ViewNode): boolean =>
  * the order of the task's steps does not matter. It follows no link, since it only enters what the tree has as folders.
  */
 export class BackingUpdate {
-  readonly #root: string;
+  readonly #backing: BackingFolder;
   readonly #tree: Tree;
   readonly #setTimes: SystemCalls['setTimes'];
   /** The folders that wait in the scratch folder. */
@@ -38,8 +38,8 @@ export class BackingUpdate {
   /** The folders that are known to be at their final path. Each comes after its parent. */
   readonly #placed = new Set<FolderNode>();
 
-  constructor(root: string, tree: Tree, setTimes: SystemCalls['setTimes']) {
-    this.#root = root;
+  constructor(backing: BackingFolder, tree: Tree, setTimes: SystemCalls['setTimes']) {
+    this.#backing = backing;
     this.#tree = tree;
     this.#setTimes = setTimes;
   }
@@ -67,7 +67,7 @@ export class BackingUpdate {
       const path = this.#at(origin.path);
       const hasContent = node.type === 'file' && node.local.path === path && node.names.length > 0;
       if (hasContent) node.local.moveTo(this.#tree.scratchPath(node.id));
-      else unlinkSync(toFsPath(path));
+      else if (this.#backing.isOnDisk(origin.path)) unlinkSync(toFsPath(path));
     }
   }
 
@@ -85,7 +85,8 @@ export class BackingUpdate {
     if (name !== undefined) this.#placeFolder(name.folder);
     const path = this.#at(pathOfNode(folder));
     if (this.#parked.has(folder)) moveTreeSync(this.#tree.scratchPath(folder.id), path);
-    else if (sentOrigins(folder).length === 0) mkdirSync(toFsPath(path), 0o700);
+    else if (!sentOrigins(folder).some((origin) => this.#backing.isOnDisk(origin.path)))
+      mkdirSync(toFsPath(path), 0o700);
     this.#placed.add(folder);
   }
 
@@ -104,6 +105,6 @@ export class BackingUpdate {
   }
 
   #at(path: string): string {
-    return join(this.#root, path);
+    return this.#backing.localPathOf(path);
   }
 }

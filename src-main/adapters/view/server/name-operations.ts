@@ -1,5 +1,6 @@
 import { toFsPath } from '../../../os/fs-path.ts';
 import { RENAME_EXCHANGE, RENAME_NOREPLACE } from '../../../os/libc.ts';
+import type { BackingFolder } from './backing-folder.ts';
 import { isTooLong, type NameResolver } from './name-resolver.ts';
 import type { FolderNode, Name, ViewNode } from './nodes.ts';
 import { Refusal } from './outcomes.ts';
@@ -16,8 +17,10 @@ export interface Place {
 export class NameOperations {
   readonly #tree: Tree;
   readonly #resolver: NameResolver;
+  readonly #backing: BackingFolder;
 
-  constructor(tree: Tree, resolver: NameResolver) {
+  constructor(tree: Tree, resolver: NameResolver, backing: BackingFolder) {
+    this.#backing = backing;
     this.#tree = tree;
     this.#resolver = resolver;
   }
@@ -60,6 +63,7 @@ export class NameOperations {
     else if (flags !== 0) throw new Refusal('EINVAL');
     const replaced = this.#find(to);
     if (replaced?.node === name.node) return;
+    if (replaced !== undefined) this.#requireLoose(replaced);
     if (replaced !== undefined) this.#remove(replaced, program);
     this.#tree.move(move);
   }
@@ -82,7 +86,12 @@ export class NameOperations {
   #existing(place: Place): Name {
     const found = this.#find(place);
     if (found === undefined) throw new Refusal('ENOENT');
+    this.#requireLoose(found);
     return found;
+  }
+
+  #requireLoose({ origin }: Name): void {
+    if (origin !== null && this.#backing.isPinned(origin.path)) throw new Refusal('EBUSY');
   }
 
   #requireFree(place: Place): void {

@@ -37,10 +37,10 @@ export class NameResolver {
     if (this.#learnSentAhead(folder, origin, name)) return folder.entries.get(name);
 
     if (folder.mayListAhead && folder.sourceLookups >= lookupsBeforeBatch) throw this.#listAhead(folder, origin);
-    const store = (entry: SourceEntry | null): void => {
-      folder.sourceLookups++;
+    const store = (entry: SourceEntry | 'lacks' | null): void => {
+      if (entry !== 'lacks') folder.sourceLookups++;
       if (this.#isSettled(folder, origin, name)) return;
-      if (entry === null) this.#log.add('missed', path);
+      if (entry === null || entry === 'lacks') this.#log.add('missed', path);
       else this.#learn(folder, entry, { folder, name, path, version: entry.version, isSentAhead: false });
     };
     throw new MustWait(this.#source.shared(`lookUp:${path}`, { method: 'lookUp', path }, store));

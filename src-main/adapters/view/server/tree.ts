@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { SourceEntry } from '../../../ports/view-source.ts';
 import type { Stat } from '../kernel/replies.ts';
+import type { BackingFolder } from './backing-folder.ts';
 import { LocalFile } from './local-file.ts';
 import { costs, type MemoryBudget } from './memory-budget.ts';
 import { nowNs, type FolderNode, type Name, type NodeBase, type Origin, type ViewNode } from './nodes.ts';
@@ -10,7 +11,7 @@ export type NewNode =
   { readonly type: 'file' | 'folder' | 'pipe' | 'socket' } | { readonly type: 'link'; readonly target: string };
 
 export interface Folders {
-  readonly backing: string;
+  readonly backing: Pick<BackingFolder, 'localPathOf'>;
   readonly scratch: string;
 }
 
@@ -183,7 +184,7 @@ export class Tree {
         };
       case 'file': {
         const exists = origin?.isSentAhead === true;
-        const path = exists ? join(this.#folders.backing, origin.path) : this.scratchPath(base.id);
+        const path = exists ? this.#folders.backing.localPathOf(origin.path) : this.scratchPath(base.id);
         const remote = origin === undefined || exists ? null : unfetched(origin, base.stat.bytes);
         return { ...base, type: 'file', local: new LocalFile(path, { exists }), remote, change: 'none' };
       }

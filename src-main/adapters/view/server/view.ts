@@ -3,7 +3,7 @@ import { assert } from '../../../../shared/assert.ts';
 import { FailureError, makeFailure, ok, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ViewJournal } from '../../../ports/view-journal.ts';
-import { entryOut } from '../kernel/replies.ts';
+import { viewEntryOut } from '../kernel/replies.ts';
 import type { FileOperation, KernelRequest } from '../kernel/requests.ts';
 import type { SystemCalls } from '../kernel/system-calls.ts';
 import type { SourceAnswer, SourceCall, ViewSettings } from '../messages.ts';
@@ -38,7 +38,7 @@ const stepsPerTurn = 64;
 export class View {
   readonly number: number;
   readonly name: string;
-  readonly #settings: ViewSettings;
+  readonly #backing: BackingFolder;
   readonly #context: ViewContext;
   readonly #tree: Tree;
   readonly #source: SourceClient;
@@ -51,14 +51,19 @@ export class View {
   constructor(number: number, settings: ViewSettings, context: ViewContext) {
     this.number = number;
     this.name = settings.name;
-    this.#settings = settings;
     this.#context = context;
 
     const { budget } = context;
-    const backing = new BackingFolder(settings.backing, settings.originals);
+    const backing = new BackingFolder(settings);
+    this.#backing = backing;
     const root = backing.entry('');
     assert(root?.entry.type === 'folder', 'the backing folder exists');
-    const tree = new Tree(settings, root.entry, root.isOriginal ? root.entry.version : null, budget);
+    const tree = new Tree(
+      { backing, scratch: settings.scratch },
+      root.entry,
+      root.isOriginal ? root.entry.version : null,
+      budget,
+    );
     const log = new ReadLog(budget);
     this.#tree = tree;
     this.#log = log;
@@ -70,7 +75,7 @@ export class View {
       scratch: settings.scratch,
       tree,
       resolver,
-      names: new NameOperations(tree, resolver),
+      names: new NameOperations(tree, resolver, backing),
       contents: new ContentOperations(tree, this.#loader, log, budget),
       handles: new FolderHandles(number, budget),
       access: new Access(settings.mark),
@@ -79,7 +84,7 @@ export class View {
   }
 
   rootEntry(): Buffer {
-    return entryOut(this.number, this.#tree.root);
+    return viewEntryOut(this.number, this.#tree.root);
   }
 
   /** Throws only `Refusal` and `MustWait`. */
@@ -134,7 +139,7 @@ export class View {
     await this.#completeEditedFiles();
     // A late listing would look for what was sent ahead at paths that are about to change.
     this.#source.abandon();
-    const steps = new BackingUpdate(this.#settings.backing, this.#tree, this.#context.setTimes).steps();
+    const steps = new BackingUpdate(this.#backing, this.#tree, this.#context.setTimes).steps();
     for (let count = 1; this.#state === 'closing'; count++) {
       if (steps.next().done === true)
         return { changes: sortChanges([...this.#tree.touched].flatMap(changesOf)), ...this.#log.summary() };

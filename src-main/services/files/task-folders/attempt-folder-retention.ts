@@ -3,7 +3,7 @@
  * readers, until there are too many folders, they are too large, or the disk is full.
  */
 import { stat, unlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { compareText, jobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -73,13 +73,19 @@ export async function removeStaleWorkFolders(attemptsHome: string, logger: Logge
     for (const name of names) {
       const work = join(attemptsHome, name, 'work');
       await removeEmptyFolder(work).catch(({ code }: NodeJS.ErrnoException) =>
-        code === 'ENOENT' ? undefined : removeTree(work),
+        code === 'ENOENT' ? undefined : removeWithViews(work),
       );
     }
   };
   remove().catch((error: unknown) =>
     logger.warn('could not delete the files of earlier tasks', { reason: String(error) }),
   );
+}
+
+async function removeWithViews(work: string): Promise<void> {
+  const views = (await listOwn(dirname(work))).filter((name) => name.startsWith('skein-view-'));
+  for (const name of views) await removeTree(join(dirname(work), name));
+  await removeTree(work);
 }
 
 /** Deletes the oldest output of ended attempts, unless it is small, until `bytes` are freed. Returns the bytes freed. */

@@ -67,8 +67,8 @@ export class MachineViews {
    * Each submitter has a mount of its own. Linux allows one rename between folders at a time in a mount, so a rename that waits for an
    * absent submitter would otherwise hold up the tasks of all others.
    */
-  driverFor(submitter: NodeId): Pick<ViewDriver, 'open'> {
-    return { open: (request) => this.#open(submitter, request) };
+  driverFor(submitter: NodeId): Pick<ViewDriver, 'open'> & { readonly mountPoint: string } {
+    return { mountPoint: this.#options.folder.pointFor(submitter), open: (request) => this.#open(submitter, request) };
   }
 
   /** Resolves when no process waits in a view, so that Linux can suspend the machine. */

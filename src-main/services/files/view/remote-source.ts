@@ -59,8 +59,12 @@ export class RemoteSource implements ViewSource {
     this.#options = options;
   }
 
+  lacks(path: string): boolean {
+    return this.#options.names?.lacks(path) === true;
+  }
+
   async lookUp(path: string, signal: AbortSignal): Promise<SourceEntry | null> {
-    if (this.#options.names?.lacks(path) === true) return null;
+    if (this.lacks(path)) return null;
     return this.#call(signal, {
       type: requests.viewLookUp,
       request: { ask: 'look-up', asked: { path } },
@@ -70,7 +74,7 @@ export class RemoteSource implements ViewSource {
   }
 
   async list(path: string, program: string, signal: AbortSignal): Promise<readonly ListedEntry[] | 'denied'> {
-    if (this.#options.names?.lacks(path) === true) return [];
+    if (this.lacks(path)) return [];
     const asked = { path, program: program.slice(0, programCharsMax) };
     const entries = await this.#call(signal, {
       type: requests.viewList,

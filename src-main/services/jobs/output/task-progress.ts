@@ -1,6 +1,7 @@
 import { escapeControls } from '../../../../shared/domain/escape-controls.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Role } from '../../../../shared/domain/member.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { isPublicJob, mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import { decodeMessage } from '../../../formats/request-type.ts';
@@ -40,6 +41,8 @@ interface LocalTask {
   readonly argv: readonly string[];
   /** Called at each poll once the task has written to its progress file. */
   readonly onWritten?: (() => void) | undefined;
+  /** The file that the task waits for, if any. It takes the place of the task's own text. */
+  readonly waitsFor?: () => Text | null;
 }
 
 /** The polling state of one local task. */
@@ -120,7 +123,10 @@ export class TaskProgress {
     for (const [task, state] of this.#local) {
       const written = await this.#readTail(task.folder.progress, lineBytesMax);
       if (written !== '') task.onWritten?.();
-      const report = parseProgressFile(written) ?? (await this.#scanOutput(task, state));
+      const reported = parseProgressFile(written) ?? (await this.#scanOutput(task, state));
+      const waitsFor = task.waitsFor?.() ?? null;
+      const report =
+        waitsFor === null ? reported : { percent: reported?.percent ?? 0, text: sanitizeText(english(waitsFor)) };
       if (report === null || !this.#local.has(task)) continue;
       const { job, index } = task.key;
       this.#record(job, index, this.#mayRead(job, self) ? report : { ...report, text: '' });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { JobId } from '../../../../shared/domain/ids.ts';
-import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
+import type { AttemptOutcome, JobManifest, JobSpec } from '../../../../shared/domain/task.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -41,9 +41,11 @@ import { PlannedMove } from './attempt/planned-move.ts';
 import type { ExecuteContext } from './execute/run-process.ts';
 import { timeLimitOf } from './execute/time-limit.ts';
 import type { FinishContext } from './finish/finish-context.ts';
-import { TaskHome } from './prepare/home/task-home.ts';
+import { TaskHome, type HomeRunner } from './prepare/home/task-home.ts';
 import { InputFetcher, type InputFetcherOptions } from './prepare/input-fetcher.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
+import type { TaskView } from './prepare/view/task-view.ts';
+import { TaskViews, type TaskViewsOptions } from './prepare/view/task-views.ts';
 import type { ResourceContext } from './resources/claim-resources.ts';
 import type { GpuAllocator } from './resources/gpu-allocator.ts';
 import { MemoryGovernor, type AttemptMemory } from './resources/memory-governor.ts';
@@ -59,7 +61,11 @@ import type { LocalFaultBreaker } from './supervise/fault-breaker.ts';
 import { UnstartedTasks } from './supervise/unstarted-tasks.ts';
 import type { JobVariables } from '../variables/job-variables.ts';
 
-export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptions {
+export interface TaskExecutorOptions
+  extends
+    AdmissionOptions,
+    InputFetcherOptions,
+    Omit<TaskViewsOptions, keyof AdmissionOptions | keyof InputFetcherOptions> {
   readonly attemptsHome: string;
   readonly stores: JobStores;
   readonly catchUp: CatchUpGuard;
@@ -100,6 +106,8 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
 interface Isolation {
   readonly isConfined: boolean;
   readonly home: TaskHome | null;
+  /** Ends the attempt's views, after its results have been taken from them. */
+  readonly views: AsyncDisposableStack;
 }
 
 /**
@@ -118,6 +126,7 @@ export class TaskExecutor {
   readonly #folderRetention: AttemptFolderRetention;
   readonly #folders: WorkFolders;
   readonly #diskSpace: TaskDiskSpace;
+  readonly #views: TaskViews;
   readonly #stopping = new AbortController();
   readonly #jobsWithProgram = new WeakSet<JobSpec>();
   /** How many tasks of each job have succeeded here. The log's count lags behind. */
@@ -128,6 +137,7 @@ export class TaskExecutor {
     this.#options = options;
     this.#folders = new WorkFolders(options);
     this.#diskSpace = new TaskDiskSpace(options);
+    this.#views = new TaskViews(options);
     this.#capacity = new ResourceLimiter(() => {
       const { slots, limits } = options.policy();
       const all = machineCapacity(slots, replica.state().inventory.attributesOf(options.self));
@@ -229,7 +239,12 @@ export class TaskExecutor {
       // Read once, because the owner may switch the sandbox at any time and all phases must agree.
       const isConfined = this.#options.sandboxPolicy.appliesTo(work.submitter);
       using home = this.#homeFor(work, isConfined);
-      const end = await runAttempt(work, this.#phaseContexts(attempt, memory, { isConfined, home }), stop.signal);
+      await using views = new AsyncDisposableStack();
+      const end = await runAttempt(
+        work,
+        this.#phaseContexts(attempt, memory, { isConfined, home, views }),
+        stop.signal,
+      );
       const { outcome, failure } = end;
       if (outcome.type === 'exited') faultBreaker.clear();
       if (outcome.type === 'exited' && outcome.exitCode === 0)
@@ -319,7 +334,7 @@ export class TaskExecutor {
     common: AttemptContext,
     attempt: SupervisedAttempt,
     memory: AttemptMemory,
-    { isConfined, home }: Isolation,
+    { isConfined, home, views }: Isolation,
   ): PrepareContext {
     const { sandboxPolicy, self, replica, runner, gpus, workspaces, environments, programs } = this.#options;
     const { work } = attempt;
@@ -330,7 +345,15 @@ export class TaskExecutor {
       const limited = this.#admission.runnerForOthers(work, { root, progress: join(root, 'progress') });
       return gpus.wrapRunner({ start: (request) => limited.start({ ...request, yields: true }) });
     };
-    const launcher = this.#launcher(attempt, common.folder, memory);
+    let waitsFor: Text | null = null;
+    const launcher = this.#launcher(attempt, common.folder, memory, () => waitsFor);
+    const launcherWith = (inner: HomeRunner): Launcher => ({ ...launcher, runner: home?.wrapRunner(inner) ?? inner });
+    const viewFor = async (manifest: JobManifest): Promise<TaskView | null> => {
+      if (!this.#admission.mayMapRoots(work)) return null;
+      const onWaiting = (reason: Text | null): void => void (waitsFor = reason);
+      const { signal } = attempt.stop;
+      return views.use(await this.#views.for({ work, manifest, isConfined, signal, onWaiting, folder: common.folder }));
+    };
     return {
       ...common,
       workspaces,
@@ -348,13 +371,20 @@ export class TaskExecutor {
           ? sandboxPolicy.freePaths(roots, workspaces.directory)
           : [],
       home,
-      launcher: home === null ? launcher : { ...launcher, runner: home.wrapRunner(launcher.runner) },
+      viewFor,
+      launcher: launcherWith(launcher.runner),
+      launcherIn: (view) => launcherWith(view.wrapRunner(launcher.runner)),
       jobsWithProgram: this.#jobsWithProgram,
       installer: { isConfined, runnerIn },
     };
   }
 
-  #launcher({ work, stop }: SupervisedAttempt, folder: AttemptFolder, memory: AttemptMemory): Launcher {
+  #launcher(
+    { work, stop }: SupervisedAttempt,
+    folder: AttemptFolder,
+    memory: AttemptMemory,
+    waitsFor: () => Text | null,
+  ): Launcher {
     const { self, runner, gpus, progress, hasProgram, storedOutput, killGraceMs } = this.#options;
     const isOwn = work.submitter === self;
     return {
@@ -365,7 +395,7 @@ export class TaskExecutor {
       versionOf: (program) => this.#admission.versionFor(work, program),
       trackProcess: (program, argv) => {
         const onWritten = isPoolWorker(work.spec) ? memory.callEnded : undefined;
-        const endFollowing = progress.follow({ key: work.key, folder, argv, onWritten });
+        const endFollowing = progress.follow({ key: work.key, folder, argv, onWritten, waitsFor });
         if (isOwn) return endFollowing;
         const leave = (why: Text): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
         const untrack = this.#suspender.track(work, program, leave);

@@ -44,7 +44,14 @@ export interface AdmissionOptions {
   readonly runner: ProcessRunner;
   readonly sandboxPolicy: Pick<
     SandboxPolicy,
-    'appliesTo' | 'allowsNetwork' | 'strictnessFor' | 'refusal' | 'mayProbeVersion' | 'freePaths' | 'wrapRunner'
+    | 'appliesTo'
+    | 'allowsNetwork'
+    | 'strictnessFor'
+    | 'refusal'
+    | 'mayProbeVersion'
+    | 'freePaths'
+    | 'mountPoints'
+    | 'wrapRunner'
   >;
   readonly machineViews: Pick<MachineViews, 'isAvailable' | 'driverFor'>;
   readonly programPath: ExecutableResolver;

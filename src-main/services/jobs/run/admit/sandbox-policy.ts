@@ -8,9 +8,11 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../../../api/service-interfaces.ts';
 import type { OwnerPolicy } from '../../../../formats/owner-policy.ts';
 import { records } from '../../../../formats/records.ts';
+import type { FixedEntry } from '../../../../ports/file-view.ts';
 import type { ProcessRunner } from '../../../../ports/process-runner.ts';
 import type { Sandbox } from '../../../../ports/sandbox.ts';
 import { StoredRecord } from '../../../../store/record.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
 import { sandboxedRunner } from './sandboxed-runner.ts';
@@ -139,6 +141,13 @@ export class SandboxPolicy {
   /** Those of a submitter's paths at which the sandbox can show a task's folder. `workspaces` may lie outside Skein's home. */
   freePaths(wanted: readonly string[], workspaces: string): Promise<readonly string[]> {
     return this.#sandbox.freePaths(wanted, [dirname(this.#file.path), workspaces]);
+  }
+
+  /** By absolute path, what a root of the sandbox must have. Whatever else is mounted lies in Skein's home, or is in the request. */
+  async mountPoints(): Promise<ReadonlyMap<string, FixedEntry>> {
+    const home = dirname(this.#file.path);
+    const spellings = [home, await realFolder(home)].map((path) => [path, { type: 'folder' }] as const);
+    return new Map([...(await this.#sandbox.mountPoints()), ...spellings]);
   }
 
   /** Returns a runner that starts processes in the sandbox, with write access to `folder` only. */

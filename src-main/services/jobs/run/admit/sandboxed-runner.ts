@@ -7,7 +7,7 @@ import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { makeTemporaryFolder } from '../../../../os/own-folders.ts';
 import type { ProcessExit, ProcessRequest, ProcessRunner } from '../../../../ports/process-runner.ts';
-import type { Sandbox } from '../../../../ports/sandbox.ts';
+import { temporaryPathIn, type Sandbox } from '../../../../ports/sandbox.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
@@ -44,7 +44,7 @@ export function sandboxedRunner(
       const sharedMemory = await makeTemporaryFolder('task', '/dev/shm').catch(() => temporary);
       const paths = { temporary, sharedMemory, files: [folder.progress], hidden };
       const folders = [
-        { path: temporary, place: '/tmp' },
+        { path: temporary, place: temporaryPathIn(request) },
         ...(sharedMemory === temporary ? [] : [{ path: sharedMemory, place: '/dev/shm' }]),
       ];
       const started = await startWithTemporaryFolders(

@@ -3,7 +3,7 @@ import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
-import { english, phrase, type Text } from '../../../../../shared/language/message.ts';
+import { english, phrase, sentences, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessExit } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -66,6 +66,14 @@ export const broken = (
   outcome: { type: 'broken', reason: english(reason).slice(0, brokenReasonCharsMax), retryable },
   outputs: null,
 });
+
+/** Ends a task whose view has failed. Another attempt helps only if the cause lay on this machine. */
+export function viewFailed(failure: Failure): AttemptEnd {
+  const { code, message, hint } = failure;
+  const isOwnFault = ['peer-unreachable', 'cancelled', 'internal', 'disk-full', 'disk-failed'].includes(code);
+  const end = broken(hint === undefined ? message : sentences(message, hint), isOwnFault);
+  return code === 'disk-full' ? { ...end, failure } : end;
+}
 
 /** The outcome when this machine lacks a required executable. It is retryable, because other machines may have it. */
 export const missingRequirement = (reason: Text): AttemptEnd => ({

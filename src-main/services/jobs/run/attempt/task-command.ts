@@ -9,12 +9,12 @@ import {
 } from '../../../common/placeholders.ts';
 import { shellScriptsIn } from '../../../common/shell-scripts.ts';
 import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
-import type { RootPaths } from './root-paths.ts';
+import type { RootMapping, RootPaths } from './root-paths.ts';
 
-/** The task's folder, which replaces the submitter's in absolute paths. */
+/** What replaces the submitter's folders in absolute paths. */
 export interface TaskCopy {
   readonly roots: RootPaths;
-  readonly folder: string;
+  readonly folder: string | RootMapping;
 }
 
 /**
@@ -38,8 +38,14 @@ export const quotedCommand = (
   copy?: TaskCopy,
 ): readonly string[] =>
   fillCommand((mark) => {
-    const inWord = (text: string) => copy?.roots.replace(text, () => mark({ text: copy.folder, isPath: true })) ?? text;
-    const inValue = (text: string) => copy?.roots.replace(text, () => copy.folder) ?? text;
+    const { roots, folder = '' } = copy ?? {};
+    const mapped: RootMapping = typeof folder === 'string' ? () => folder : folder;
+    const marked: RootMapping = (root, following) => {
+      const text = mapped(root, following);
+      return text === null ? null : mark({ text, isPath: true });
+    };
+    const inWord = (text: string) => roots?.replace(text, marked) ?? text;
+    const inValue = (text: string) => roots?.replace(text, mapped) ?? text;
     const expand: Expand = (text, element) =>
       expandPlaceholders(inWord(text), element, (value, name) =>
         mark({ text: inValue(value), isPath: isPathPlaceholder(name, element) }),

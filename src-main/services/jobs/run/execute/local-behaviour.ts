@@ -5,10 +5,14 @@ import { dirname } from 'node:path';
 import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { ProcessRequest } from '../../../../ports/process-runner.ts';
-import { RootPaths, rootPathsOf } from '../attempt/root-paths.ts';
+import { mappingInto, RootPaths, rootPathsOf, typedPathsOf } from '../attempt/root-paths.ts';
 import { taskCommand } from '../attempt/task-command.ts';
 import { pathInTask } from '../prepare/folder/task-folder.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
+import type { TaskView } from '../prepare/view/task-view.ts';
+
+/** Only text for people is rewritten, and no stream that a program reads or that becomes a result. */
+const printsText = ({ interactive, stdoutTo }: JobSpec): boolean => interactive === undefined && stdoutTo === undefined;
 
 /**
  * Paths into the submitter's folder lead to the task's copy, and the reverse in its output. In a job on every machine,
@@ -16,17 +20,17 @@ import type { PreparedTask } from '../prepare/prepare-task.ts';
  */
 export async function withLocalBehaviour(
   spec: JobSpec,
-  { manifest, item, jobEnv, folder }: PreparedTask,
+  task: PreparedTask,
   request: ProcessRequest,
   { mapsRoots, isConfined }: { readonly mapsRoots: boolean; readonly isConfined: boolean },
 ): Promise<ProcessRequest> {
+  const { manifest, item, jobEnv, folder, view } = task;
+  if (view !== null) return inView(spec, task, view, request);
   if (!expectsEveryChange(manifest)) return request;
   const real = await pathInTask(folder);
   const [root = real] = manifest.roots ?? [];
-  // Only text for people is rewritten, and no stream that a program reads or that becomes a result.
-  const printsText = spec.interactive === undefined && spec.stdoutTo === undefined;
   const adapted = {
-    ...(printsText && real !== root && { rewrite: { from: real, to: root } }),
+    ...(printsText(spec) && real !== root && { rewrite: { from: real, to: root } }),
     ...request,
     // If Skein's home lies inside a Git repository, Git must not mistake that for the submitter's.
     env: { ...(manifest.lacksGit === true && { GIT_CEILING_DIRECTORIES: dirname(real) }), ...request.env },
@@ -60,5 +64,38 @@ export async function withLocalBehaviour(
     ...adapted,
     argv: [isInstalled ? unmappedProgram : program, ...args],
     env: { ...adapted.env, ...Object.fromEntries(variables) },
+  };
+}
+
+/** The paths that the user has typed lead into the view, and the reverse in the task's output. */
+function inView(
+  spec: JobSpec,
+  { manifest, item, jobEnv, folder }: PreparedTask,
+  view: TaskView,
+  request: ProcessRequest,
+): ProcessRequest {
+  const prefix = view.prefixFor(folder.path);
+  const path = view.pathOf(folder.path);
+  const [root = path] = manifest.roots ?? [];
+  const rewrite = root.startsWith('/') ? { from: prefix, to: '' } : { from: path, to: root };
+  const { rewrite: _ofFolder, ...unchanged } = request;
+  const isRewritten = rewrite.from !== '' && (printsText(spec) || request.rewrite !== undefined);
+  const adapted = { ...unchanged, ...(isRewritten && { rewrite }), awaitsWritersIn: path };
+  if (prefix === '' && view.details.typed.every((typed) => typed.spelling === `/${typed.path}`)) return adapted;
+
+  const roots = typedPathsOf(view.details);
+  const mapping = mappingInto(view.details, prefix);
+  const [program = '', ...args] = taskCommand(spec.argv, item, process.platform, { roots, folder: mapping });
+  const [unmappedProgram = ''] = request.argv;
+  const variables = Object.entries(jobEnv).map(([name, value]) => [name, roots.replace(value, mapping)] as const);
+  const isInstalled =
+    program !== unmappedProgram &&
+    !view.isRoot &&
+    !rootPathsOf(manifest).occursIn(unmappedProgram) &&
+    existsSync(unmappedProgram);
+  return {
+    ...adapted,
+    argv: [isInstalled ? unmappedProgram : program, ...args],
+    env: { ...adapted.env, ...Object.fromEntries(variables.filter(([name, value]) => value !== jobEnv[name])) },
   };
 }

@@ -29,7 +29,7 @@ import type { StdinStreams } from '../../inputs/stdin-streams.ts';
 import { resolveProcessStdin, StdinSource } from '../../inputs/task-stdin.ts';
 import type { Admission } from '../admit/admission.ts';
 import type { AttemptContext, AttemptEnd, Launcher, TaskLock, Variables } from '../attempt/attempt-context.ts';
-import { broken, notStarted } from '../attempt/attempt-outcomes.ts';
+import { broken, notStarted, viewFailed } from '../attempt/attempt-outcomes.ts';
 import { Cancellation } from '../attempt/cancellation.ts';
 import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
 import { TakenInputs } from '../attempt/taken-inputs.ts';
@@ -166,7 +166,7 @@ async function supervise(
   context: ExecuteContext,
   { attemptStopped, stoppedOrLockLost }: StopSignals,
 ): Promise<VerifiedExit | AttemptEnd> {
-  const { manifest, item, lock, hold: blobPin, folder, launcher } = task;
+  const { manifest, item, lock, hold: blobPin, folder, launcher, view } = task;
   const { spec } = work;
   const { argv } = request;
   const { state: stateFolder, stdoutTo, interactive } = spec;
@@ -183,7 +183,7 @@ async function supervise(
 
   const stdin = await resolveProcessStdin(manifest, taskPaths, () => stdinSource.parts());
   const stdinFile = typeof stdin === 'string' ? stdin : null;
-  const evidenceWatch = await watchForEvidence(spec, task, request, context);
+  const evidenceWatch = view === null ? await watchForEvidence(spec, task, request, context) : null;
   if (evidenceWatch?.forbidsStart === true) {
     await evidenceWatch.finish();
     return retryableFailure(msg('run.cannotWatchListings'));
@@ -194,6 +194,7 @@ async function supervise(
       ? connectedTo(client, stoppedOrLockLost, evidenceWatch)
       : { input: stdin };
   using takenInputs = watchInputs(work, task, argv, context);
+  view?.beginCommand(folder.path);
   const started = await launcher.runner.start({
     ...(evidenceWatch?.request ?? request),
     ...streams,
@@ -253,6 +254,10 @@ async function supervise(
   if (evidence !== null) {
     await folder.markReturned();
     return finalFailure(evidence);
+  }
+  if (view !== null && view.failure !== null && !stoppedOrLockLost.aborted) {
+    await folder.markReturned();
+    return viewFailed(view.failure);
   }
 
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;

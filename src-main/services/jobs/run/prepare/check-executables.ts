@@ -6,12 +6,13 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { missingRequirement, notStarted } from '../attempt/attempt-outcomes.ts';
 import { namesInstalledExecutable } from '../attempt/executable-name.ts';
-import { rootPathsOf } from '../attempt/root-paths.ts';
+import { rootPathsOf, typedPathsOf } from '../attempt/root-paths.ts';
 import { taskEnvironment } from '../attempt/task-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
 import { findMissingExecutable } from './required-executables.ts';
+import type { TaskView } from './view/task-view.ts';
 
-type Task = Parameters<typeof taskEnvironment>[1] & { readonly manifest: JobManifest };
+type Task = Parameters<typeof taskEnvironment>[1] & { readonly manifest: JobManifest; readonly view: TaskView | null };
 
 /** How the attempt ends if an executable is missing; otherwise null. */
 export async function checkExecutables(
@@ -22,7 +23,9 @@ export async function checkExecutables(
 ): Promise<AttemptEnd | null> {
   const missing = await findMissingExecutable(work.spec, context.launcher);
   if (missing !== null) return missingRequirement(missing);
-  const mustBeInstalled = sent.length > 0 && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
+  // In a view, a program that is missing does not keep the process from starting.
+  const isWorthChecking = sent.length > 0 || task.view !== null;
+  const mustBeInstalled = isWorthChecking && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
   return mustBeInstalled && (await isExecutableMissing(work, task, context))
     ? notStarted(executableNotFound(work), work, task.item)
     : null;
@@ -39,7 +42,8 @@ async function isExecutableMissing(work: AttemptWork, task: Task, context: Prepa
   const { argv } = work.spec;
   const found = context.jobsWithProgram;
   if (found.has(work.spec) || !namesInstalledExecutable(argv, task.item)) return false;
-  if (rootPathsOf(task.manifest).occursIn(argv[0] ?? '')) return false;
+  const sentPaths = task.view === null ? rootPathsOf(task.manifest) : typedPathsOf(task.view.details);
+  if (sentPaths.occursIn(argv[0] ?? '')) return false;
   const { PATH } = taskEnvironment(work, task, context.self, work.key.token, context.folder);
   if (await context.launcher.hasProgram(argv[0] ?? '', PATH)) found.add(work.spec);
   return !found.has(work.spec);

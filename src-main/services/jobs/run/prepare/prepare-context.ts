@@ -6,6 +6,7 @@ import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttemptContext, Launcher } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 import type { TaskHome } from './home/task-home.ts';
+import type { TaskView } from './view/task-view.ts';
 import type { InputFetcher } from './input-fetcher.ts';
 import type { VariableValues } from '../../../../formats/job-variables.ts';
 import type { LockTurns } from '../../inputs/lock-turns.ts';
@@ -23,11 +24,14 @@ export interface PrepareContext extends AttemptContext {
   readonly submitterPathsOf: (manifest: JobManifest) => Promise<readonly string[]>;
   /** Null if the task has this machine's real home. */
   readonly home: Pick<TaskHome, 'id'> | null;
+  /** Null if the task runs without one. */
+  readonly viewFor: (manifest: JobManifest) => Promise<TaskView | null>;
   /** Whether the submitter runs on Windows. */
   readonly isFromWindows: boolean;
   readonly programs: ProgramRegistry;
   /** Starts the executables that are installed on this machine, outside any package environment. */
   readonly launcher: Launcher;
+  readonly launcherIn: (view: TaskView) => Launcher;
   /** The jobs whose executable was found on this machine. If it disappears later, the next task's start fails. */
   readonly jobsWithProgram: WeakSet<JobSpec>;
   readonly environments: Pick<Environments, 'preinstall' | 'use'>;

@@ -14,6 +14,7 @@ import type { TaskFolder } from './folder/task-folder.ts';
 import { prepareEnvironment } from './attempt-environment.ts';
 import { checkExecutables } from './check-executables.ts';
 import type { PrepareContext } from './prepare-context.ts';
+import type { TaskView } from './view/task-view.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { withRefreshedInputs } from '../../../files/manifests/refreshed-manifest.ts';
 
@@ -25,6 +26,7 @@ export interface PreparedTask {
   readonly jobEnv: Variables;
   /** The inputs of this task alone. */
   readonly own: readonly StagedEntry[];
+  readonly view: TaskView | null;
   /** The caller must release it. */
   readonly folder: TaskFolder;
   /** Prepares the rest once the task has a slot, and calls `run`. */
@@ -79,9 +81,11 @@ async function prepareWith(
   work: AttemptWork,
   { manifest, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
   pin: BlobPin,
-  context: PrepareContext,
+  machine: PrepareContext,
   signal: AbortSignal,
 ): Promise<PreparedTask | AttemptEnd> {
+  const view = await machine.viewFor(manifest);
+  const context = view === null ? machine : { ...machine, launcher: machine.launcherIn(view) };
   const allInputs = [...manifest.shared, ...own];
   const invalidReason = findUnsupportedPath(allInputs);
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
@@ -91,16 +95,16 @@ async function prepareWith(
     ...jobEnvironment(await context.variablesOf(manifest, signal), item),
   };
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const task = { item, jobEnv, manifest };
+  const task = { item, jobEnv, manifest, view };
   const missingOnMachine = environment === null ? await checkExecutables(work, task, allInputs, context) : null;
   if (missingOnMachine !== null) return missingOnMachine;
 
-  const submitterPaths = await context.submitterPathsOf(manifest);
+  const submitterPaths = view === null ? await context.submitterPathsOf(manifest) : view.mountPaths;
   if (manifest.rootNamedIn !== undefined && submitterPaths.length === 0 && work.submitter !== context.self) {
     const { script, line } = manifest.rootNamedIn;
     return broken(msg('run.scriptNamesRoot', { script, line: String(line) }), false);
   }
-  const folder = openTaskFolder({ work, manifest, own, submitterPaths }, context);
+  const folder = openTaskFolder({ work, manifest, own, submitterPaths, view }, context);
   await folder.prefetch(pin, signal);
 
   const complete: PreparedTask['complete'] = async (run) => {

@@ -16,9 +16,10 @@ import { WorkspaceChanges } from '../../../../files/task-changes/workspace-chang
 import { adaptInputsToPlatform } from '../adapt-inputs.ts';
 import type { AttemptEnvironment, EnteredEnvironment } from '../attempt-environment.ts';
 import type { PrepareContext } from '../prepare-context.ts';
+import type { ClosedView } from './closed-view.ts';
 import { ensureSubfolder } from '../run-setup.ts';
 import { pathInTask, type TaskFolder } from './task-folder.ts';
-import { mountsOf, type FolderTask, type WorkspaceUse } from './workspace-use.ts';
+import { mountsOf, pathsOf, type FolderTask, type WorkspaceUse } from './workspace-use.ts';
 
 interface Prepared {
   readonly changes: WorkspaceChanges;
@@ -33,8 +34,6 @@ interface Prepared {
  */
 export class MirroredFolder implements TaskFolder {
   readonly mode: FileMode;
-  readonly submitterPaths: readonly string[];
-  readonly closedView = null;
   readonly #task: FolderTask;
   readonly #use: WorkspaceUse;
   readonly #context: PrepareContext;
@@ -44,7 +43,6 @@ export class MirroredFolder implements TaskFolder {
 
   constructor(task: FolderTask, use: WorkspaceUse, context: PrepareContext) {
     this.mode = task.mode;
-    this.submitterPaths = task.submitterPaths;
     this.#task = task;
     this.#use = use;
     this.#context = context;
@@ -53,6 +51,14 @@ export class MirroredFolder implements TaskFolder {
 
   get path(): string {
     return this.#use.lease.workspace.folder;
+  }
+
+  get submitterPaths(): readonly string[] {
+    return pathsOf(this.path, this.#task);
+  }
+
+  get closedView(): ClosedView | null {
+    return this.#task.view?.closed ?? null;
   }
 
   /** Fetches nothing: the workspace later fetches only the files that it lacks, and converts their modes. */
@@ -73,6 +79,7 @@ export class MirroredFolder implements TaskFolder {
     await prepare(async () => {
       await unreturned.rescue(key.job, this.#inputs);
       mirrored = await this.#use.update(this.#inputs, hold, signal);
+      this.#task.view?.beginSetup(this.path);
       await this.#use.setUp(request, signal);
     });
 

@@ -15,16 +15,15 @@ import { adaptInputsToPlatform } from '../adapt-inputs.ts';
 import type { AttemptEnvironment, EnteredEnvironment } from '../attempt-environment.ts';
 import { fetchInputs } from '../fetch-inputs.ts';
 import type { PrepareContext } from '../prepare-context.ts';
+import type { ClosedView } from './closed-view.ts';
 import { NoDiskSpaceError } from '../../resources/task-disk-space.ts';
 import type { TaskFolder } from './task-folder.ts';
-import { mountsOf, type FolderTask, type WorkspaceUse } from './workspace-use.ts';
+import { mountsOf, pathsOf, type FolderTask, type WorkspaceUse } from './workspace-use.ts';
 
 /** A folder that starts with exactly the task's inputs. The job's set-up runs in a shared workspace, whose files are linked into it. */
 export class NewFolder implements TaskFolder {
   readonly mode: FileMode;
   readonly path: string;
-  readonly submitterPaths: readonly string[];
-  readonly closedView = null;
   readonly #task: FolderTask;
   readonly #setup: WorkspaceUse | null;
   readonly #context: PrepareContext;
@@ -36,13 +35,20 @@ export class NewFolder implements TaskFolder {
 
   constructor(task: FolderTask, setup: WorkspaceUse | null, context: PrepareContext) {
     this.mode = task.mode;
-    this.submitterPaths = task.submitterPaths;
     this.path = context.folder.work;
     this.#task = task;
     this.#setup = setup;
     this.#context = context;
     this.#links = new InstalledLinks(this.path);
     this.#inputs = { submitter: task.work.submitter, shared: task.manifest.shared, own: task.own };
+  }
+
+  get submitterPaths(): readonly string[] {
+    return pathsOf(this.path, this.#task);
+  }
+
+  get closedView(): ClosedView | null {
+    return this.#task.view?.closed ?? null;
   }
 
   async prefetch(pin: BlobPin, signal: AbortSignal): Promise<void> {

@@ -15,7 +15,7 @@ export interface TaskFolder {
   readonly mode: FileMode;
   /** Known once the folder is prepared. */
   readonly path: string;
-  /** The submitter's paths at which the sandbox shows the folder; the task runs at the first. Empty if it runs at `path`. */
+  /** The other paths at which the sandbox or a view shows the folder; the task runs at the first. Empty if it runs at `path`. */
   readonly submitterPaths: readonly string[];
   /** Null until the command has ended, and for a task without a view. */
   readonly closedView: ClosedView | null;

@@ -18,6 +18,7 @@ import type { WorkspaceLease } from '../../../../files/workspaces/workspaces.ts'
 import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from '../attempt-environment.ts';
 import type { PrepareContext } from '../prepare-context.ts';
 import { runSetup } from '../run-setup.ts';
+import type { TaskView } from '../view/task-view.ts';
 
 /** The task for which a folder is opened. */
 export interface FolderTask {
@@ -26,9 +27,14 @@ export interface FolderTask {
   /** The inputs of this task alone. */
   readonly own: readonly StagedEntry[];
   readonly mode: FileMode;
-  /** See `TaskFolder`. */
+  /** The submitter's paths at which the sandbox shows the folder. */
   readonly submitterPaths: readonly string[];
+  readonly view: TaskView | null;
 }
+
+/** The other paths at which the task sees `folder`. */
+export const pathsOf = (folder: string, { submitterPaths, view }: FolderTask): readonly string[] =>
+  view === null ? submitterPaths : [view.pathOf(folder)];
 
 /** Shows `folder` at the submitter's paths. */
 export const mountsOf = (folder: string, { submitterPaths }: FolderTask): readonly FolderMount[] =>
@@ -62,12 +68,13 @@ export class WorkspaceUse {
 
   /** Leases a copy of the workspace on the first call. Tasks that do not run in it share a copy with those that have the same set-up. */
   async reserve(signal: AbortSignal): Promise<WorkspaceLease> {
-    const { work, manifest, mode, submitterPaths } = this.#task;
+    const { work, manifest, mode, submitterPaths, view } = this.#task;
+    const [place = view !== null && mode.runsInWorkspace ? 'view' : ''] = submitterPaths;
     const { root, setupKey } = this.details;
     const request = {
       submitter: work.submitter,
       // Builds and set-ups record the path at which they ran, and outside the sandbox that one may be the owner's.
-      id: [work.spec.workspace ?? '', ...submitterPaths.slice(0, 1)].join(''),
+      id: (work.spec.workspace ?? '') + place,
       name: sanitizePath(win32.basename(root).replace(/^\.*$/, 'project'), process.platform),
       sharingKey: mode.runsInWorkspace ? null : setupKey + keyOfList(manifest.shared) + writerOf(work),
     };
@@ -99,9 +106,8 @@ export class WorkspaceUse {
       return isFromWindows ? withPosixModes(missing, store) : missing;
     };
     if (followed !== undefined) await workspace.emptyIfAsked(followed);
-    const { mode, submitterPaths } = this.#task;
-    const relocation = mode.runsInWorkspace
-      ? await Relocation.of(workspace, this.details, submitterPaths[0])
+    const relocation = this.#task.mode.runsInWorkspace
+      ? await Relocation.of(workspace, this.details, pathsOf(workspace.folder, this.#task)[0])
       : undefined;
     return workspace.update(inputs, { ignore, fetch, relocation, onRedated: (path) => this.redated.push(path) });
   }

@@ -8,6 +8,7 @@ import type { NodeId } from '../../../../../../shared/domain/ids.ts';
 import { toolSettings, toolVariables, type Owner } from '../../../../../os/installed-tools.ts';
 import { makeTemporaryFolder, removeTree } from '../../../../../os/own-folders.ts';
 import type {
+  HomeUse,
   ProcessExit,
   ProcessRequest,
   ProcessRunner,
@@ -22,7 +23,12 @@ import { HomeFolder, homeVariables, initialCaches } from './home-folder.ts';
 import { ownersTmp } from '../../attempt/stray-files.ts';
 import { startWithTemporaryFolders } from '../../attempt/temporary-folders.ts';
 
-const accountsFile = '/etc/passwd';
+export const accountsFile = '/etc/passwd';
+
+/** A runner that is told which home a process has, unless that is the real one. */
+export interface HomeRunner {
+  start(request: ProcessRequest, home?: HomeUse): Promise<Result<RunningProcess>>;
+}
 
 /** The homes in which a process is running. */
 const busyHomes = new Set<string>();
@@ -66,7 +72,7 @@ export class TaskHome implements Disposable {
   }
 
   /** Returns a runner whose processes have this home, and whose exits list the files that they have left there. */
-  wrapRunner(runner: Pick<ProcessRunner, 'start'>): Pick<ProcessRunner, 'start'> {
+  wrapRunner(homeRunner: HomeRunner): Pick<ProcessRunner, 'start'> {
     return {
       start: async (request) => {
         await this.#created;
@@ -81,8 +87,11 @@ export class TaskHome implements Disposable {
         let exit: Promise<ProcessExit> | undefined;
         try {
           const { isConfined } = this.#options;
-          const homeUse = { path: home.path, caches: this.#caches, startedAt: await home.open(), isConfined };
-          const inHome = this.#inHome(request, home.path);
+          // A sandbox shows only one of the homes, so the paths that an earlier task has recorded must lead to that one.
+          const shownAt = isConfined ? this.#pathOf(1) : home.path;
+          const homeUse = { path: home.path, shownAt, caches: this.#caches, startedAt: await home.open(), isConfined };
+          const inHome = this.#inHome(request, homeUse);
+          const runner = { start: (adapted: ProcessRequest) => homeRunner.start(adapted, homeUse) };
           const started = await (isConfined ? runner.start(inHome) : startWithOwnTmpdir(runner, inHome));
           if (!started.ok) return started;
           exit = started.value.exit
@@ -107,10 +116,8 @@ export class TaskHome implements Disposable {
     return join(this.#directory, `home-${number}`);
   }
 
-  #inHome(request: ProcessRequest, folder: string): ProcessRequest {
+  #inHome(request: ProcessRequest, { path: folder, shownAt: path }: HomeUse): ProcessRequest {
     const { owner, isConfined } = this.#options;
-    // A sandbox shows only one of the homes, so the paths that an earlier task has recorded must lead to that one.
-    const path = isConfined ? this.#pathOf(1) : folder;
     const variables = { ...toolVariables(owner, this.#caches), ...homeVariables(path, owner.platform) };
     const accounts = isConfined && existsSync(this.#accounts) ? [{ folder: this.#accounts, path: accountsFile }] : [];
     return {

@@ -1,0 +1,51 @@
+/** Takes the changes in the worker's own places out of a view's journal. */
+import type { StrayFile } from '../../../../../ports/process-runner.ts';
+import type { ViewChange } from '../../../../../ports/view-journal.ts';
+import { nameOf, parentOf } from '../../../../files/view/view-paths.ts';
+import { temporaryFolder, type OwnPlaces } from './own-places.ts';
+
+/** A few names are enough to tell that a deleted input may have gone there. */
+const straysMax = 20;
+
+export interface SortedChanges {
+  /** Those that go to the submitter. */
+  readonly returned: readonly ViewChange[];
+  /** Those in the home's caches. */
+  readonly inCaches: readonly ViewChange[];
+  /** Some of the files that were left in the other places. */
+  readonly strays: readonly StrayFile[];
+}
+
+interface Rules {
+  readonly places: OwnPlaces;
+  /** Whether the view had the path from this machine, as a mount point or a link to a cache. */
+  readonly isFixed: (path: string) => boolean;
+  /** The new files at the top of `/tmp` are then its results. */
+  readonly isSingleTask: boolean;
+}
+
+export function sortOutChanges(
+  changes: readonly ViewChange[],
+  { places, isFixed, isSingleTask }: Rules,
+): SortedChanges {
+  const returned: ViewChange[] = [];
+  const inCaches: ViewChange[] = [];
+  const strays: StrayFile[] = [];
+  for (const change of changes) {
+    const path = change.type === 'deleted' ? change.given.path : change.path;
+    const isFolder =
+      change.type === 'created' ? change.kind === 'folder' : 'given' in change && change.given.type === 'folder';
+    const isSpecial = change.type === 'created' && (change.kind === 'pipe' || change.kind === 'socket');
+    const place = places.placeOf(path);
+    const isResultInTemporary = isSingleTask && !isFolder && !isSpecial && parentOf(path) === temporaryFolder;
+    if (place === 'cache') inCaches.push(change);
+    if ('given' in change && isFixed(change.given.path)) continue;
+    if (place === null || (place === 'temporary' && isResultInTemporary)) {
+      returned.push(change);
+      continue;
+    }
+    const mayBeInput = change.type === 'renamed' || (place !== 'cache' && !isFolder && !isSpecial);
+    if (mayBeInput && strays.length < straysMax) strays.push({ place: `/${parentOf(path)}`, path: nameOf(path) });
+  }
+  return { returned, inCaches, strays };
+}

@@ -1,0 +1,235 @@
+/** One attempt's view. It lies over the task's folder while the command runs, and is closed when the command has ended. */
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { ok, unwrapResult, type Failure, type Result } from '../../../../../../shared/domain/failure.ts';
+import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
+import { makeTemporaryFolder, removeTree } from '../../../../../os/own-folders.ts';
+import type { FileView, FixedEntry, ViewDriver } from '../../../../../ports/file-view.ts';
+import type { HomeUse, ProcessExit, ProcessRequest, RunningProcess } from '../../../../../ports/process-runner.ts';
+import type { ViewSource } from '../../../../../ports/view-source.ts';
+import { succeeds } from '../../../../common/succeeds.ts';
+import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
+import { lineageOf } from '../../../../files/view/view-paths.ts';
+import type { ClosedView } from '../folder/closed-view.ts';
+import { accountsFile, type HomeRunner } from '../home/task-home.ts';
+import { HomeInView } from './home-in-view.ts';
+import { temporaryFolder, type OwnPlaces } from './own-places.ts';
+import { sortOutChanges } from './sort-out-changes.ts';
+import { emptySource } from './worker-source.ts';
+
+export interface TaskViewOptions {
+  readonly details: ViewDetails;
+  readonly places: OwnPlaces;
+  readonly attempt: AttemptFolder;
+  readonly isSingleTask: boolean;
+  readonly driver: Pick<ViewDriver, 'open'> & { readonly mountPoint: string };
+  /** By path in the view, what the sandbox needs to have it as its root. Null if the task finds it below a folder. */
+  readonly mountPoints: ReadonlyMap<string, FixedEntry> | null;
+  readonly nameFor: (taskFolder: string) => string;
+  /** Throws a FailureError. */
+  readonly source: () => Promise<ViewSource>;
+  /** Aborts when the attempt is stopped. */
+  readonly signal: AbortSignal;
+  readonly onDisposed: () => void;
+}
+
+/** A view while one process runs in it. */
+interface OpenView {
+  readonly view: FileView;
+  readonly fixed: ReadonlySet<string>;
+  readonly home: HomeInView | null;
+  readonly localPathOf: (path: string) => string;
+}
+
+/** How long a stopped task's view may wait for the submitter, to complete the files that the task has edited. */
+const stoppedCloseMs = 5_000;
+
+export class TaskView implements AsyncDisposable {
+  readonly details: ViewDetails;
+  /** Set when the command has ended, unless the view has failed. */
+  closed: ClosedView | null = null;
+  /** Why the command's result counts for nothing, whatever its exit says. */
+  failure: Failure | null = null;
+  readonly #options: TaskViewOptions;
+  readonly #temporary: string[] = [];
+  #taskFolder: string | null = null;
+  #isSetUp = false;
+
+  constructor(options: TaskViewOptions) {
+    this.details = options.details;
+    this.#options = options;
+  }
+
+  /** Whether the task has the submitter's files at their own paths. */
+  get isRoot(): boolean {
+    return this.#options.mountPoints !== null;
+  }
+
+  /** Where a sandbox without the view, such as that of a set-up, must show the task's folder. */
+  get mountPaths(): readonly string[] {
+    return this.isRoot ? [`/${this.details.folder}`] : [];
+  }
+
+  /** What the task's absolute paths into the view begin with. */
+  prefixFor(taskFolder: string): string {
+    const { driver, nameFor } = this.#options;
+    return this.isRoot ? '' : join(driver.mountPoint, nameFor(taskFolder));
+  }
+
+  /** Where the task sees its folder. */
+  pathOf(taskFolder: string): string {
+    return join(this.prefixFor(taskFolder), '/', this.details.folder).replace(/(?<=.)\/$/, '');
+  }
+
+  /** Call before a set-up that runs in the task's folder. It gets nothing but that folder, at the path at which the command sees it. */
+  beginSetup(taskFolder: string): void {
+    if (!this.isRoot) this.#taskFolder = taskFolder;
+  }
+
+  /** The next process is the task's command. */
+  beginCommand(taskFolder: string): void {
+    this.#taskFolder = taskFolder;
+    this.#isSetUp = true;
+  }
+
+  /** A process that cannot have its view throws a FailureError. */
+  wrapRunner(runner: HomeRunner): HomeRunner {
+    return {
+      start: (request, home) =>
+        this.#taskFolder === null ? runner.start(request) : this.#start(runner, request, this.#taskFolder, home),
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#options.onDisposed();
+    for (const folder of this.#temporary.splice(0)) await succeeds(removeTree(folder));
+  }
+
+  async #start(
+    runner: HomeRunner,
+    request: ProcessRequest,
+    taskFolder: string,
+    homeUse: HomeUse | undefined,
+  ): Promise<Result<RunningProcess>> {
+    const files = await this.#makeFolder(taskFolder);
+    const folders = request.folders?.filter((folder) => folder !== taskFolder) ?? [];
+    const mounts = request.mounts?.filter(({ folder }) => folder !== taskFolder) ?? [];
+    // A set-up keeps the home that it has without a view, since what it installs may lead there.
+    const homeInView = this.#isSetUp ? homeUse : undefined;
+    const open = await this.#open(taskFolder, files, [...folders, ...mounts.map(({ path }) => path)], homeInView);
+    const { view } = open;
+    const inView = {
+      ...request,
+      folders,
+      cwd: '/',
+      entersFolder: join(this.pathOf(taskFolder), relative(taskFolder, request.cwd)),
+      env: { ...request.env, ...view.env },
+      ...(this.isRoot ? { mounts, root: view.path } : { mounts: [...mounts, { folder: view.path, path: view.path }] }),
+    };
+    const home = join(this.prefixFor(taskFolder), '/', this.details.home);
+    const started = await runner
+      .start(homeInView === undefined ? inView : withHome(inView, homeInView, home, files))
+      .catch(async (error: unknown) => {
+        await view.discard();
+        throw error;
+      });
+    if (!started.ok) {
+      await view.discard();
+      return started;
+    }
+    // A program takes the errors of a failed view for missing files, and goes on.
+    void view.failed.then(() => started.value.kill(0));
+    return ok({ ...started.value, exit: started.value.exit.then((exit) => this.#close(open, taskFolder, exit)) });
+  }
+
+  /** The view moves files between this folder and the task's. */
+  async #makeFolder(taskFolder: string): Promise<string> {
+    const { root } = this.#options.attempt;
+    const isSameDisk = dirname(taskFolder) === root || statSync(root).dev === statSync(taskFolder).dev;
+    const folder = await makeTemporaryFolder('view', isSameDisk ? root : dirname(taskFolder));
+    this.#temporary.push(folder);
+    return folder;
+  }
+
+  async #open(taskFolder: string, files: string, mounted: readonly string[], homeUse?: HomeUse): Promise<OpenView> {
+    const { details, places, driver, mountPoints, nameFor, source } = this.#options;
+    const folders = (paths: readonly string[]) => paths.map((path) => [path, { type: 'folder' }] as const);
+    const requested = mountPoints === null ? [] : mounted.map((path) => path.slice(1));
+    const uncovered = requested.filter((path) => !lineageOf(path).some((above) => mountPoints?.has(above)));
+    const points = new Map<string, FixedEntry>([...(mountPoints ?? []), ...folders(uncovered)]);
+    const home = homeUse === undefined ? null : new HomeInView(details, homeUse, places, [...points.keys()]);
+    const fixed = new Map([...folders([details.home, temporaryFolder]), ...(home?.entries ?? []), ...points]);
+
+    const backing = join(files, 'root');
+    const scratch = join(files, 'scratch');
+    for (const folder of [backing, scratch]) mkdirSync(folder, 0o755);
+    const opened = await driver.open({
+      backing,
+      scratch,
+      fixed,
+      name: nameFor(taskFolder),
+      source: this.#isSetUp ? await source() : emptySource,
+      taskFolder: { path: details.folder, local: taskFolder },
+    });
+    const localPathOf = (path: string): string =>
+      lineageOf(path).includes(details.folder)
+        ? join(taskFolder, path.slice(details.folder.length))
+        : join(backing, path);
+    const aboveFolder = lineageOf(details.folder).slice(1);
+    const fixedPaths = new Set([...fixed.keys(), ...aboveFolder].flatMap(lineageOf));
+    fixedPaths.delete(details.folder);
+    return { view: unwrapResult(opened), fixed: fixedPaths, home, localPathOf };
+  }
+
+  async #close(
+    { view, fixed, home, localPathOf }: OpenView,
+    taskFolder: string,
+    exit: ProcessExit,
+  ): Promise<ProcessExit> {
+    const { details, places, isSingleTask } = this.#options;
+    const closed = await this.#closeUnlessStopped(view);
+    if (!closed.ok) {
+      this.failure = closed.failure;
+      return { ...exit, type: 'killed', reason: closed.failure.code };
+    }
+    if (!this.#isSetUp) return exit;
+
+    const isFixed = (path: string): boolean => fixed.has(path);
+    const { returned, inCaches, strays } = sortOutChanges(closed.value.changes, { places, isFixed, isSingleTask });
+    await home?.keep(inCaches, localPathOf);
+    const journal = { ...closed.value, changes: returned };
+    this.closed = { details, journal, localPathOf, prefix: this.prefixFor(taskFolder) };
+    return strays.length === 0 ? exit : { ...exit, leftInTemporary: [...strays, ...(exit.leftInTemporary ?? [])] };
+  }
+
+  async #closeUnlessStopped(view: FileView): ReturnType<FileView['close']> {
+    const { signal } = this.#options;
+    let timer: NodeJS.Timeout | undefined;
+    const discardSoon = (): void => {
+      timer = setTimeout(() => void view.discard(), stoppedCloseMs);
+    };
+    if (signal.aborted) discardSoon();
+    else signal.addEventListener('abort', discardSoon, { once: true });
+    try {
+      return await view.close();
+    } finally {
+      signal.removeEventListener('abort', discardSoon);
+      clearTimeout(timer);
+    }
+  }
+}
+
+/** Makes `home` the process's home, unless the job has set its own. */
+function withHome(request: ProcessRequest, { shownAt }: HomeUse, home: string, files: string): ProcessRequest {
+  if (request.env['HOME'] !== shownAt) return request;
+  const mounts = (request.mounts ?? []).map((mount) => {
+    if (mount.path !== accountsFile || /[:\n]/.test(home)) return mount;
+    const accounts = join(files, 'passwd');
+    writeFileSync(
+      accounts,
+      readFileSync(mount.folder, 'utf8').replace(`:${shownAt}:`, () => `:${home}:`),
+    );
+    return { ...mount, folder: accounts };
+  });
+  return { ...request, mounts, env: { ...request.env, HOME: home } };
+}

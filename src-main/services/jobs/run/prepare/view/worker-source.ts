@@ -1,0 +1,37 @@
+import type { ListedEntry, ViewSource } from '../../../../../ports/view-source.ts';
+import { childOf } from '../../../../files/view/view-paths.ts';
+import type { OwnPlaces } from './own-places.ts';
+
+/** The source of a process that gets only what was sent ahead. */
+export const emptySource: ViewSource = {
+  lacks: () => true,
+  lookUp: () => Promise.resolve(null),
+  list: () => Promise.resolve([]),
+  listAhead: () => Promise.resolve([]),
+  open: () => Promise.resolve('denied'),
+  read: () => Promise.reject(new Error('there is no file to read')),
+  readAhead: (files) => Promise.resolve(files.map(() => null)),
+};
+
+/**
+ * Keeps from the submitter what it need not be asked, so that the task goes on without it. `isConnected` spares the task the wait for
+ * what it does not need yet.
+ */
+export function withoutOwnPlaces(source: ViewSource, places: OwnPlaces, isConnected: () => boolean): ViewSource {
+  return {
+    lacks: (path) => places.hides(path) || source.lacks?.(path) === true,
+    lookUp: (path, signal) => source.lookUp(path, signal),
+    list: async (path, program, signal) =>
+      places.hides(path) ? [] : withoutHidden(path, await source.list(path, program, signal)),
+    listAhead: async (path, signal) =>
+      places.hides(path) || !isConnected() ? null : withoutHidden(path, await source.listAhead(path, signal)),
+    open: (file, program, signal) => source.open(file, program, signal),
+    read: (file, start, length, signal) => source.read(file, start, length, signal),
+    readAhead: (files, signal) => source.readAhead(files, signal),
+  };
+
+  function withoutHidden<Other extends string | null>(folder: string, listing: readonly ListedEntry[] | Other) {
+    if (listing === null || typeof listing === 'string') return listing;
+    return listing.filter(({ name }) => !places.hides(childOf(folder, name)));
+  }
+}

@@ -21,6 +21,7 @@ const tools = {
   makensis: 'nsis',
   nft: 'nftables',
   openssl: 'openssl',
+  pandoc: 'pandoc',
   perl: 'perl',
   ps: 'procps',
   script: 'bsdutils',

@@ -283,7 +283,7 @@ export async function openFileParts(
           machineFoldersOf(home.root),
           await taskQuestions.questionerFor(job.id, view),
         ),
-      deliveryOf: () => null,
+      deliveryOf: (job) => delivery.writesOf(job),
     }),
     traffic,
     recorder,

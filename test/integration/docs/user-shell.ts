@@ -28,9 +28,9 @@ export class UserShell {
     this.environment = { HOME: home, PATH: path.join(delimiter), TMPDIR: tmpdir() };
   }
 
-  static async create(): Promise<UserShell> {
-    const home = await mkdtemp(join(tmpdir(), 'skein-user-'));
-    await mkdir(join(home, 'bin'));
+  static async create(at?: string): Promise<UserShell> {
+    const home = at ?? (await mkdtemp(join(tmpdir(), 'skein-user-')));
+    await mkdir(join(home, 'bin'), { recursive: true });
     await symlink(launcher, join(home, 'bin', 'skein'));
     return new UserShell(home);
   }

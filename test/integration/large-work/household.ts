@@ -1,7 +1,10 @@
+import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
-import { until, type NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 import { UserShell } from '../docs/user-shell.ts';
 
 type SwarmOptions = Partial<Parameters<typeof LocalSwarm.found>[0]>;
@@ -33,6 +36,27 @@ export const sharedHousehold = (machines: string[], { slots = 2, keepsSandbox = 
     return swarm;
   }, endAllWork);
 
+/**
+ * A shared household whose machines have views: ada is the user's, bob has a sandbox, and cy has none. Each has its own home, and
+ * ada's is that of the shell.
+ */
+export const householdWithViews = () => {
+  const userHome = join(tmpdir(), `skein-user-views-${process.pid}`);
+  const build = (name: string, home: string) => {
+    const HOME = name === 'ada' ? userHome : `${home}-owner`;
+    mkdirSync(HOME, { recursive: true });
+    return new NodeProcess({ name, home, flags: ['--slots', '2'], environment: { HOME, SKEIN_VIEW: 'on' } });
+  };
+  const acquire = async (swarms: Map<string, LocalSwarm>) => {
+    const options = { name: 'home', machines: ['ada', 'bob', 'cy'], keepsSandbox: true, build };
+    const swarm = swarms.get('views') ?? (await LocalSwarm.found(options));
+    swarms.set('views', swarm);
+    await swarm.nodes[2]?.api.sandbox.set({ on: false, network: false });
+    return swarm;
+  };
+  return householdOf(acquire, endAllWork, userHome);
+};
+
 async function endAllWork(swarm: LocalSwarm): Promise<void> {
   for (const { api } of swarm.nodes) {
     for (const { id } of (await api.plans.list()).view.plans) await api.plans.remove({ selector: String(id) });
@@ -44,6 +68,7 @@ async function endAllWork(swarm: LocalSwarm): Promise<void> {
 function householdOf(
   acquire: (shared: Map<string, LocalSwarm>) => Promise<LocalSwarm>,
   release: (swarm: LocalSwarm) => Promise<void>,
+  userHome?: string,
 ) {
   let swarm: LocalSwarm;
   let shell: UserShell;
@@ -56,7 +81,7 @@ function householdOf(
       async () => (await machine().api.peers.list()).view.peers.every(({ available }) => available) || null,
     );
   withSwarms.beforeAll(async ({ swarms }) => {
-    [swarm, shell] = await Promise.all([acquire(swarms), UserShell.create()]);
+    [swarm, shell] = await Promise.all([acquire(swarms), UserShell.create(userHome)]);
     await ready();
   }, 120_000);
   afterEach(async () => {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
@@ -12,19 +12,11 @@ import type { ViewJournal } from '../../../src-main/ports/view-journal.ts';
 import { waitFor } from '../../wait-for.ts';
 import { describeModel, readModel, replay } from './folder-model.ts';
 import { entryAt, type RecordedCall } from './folder-source.ts';
+import { hasFuse } from './has-fuse.ts';
 import { runSeed } from './random-run.ts';
 import { runIn, shellIn, startProcess, Worker, type Attempt } from './worker.ts';
 
 const isRoot = process.getuid?.() === 0;
-
-function hasFuse(): boolean {
-  try {
-    accessSync('/dev/fuse', constants.R_OK | constants.W_OK);
-    return process.platform === 'linux' && (isRoot || findSystemTool('fusermount3') !== null);
-  } catch {
-    return false;
-  }
-}
 
 const journalOf = async ({ view }: Attempt): Promise<ViewJournal> => unwrapResult(await view.close());
 

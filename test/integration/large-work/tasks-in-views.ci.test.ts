@@ -1,0 +1,80 @@
+/** Tasks that open files which nobody has named. The right result is that of the same command on the user's machine. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
+import { hasFuse } from '../view/has-fuse.ts';
+import { householdWithViews } from './household.ts';
+
+const dot = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8BQDwAEhQGAhKmMIQAAAABJRU5ErkJggg==';
+
+describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a view', () => {
+  const { folder, machine, workerOf } = householdWithViews();
+
+  it.each(['bob', 'cy', 'ada'])('reads unnamed files above its folder, and prints their paths, on %s', async (name) => {
+    const { sh } = await folder({
+      'data/x.csv': '30\n',
+      'data/y.csv': '6\n',
+      'scripts/sum.sh': 'cat ../data/*.csv; realpath ../data; test -e none || echo none; echo done > log.txt',
+    });
+    const local = await sh('git init -q .; cd scripts; sh sum.sh; rm log.txt');
+    expect(await sh(`cd scripts; skein run --on ${name} -- sh sum.sh`)).toBe(local);
+    expect(await sh('cat scripts/log.txt')).toBe('done');
+  });
+
+  it.skipIf(findSystemTool('pandoc') === null)('lets Pandoc find its picture', async () => {
+    const { sh } = await folder({ 'report.md': '![A dot](figures/dot.png)\n' });
+    await sh(`mkdir figures; echo ${dot} | base64 -d > figures/dot.png`);
+    await sh('skein run --on bob -- pandoc --self-contained --metadata title=Report report.md -o report.html');
+    expect(await sh('cat report.html')).toContain(dot);
+  });
+
+  it.each(['bob', 'cy'])("has the user's home and fonts, and keeps its caches on %s", async (name) => {
+    const script = `cat ~/.local/share/fonts/office.ttf; cat ~/.local/state/runs ~/.tool/runs 2> /dev/null
+      mkdir -p ~/.local/state ~/.tool; echo one >> ~/.local/state/runs; echo two >> ~/.tool/runs; ls ~/.config`;
+    const { sh } = await folder({ 'job.sh': `${script} 2> /dev/null || true` });
+    await sh('mkdir -p ~/.local/share/fonts ~/.config/app; echo font > ~/.local/share/fonts/office.ttf');
+    const run = `skein run --on ${name} -- sh job.sh`;
+    expect([await sh(run), await sh(run)]).toEqual(['font', 'font\none\ntwo']);
+    expect(await sh('ls -A ~/.local; test ! -e ~/.tool')).toBe('share');
+  });
+
+  it.each(['bob', 'cy'])('gives a project its ignored data, and runs its set-up at the same path, on %s', async (name) => {
+    const { sh } = await folder({
+      '.gitignore': 'data\ninstalled\n',
+      'data/n.txt': '7\n',
+      'job.sh': 'test "$(cat installed)" = "$(pwd -P)" && cat data/n.txt',
+    });
+    const run = `skein here --on ${name} --setup 'pwd -P > installed' -- sh job.sh`;
+    expect(await sh(`git init -q .; ${run}; ${run}`)).toBe('7\n7');
+  });
+
+  it('starts from the files as they were submitted', async () => {
+    const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });
+    const run = `skein submit -k --on bob --slots 2 --each n=a,b,c -- sh job.sh {n}`;
+    expect(await sh(run)).toBe('1\n1\n1\n1\n1\n1');
+  });
+
+  it('fails if it opens a file that has changed since, although the program ignores the error', async () => {
+    const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'echo ready; read go; cat n.txt; echo x > out.txt; true' });
+    const edit = 'eventually grep -q ready ../changed.out; echo 2 > n.txt; echo go';
+    const said = await sh(`{ ${edit}; } | skein run --on cy -- sh job.sh > ../changed.out 2>&1 || cat ../changed.out`);
+    expect(said).toMatch(/n\.txt.*skein again/s);
+    expect(await sh('ls')).toBe('job.sh\nn.txt');
+  });
+
+  it('goes on without its submitter until it needs a file, and then waits for it', async () => {
+    const { sh, cwd } = await folder({ 'n.txt': '1\n' });
+    // Without a sandbox, an absolute path inside a program is the worker's.
+    const script = `until [ -e ${cwd}-go ]; do sleep 0.05; done
+      test ! -e film.srt -a ! -e ../.rc && : > ${cwd}-go.passed; cat n.txt > out.txt`;
+    await writeFile(join(cwd, 'job.sh'), script);
+    const job = await sh('skein submit -q --on cy -- sh job.sh');
+    await workerOf(job);
+    await machine('ada').kill();
+    await sh(`touch ${cwd}-go; eventually test -e ${cwd}-go.passed`);
+    await sh(`eventually sh -c 'SKEIN_HOME=${machine('cy').home} skein show ${job} | grep -q "waiting for ada to send"'`);
+    await machine('ada').start();
+    expect(await sh(`skein wait ${job} > /dev/null; cat out.txt`)).toBe('1');
+  });
+});

@@ -65,11 +65,8 @@ export const files = {
     .input(
       z.object({
         job: z.optional(z.int()),
-        /**
-         * True: somebody sees the questions, so tasks also ask for settings files. False: the caller waits for `job` and can ask
-         * nobody, so a question fails its task, unless a terminal follows that job too.
-         */
-        canAnswer: z.optional(z.boolean()),
+        /** Somebody sees the questions, so tasks also ask for settings files. */
+        isAttended: z.optional(z.boolean()),
       }),
     )
     .output(eventIterator(taskQuestionsSchema)),

@@ -1,7 +1,8 @@
 import * as z from 'zod/mini';
 import { assigners, jobPriorities, placementPolicies, taskStates } from '../domain/task.ts';
-import { nodeRefSchema, textSchema, wallTimeSchema } from './common-schemas.ts';
+import { failureSchema, nodeRefSchema, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { adviceSchema } from './machine-status.ts';
+import { taskQuestionSchema } from './questions.ts';
 import { jobStatusSchema, taskStatusSchema } from './task-status.ts';
 
 /** Progress of a file transfer. The rate is 0 until it is known. */
@@ -72,6 +73,10 @@ export const jobSchema = z.object({
   where: z.array(nodeRefSchema),
   /** One sentence that explains the job's current state. */
   reason: textSchema,
+  /** On the submitting machine: the question for which a task waits. */
+  question: z.optional(taskQuestionSchema),
+  /** There too: a task has failed because nobody could answer. The hint has the command that lets the next run go on. */
+  unanswered: z.optional(failureSchema),
   /** How to resolve the wait that `reason` describes, if possible. */
   hint: z.optional(textSchema),
   /** If no machine may run the waiting tasks: all the steps that let one do so. `hint` says the same in words. */

@@ -1,6 +1,6 @@
 /** The questions about which files travel to the workers, and their answers. The node asks, and clients only show. */
 import * as z from 'zod/mini';
-import { failureSchema, nodeRefSchema, textSchema } from './common-schemas.ts';
+import { nodeRefSchema, textSchema } from './common-schemas.ts';
 import { text } from './submission-fields.ts';
 
 /** What an answer is about. Paths are relative to the folder of the question. */
@@ -101,7 +101,7 @@ export const taskQuestionSchema = z.object({
   root: z.string(),
   /** Says who wants what, in a sentence. */
   text: textSchema,
-  /** What a script is told: its hint has the command that answers. */
-  failure: failureSchema,
+  /** The command that allows it, when run in `root`. */
+  command: z.string(),
 });
 export type TaskQuestion = z.infer<typeof taskQuestionSchema>;

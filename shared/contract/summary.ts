@@ -55,6 +55,8 @@ export const summarySchema = z.object({
   jobs: z.array(jobSummarySchema),
   requests: z.array(z.object({ name: z.string(), words: z.array(z.string()), swarm: z.optional(z.string()) })),
   questions: z.array(z.object({ from: z.string(), program: z.string(), command: z.string() })),
+  /** The questions about files for which this machine's jobs wait. */
+  taskQuestions: z.optional(z.array(z.object({ id: z.string(), job: z.number(), text: textSchema }))),
   arrivals: z.array(z.object({ id: z.number(), from: z.string(), content: textSchema, text: z.string() })),
   /** The outgoing transfers that were declined or have failed. */
   unsent: z.array(
@@ -142,6 +144,7 @@ export function summarize({
       program,
       command: command.slice(0, textCharsMax),
     })),
+    taskQuestions: (overview.taskQuestions ?? []).map(({ id, job, text }) => ({ id, job, text })),
     arrivals: transfers.filter(needsUserAttention).map((transfer) => ({
       id: transfer.id,
       from: transfer.machine.name,

@@ -176,6 +176,8 @@ export const tasks = {
       z.extend(showInputSchema, {
         attached: z.optional(z.boolean()),
         awaited: z.optional(z.boolean()),
+        /** Whether the caller asks its user the job's `question`. If false, a question fails its task, unless another caller can. */
+        canAnswer: z.optional(z.boolean()),
         /** For a reader that only waits: a frame a second, without `bottleneck` until the end, which arrives at once. */
         brief: z.optional(z.boolean()),
       }),

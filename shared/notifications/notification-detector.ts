@@ -93,7 +93,7 @@ export class NotificationDetector {
 type Keyed = readonly [key: string, SystemNotification];
 
 /** Every page shows these, so they have no route. */
-function* awaitingAnswer({ requests, questions, arrivals }: Summary): Generator<Keyed> {
+function* awaitingAnswer({ requests, questions, taskQuestions = [], arrivals }: Summary): Generator<Keyed> {
   for (const { name, words, swarm } of requests) {
     const title = swarm === undefined ? t('pairing.asksToJoin', { name }) : t('pairing.invites', { name, swarm });
     const body = t('pairing.expectedWords', { words: words.join(' ') });
@@ -102,6 +102,10 @@ function* awaitingAnswer({ requests, questions, arrivals }: Summary): Generator<
   for (const { from, program, command } of questions) {
     const title = t('machines.approvalTitle', { name: from, program });
     yield [`question:${from}:${program}`, { kind: 'questions', title, body: command, route: '' }];
+  }
+  for (const { id, job, text } of taskQuestions) {
+    const title = t('jobs.waitsForAnswer', { id: job });
+    yield [`file:${id}`, { kind: 'questions', title, body: nodeText(text), route: '' }];
   }
   for (const { id, from, content, text } of arrivals) {
     const title = t('send.incoming', { name: from, content: nodeText(content) });

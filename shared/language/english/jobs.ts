@@ -276,6 +276,7 @@ export const jobs = {
   'jobs.notYours': 'Only {name} and admins can change it.',
   'jobs.removeThere': 'It can only be removed on {name}.',
   'jobs.removeOnItsPage': 'Some results are not in its folder yet. Open the job to give them up.',
+  'jobs.waitsForAnswer': 'Job {id} waits for your answer',
   'jobs.jobBlocked': '“{name}” needs your help',
   'jobs.fileGone': 'The file has been moved or deleted.',
   'jobs.otherFailures': '{count, plural, one {# more task has} other {# more tasks have}} failed for other reasons.',

@@ -283,6 +283,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.removeThere': 'Er lässt sich nur auf {name} entfernen.',
   'jobs.removeOnItsPage':
     'Einige Ergebnisse sind noch nicht in seinem Ordner. Öffne den Auftrag, um auf sie zu verzichten.',
+  'jobs.waitsForAnswer': 'Auftrag {id} wartet auf deine Antwort',
   'jobs.jobBlocked': '„{name}“ braucht deine Hilfe',
   'jobs.fileGone': 'Die Datei wurde verschoben oder gelöscht.',
   'jobs.otherFailures':

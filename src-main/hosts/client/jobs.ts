@@ -60,9 +60,9 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
   const selector = String(id);
   const following = createORPCClient<Contract>(createResumingLink(link.reconnector, warnings !== null));
   const check = new FailureCheck(id);
-  async function* follow(options?: Cancellable): AsyncGenerator<Job, void, void> {
+  async function* follow(options?: Cancellable, canAnswer?: false): AsyncGenerator<Job, void, void> {
     const until = link.withCloseSignal(link.signalOf('follow', options));
-    const subscribe = () => following.tasks.watchOne({ selector, limit: 1 }, { signal: until });
+    const subscribe = () => following.tasks.watchOne({ selector, limit: 1, canAnswer }, { signal: until });
     for await (const { view } of framesOf(subscribe, until)) {
       yield { ...view.job, state: selectedState(view, false) };
       if (isOver(view, false) && !isDelivering(view)) return;
@@ -71,7 +71,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
   const job: SubmittedJob = {
     id,
     warnings: warnings ?? [],
-    follow,
+    follow: (options) => follow(options),
     async done({ signal, waitMs, ...unused } = {}) {
       link.warnOfUnused('done', unused);
       const waiting = new Cancellation(link.withCloseSignal(signal));
@@ -81,7 +81,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       );
       let latest: Job | null = null;
       try {
-        for await (const shown of follow({ signal: waiting.signal })) latest = shown;
+        for await (const shown of follow({ signal: waiting.signal }, false)) latest = shown;
       } finally {
         waiting.detach();
       }
@@ -89,6 +89,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       assert(latest !== null, 'a job is shown at least once');
       if (latest.state === 'succeeded') checkDelivery(latest);
       if (latest.state === 'failed') {
+        if (latest.unanswered !== undefined) throw new SkeinError(latest.unanswered);
         const { view } = await retryIdempotent(() =>
           api.tasks.show({ selector, limit: 1, failedFirst: true }, { signal }),
         );
@@ -135,7 +136,7 @@ async function* finishedTasks(
   let yielded = 0;
   for (let total = Infinity; yielded < total && !signal.aborted;) {
     const offset = yielded;
-    const subscribe = () => following.tasks.watchOne({ selector, offset, limit: tasksPerPage }, { signal });
+    const subscribe = () => following.tasks.watchOne({ selector, offset, limit: tasksPerPage, canAnswer: false }, { signal });
     for await (const { view } of framesOf(subscribe, signal)) {
       total = view.tasksTotal;
       const remaining = view.tasks.slice(yielded - offset);

@@ -90,6 +90,7 @@ export function createCursor(procedure: string, input: unknown): Cursor | null {
     case 'mail.read':
     case 'services.offer':
     case 'consensus.watchLog':
+    case 'files.watchQuestions':
       return noCursor;
     default:
       return procedure.endsWith('.watch') ? noCursor : null;

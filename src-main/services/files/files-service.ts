@@ -51,10 +51,10 @@ export function createFilesService(
       return { isOnce: stored.isOnce === true };
     },
     questions: async () => ({ questions: requirePeer(holder).taskQuestions.open() }),
-    watchQuestions: ({ job, canAnswer }, call) =>
+    watchQuestions: ({ job, isAttended }, call) =>
       fromEachPeer(holder, call.signal, ({ taskQuestions }, signal) => {
         const id = job === undefined ? null : jobId(job);
-        if (canAnswer !== undefined) taskQuestions.follow({ job: id, canAnswer }, signal);
+        if (isAttended === true) taskQuestions.follow({ job: id, canAnswer: true }, signal);
         const frames = changes.watch(() => ({ questions: taskQuestions.open(id) }), signal);
         return skipUnchanged(frames, ({ questions }) => questions.map((question) => question.id));
       }),

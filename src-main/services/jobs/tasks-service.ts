@@ -42,6 +42,7 @@ import { JobChangeTracker, JobListCache, type JobChanges } from './views/job-lis
 import { jobsView } from './views/job-list.ts';
 import type { AbsenceDependencies } from './views/unreachable-reason.ts';
 import { findProjectRoot } from './submit/select/project-files.ts';
+import { whileFollowing } from './question-follower.ts';
 import { requireAbsolute } from '../common/require-absolute.ts';
 
 /** The interval between the frames of a watcher that has asked for `brief` ones. */
@@ -142,7 +143,9 @@ export function createTasksService(
     },
     watchOne: (input, call) => {
       if (input.attached === true) cancelIfAbandoned(requirePeer(holder), input.selector, call.signal);
-      const frames = watchDetail(input, call.signal);
+      const details = watchDetail(input, call.signal);
+      const { canAnswer } = input;
+      const frames = canAnswer === undefined ? details : whileFollowing(holder, details, canAnswer, call.signal);
       return holder.current?.copyDelays.whileWatching(frames) ?? frames;
     },
     cancel: async (input) => cancelTasks(requirePeer(holder), input),

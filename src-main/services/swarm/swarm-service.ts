@@ -156,6 +156,7 @@ export function createSwarmService({
       requests: requests.list(),
       nearby: [...neighbours.list()],
       questions: holder.current === null ? [] : pendingApprovals(holder.current, policy.current, clock.wall()),
+      taskQuestions: holder.current?.taskQuestions.open() ?? [],
     },
   });
   const requireNone = (): void => {

@@ -295,6 +295,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.patternFlags': 'Choose which of them to send.',
   'question.patternAndGitFlags': 'Choose which of them to send.',
   'question.nobodyToAsk': '<t>{wish}</t>, and nobody could be asked',
+  'question.answerWith': 'The question is at the top of the window.',
   'question.allowWith': 'Run the job again from here, to be asked.',
   'question.allowOnceWith': 'Run the job again from here, to be asked.',
   'question.secretFlags': 'Choose which of them to send.',

@@ -32,6 +32,8 @@ export const question = {
   'question.wantsToList': '{program} on {machine} wants to list the folder {path}',
   'question.wantsToChange': '{program} on {machine} wants to write to {path}',
   'question.nobodyToAsk': '{wish}, and there is no terminal to ask on',
+  'question.waits': 'waits for your answer: {wish}',
+  'question.answerWith': 'Answer with “skein answers”, or run this in {folder}: {command}',
   'question.allowWith': 'To allow it, run this in {folder}: {command}',
   'question.allowOnceWith': 'To allow it for one job, run this in {folder}: {command}',
   'question.size': '{count} files, {size}',

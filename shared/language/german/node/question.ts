@@ -30,6 +30,8 @@ export const question: Record<keyof typeof english, string> = {
   'question.wantsToList': '{program} auf {machine} möchte den Ordner {path} auflisten',
   'question.wantsToChange': '{program} auf {machine} möchte nach {path} schreiben',
   'question.nobodyToAsk': '<t>{wish}</t>, und niemand konnte gefragt werden',
+  'question.waits': 'wartet auf deine Antwort: <t>{wish}</t>',
+  'question.answerWith': 'Die Frage steht oben im Fenster.',
   'question.allowWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.allowOnceWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.size': '{count} Dateien, <t>{size}</t>',

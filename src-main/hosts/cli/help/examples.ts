@@ -46,7 +46,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   fetch: ['skein fetch 81'],
   apply: ['skein apply last --dry-run', 'skein apply 81'],
   undo: ['skein undo', 'skein undo 81 --dry-run'],
-  answers: ['skein answers', 'skein answers --send .', 'skein answers --only-named tar', 'skein answers --forget'],
+  answers: ['skein answers', 'skein answers --send .', 'skein answers --send ../data', 'skein answers --only-named tar', 'skein answers --forget'],
   hold: ['skein hold 81'],
   release: ['skein release 81'],
   priority: ['skein priority 81 high'],

@@ -35,6 +35,7 @@ export function outcomeExitCode(detail: JobDetail, oneTask: boolean): number {
   const state = selectedState(detail, oneTask);
   if (state === 'cancelled') return exitCodes.taskCancelled;
   if (state === 'failed' && (oneTask || detail.job.taskCount === 1) && isLost(detail)) return exitCodes.taskLost;
+  if (state === 'failed' && detail.job.unanswered !== undefined) return exitCodes.usage;
   if (state !== 'succeeded') return exitCodes.taskFailed;
   return detail.job.delivery !== null && detail.job.delivery.error !== '' ? exitCodes.error : exitCodes.done;
 }

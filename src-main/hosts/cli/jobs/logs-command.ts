@@ -22,6 +22,7 @@ import {
   type LogRequest,
 } from '../task-streams/task-output-reader.ts';
 import { waitForJob } from './wait-for-job.ts';
+import { whileAsking } from './follow-questions.ts';
 import { withWaitNotice } from '../terminal/wait-notice.ts';
 
 const failedStates: ReadonlySet<TaskState> = new Set(['failed', 'timed-out', 'lost']);
@@ -48,7 +49,7 @@ export function addLogsCommand(program: Command, run: ActionFactory): void {
       'after',
       `\nTasks are printed in order, one after another. If some output is missing, the exit code is not 0.\n${outputRetentionHelp}`,
     )
-    .action(run((context, flags: LogFlags, id: string) => logs(context, flags, id)));
+    .action(run((context, flags: LogFlags, id: string) => flags.follow === true ? whileAsking(context, id, () => logs(context, flags, id)) : logs(context, flags, id)));
 }
 
 async function logs(context: CliContext, flags: LogFlags, selector: string): Promise<number> {
@@ -143,6 +144,7 @@ async function printAttempts(context: CliContext, flags: LogFlags, source: LogSo
     selector,
     null,
     (latest) => isOver(latest, true) || nextOf(latest) !== undefined,
+    { asks: false },
   );
   const next = nextOf(detail);
   if (next === undefined) return;

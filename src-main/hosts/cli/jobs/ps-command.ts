@@ -25,7 +25,9 @@ async function listJobs(context: CliContext): Promise<number> {
     names: jobs.map((job) => String(job.id)),
     empty: 'No jobs yet. Submit one: skein run -- echo hello',
   });
-  if (context.format === 'table') await printPendingSteps(context);
+  if (context.format !== 'table') return exitCodes.done;
+  for (const { id, question, hint } of jobs) if (question !== undefined) context.note(`Job ${id} waits for you. ${hint}`);
+  await printPendingSteps(context);
   return exitCodes.done;
 }
 

@@ -8,17 +8,20 @@ import { formatCountOf, formatLocalTime, formatTimeSpan } from '../terminal/form
 import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { formatTransferProgress, ProgressLine } from '../terminal/progress-line.ts';
 import { resumingClient } from '../connection/reconnect.ts';
+import { printFailure } from '../terminal/failure-output.ts';
+import { TaskQuestionPrompt } from '../terminal/task-question-prompt.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
 
 /**
  * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
- * Throws `timed-out` after `timeoutMs`.
+ * Throws `timed-out` after `timeoutMs`. Unless `asks` is false, the tasks' questions are asked, or fail them if there is no terminal.
  */
 export async function waitForJob(
   context: CliContext,
   selector: string,
   timeoutMs: number | null,
   isDone = (detail: JobDetail): boolean => isOver(detail, selectsOneTask(selector)) && !isDelivering(detail),
+  { asks = true } = {},
 ): Promise<JobDetail> {
   const stop = new AbortController();
   const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => stop.abort(), timeoutMs);
@@ -26,26 +29,30 @@ export async function waitForJob(
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const handover = new WaitNotice((text) => line.note(text));
+  const prompt = asks ? new TaskQuestionPrompt(context) : null;
   let latest: JobDetail | null = null;
   try {
     for await (const frame of await client.tasks.watchOne(
-      { selector, limit: 1, awaited: true, brief: true },
+      { selector, limit: 1, awaited: true, brief: true, canAnswer: prompt?.canAnswer },
       { signal: stop.signal },
     )) {
       latest = frame.view;
-      line.show(formatProgress(latest));
       const { job } = latest;
+      prompt?.show(job.question);
+      const isAsking = job.question !== undefined && prompt?.canAnswer !== false;
+      line.show(formatProgress(latest));
       const { suspended, unreachable } = job.status.counts;
       const isStalled =
         job.counts.active <= suspended + unreachable || job.hint !== undefined || Boolean(job.delivery?.error);
-      notice.update(isStalled || !(line.isVisible || notice.wasShown) ? formatJobWait(job) : '');
-      handover.update(job.handover?.words ?? '');
+      notice.update(!isAsking && (isStalled || !(line.isVisible || notice.wasShown)) ? formatJobWait(job) : '');
+      handover.update(isAsking ? '' : (job.handover?.words ?? ''));
       if (isDone(latest)) return latest;
     }
   } catch (error) {
     if (!stop.signal.aborted) throw error;
   } finally {
     cancelTimeout?.();
+    prompt?.show(undefined);
     line.show('');
     notice.update('');
     handover.update('');
@@ -89,7 +96,8 @@ export async function reportJobOutcome(
   for (const notice of notices) context.note(notice);
   if (raceHint !== undefined) context.note(raceHint);
   if (counts.failed === 0 || job.state === 'succeeded') return;
-  const failures = await describeFailures(context, job);
+  if (job.unanswered !== undefined) printFailure(context.world, job.unanswered, context.format === 'json');
+  const failures = job.unanswered === undefined ? await describeFailures(context, job) : [];
   if (failures.length > 0) context.note(['Failed:', ...failures].join('\n  '));
   // The failure of a job that is unfinished names the command that finishes it.
   if (delivery?.isUnfinished === true) return;

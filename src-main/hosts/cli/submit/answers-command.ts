@@ -1,7 +1,8 @@
-import { readFile, realpath, stat } from 'node:fs/promises';
-import { join, relative, resolve, sep } from 'node:path';
+import { lstat, readFile, realpath, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
-import type { Answer, QuestionItem, Subject } from '../../../../shared/contract/questions.ts';
+import type { Answer, FolderAnswers, PathAnswer, QuestionItem, Subject } from '../../../../shared/contract/questions.ts';
 import { subjectLabel } from '../../../../shared/contract/subjects.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -9,11 +10,21 @@ import { collect } from '../arguments/option-values.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { askOpenQuestions } from '../jobs/follow-questions.ts';
 import { formatSize } from './ask-questions.ts';
 
 const help = `
-A name is one of those that this command lists: “.” for the whole folder, a
-pattern that git ignores, .git, or a file that looks like a secret.
+A running task asks before it opens a secret or a file outside its job’s folder.
+Without flags, this command lists the questions for which jobs wait, and asks
+them if there is a terminal.
+
+A name is any file or folder, or one of those that this command lists: “.” for
+the whole folder, a pattern that git ignores, or .git. The answer holds for the
+jobs of the current folder or repository, and for a question that is open.
+
+A folder is sent with its subfolders, but only what a task opens travels, and
+secrets need their own answer. Keys are never sent. A kept path does not exist
+for a task, unless the command names it or it is sent with a project.
 
 “Only the named files” holds for one program or script. --keep . stops sending
 the whole folder, and Skein then asks for each program that may need it. A
@@ -28,7 +39,7 @@ interface AnswerFlags {
   readonly keep?: readonly string[];
   readonly onlyNamed?: readonly string[];
   readonly sendSecret?: readonly string[];
-  readonly forget?: boolean;
+  readonly forget?: true | string;
 }
 
 export function addAnswersCommand(program: Command, run: ActionFactory): void {
@@ -41,7 +52,7 @@ export function addAnswersCommand(program: Command, run: ActionFactory): void {
     .option('--keep <name>', 'leave this here from now on; repeatable', collect)
     .option('--only-named <program>', 'send only the files that it names; repeatable', collect)
     .option('--send-secret <file>', 'send this secret, even if it is not listed', collect)
-    .option('--forget', 'forget the answers, so that Skein asks again')
+    .option('--forget [path]', 'forget all answers, or the one about a path')
     .action(run(answers));
 }
 
@@ -50,26 +61,34 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
   const cwd = await realpath(context.world.cwd);
   // A home folder is no project, but may have answers.
   const { root: folder } = await client.tasks.findProject({ cwd }).catch(() => ({ root: cwd }));
+  const isChanging = (flags.send ?? flags.keep ?? flags.onlyNamed ?? flags.sendSecret ?? flags.forget) !== undefined;
+  if (!isChanging) await askOpenQuestions(context);
   if (flags.forget === true) await client.files.forgetAnswers({ folder });
+  else if (flags.forget !== undefined) await forgetPath(context, folder, pathNamed(cwd, flags.forget));
 
   const store = (subject: Subject, travels: boolean) =>
     client.files.storeAnswers({ folder, answers: [{ subject, travels }] });
+  const answer = async (name: string, travels: boolean): Promise<unknown> => {
+    const subject = await findSubject(context, folder, name);
+    return subject === null ? answerPath(context, { folder, cwd }, name, travels) : store(subject, travels);
+  };
   for (const name of flags.send ?? [])
-    await store(await findSubject(context, folder, name), true).catch((error: unknown) => {
+    await answer(name, true).catch((error: unknown) => {
       const { code, message, hint } = context.failureOf(error);
       // For a wide folder Skein goes on asking, and the other answers still count.
       if (name !== '.' || code !== 'precondition-failed') throw error;
       context.note(context.paint('warn', `${english(message)} ${english(hint)}`));
     });
-  for (const name of flags.keep ?? []) await store(await findSubject(context, folder, name), false);
+  for (const name of flags.keep ?? []) await answer(name, false);
   for (const name of flags.onlyNamed ?? [])
     await store({ type: 'folder', program: await programNamed(folder, cwd, name) }, false);
   for (const file of flags.sendSecret ?? [])
     await store({ type: 'secret', path: relative(folder, resolve(cwd, file)).replaceAll(sep, '/') }, true);
 
-  const given = await storedAnswers(context, folder);
+  const { answers: given, paths = [] } = await storedAnswers(context, folder);
+  const { questions } = await client.files.questions();
   const open = await openItems(context, folder);
-  if (context.outJson('Answers', { folder, answers: given, open })) return exitCodes.done;
+  if (context.outJson('Answers', { folder, answers: given, paths, open, questions })) return exitCodes.done;
   const hasFolderAnswer = given.some(({ subject }) => subject.type === 'folder' && subject.program === undefined);
   const rowOf = (subject: Subject, state: string) => [subjectLabel(subject), kindOf(subject), state];
   context.note(`Answers for ${folder}:`);
@@ -78,12 +97,48 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
     [
       ...(hasFolderAnswer ? [] : [rowOf({ type: 'folder' }, 'none yet')]),
       ...given.map((answer) => rowOf(answer.subject, stateOf(answer))),
+      ...paths.map(rowOfPath),
       ...open.map((item) => rowOf(item.subject, `none yet (${formatSize(item)})`)),
     ],
   );
-  if ((flags.send ?? flags.keep ?? flags.onlyNamed ?? flags.sendSecret ?? flags.forget) === undefined)
-    context.note('To change one: skein answers --send NAME, --keep NAME, or --only-named PROGRAM');
+  if (!isChanging) context.note('To change one: skein answers --send NAME, --keep NAME, or --only-named PROGRAM');
+  for (const { job, text, root, command } of questions)
+    context.note(`Job ${job} waits for your answer: ${text}\nTo allow it, run this in ${root}: ${command}`);
   return exitCodes.done;
+}
+
+const rowOfPath = ({ type, path, travels, isOnce }: PathAnswer): string[] => [
+  path,
+  type === 'folder' ? 'with all that it holds' : 'a file or listing',
+  isOnce === true ? 'send with one job' : travels ? 'send' : 'keep here',
+];
+
+/** A shell leaves the tilde in `--send=~/data`, and Windows in any word. */
+const pathNamed = (cwd: string, name: string): string => resolve(cwd, name.replace(/^~(?=$|[\\/])/, () => homedir()));
+
+/** A task may want to create the path. A bare name that does not exist is more likely a mistyped pattern. */
+async function answerPath(
+  context: CliContext,
+  { folder, cwd }: { readonly folder: string; readonly cwd: string },
+  name: string,
+  travels: boolean,
+): Promise<void> {
+  const path = pathNamed(cwd, name);
+  if (name === '' || (!/[\\/]./.test(name) && (await lstat(path).catch(() => null)) === null))
+    throw failureError('not-found', `there is no question about “${name}” in ${folder}`, 'List them: skein answers');
+  const { isOnce } = await (await context.node()).client.files.answerPath({ folder, path, travels });
+  if (isOnce) context.note(context.paint('warn', `${path} collects unrelated files, so only one job gets it.`));
+  if (!travels && `${path}${sep}`.startsWith(`${folder}${sep}`))
+    context.note(context.paint('warn', `${name} still travels with a project. To prevent that, add it to .skeinignore.`));
+}
+
+async function forgetPath(context: CliContext, folder: string, given: string): Promise<void> {
+  const { paths = [] } = await storedAnswers(context, folder);
+  const real = await realpath(given).catch(() => given);
+  const { path } = paths.find((answer) => answer.path === given || answer.path === real) ?? {};
+  if (path === undefined)
+    throw failureError('not-found', `there is no answer about ${given} in ${folder}`, 'List them: skein answers');
+  await (await context.node()).client.files.forgetAnswers({ folder, path });
 }
 
 const kinds: Readonly<Record<Subject['type'], string>> = {
@@ -110,9 +165,9 @@ async function programNamed(folder: string, cwd: string, name: string): Promise<
   return isScript ? `./${inside}` : name;
 }
 
-async function storedAnswers(context: CliContext, folder: string): Promise<readonly Answer[]> {
+async function storedAnswers(context: CliContext, folder: string): Promise<FolderAnswers> {
   const { folders } = await (await context.node()).client.files.answers();
-  return folders.find((entry) => entry.folder === folder)?.answers ?? [];
+  return folders.find((entry) => entry.folder === folder) ?? { folder, answers: [] };
 }
 
 /** What Skein would ask next if the whole folder were sent. */
@@ -129,18 +184,20 @@ async function topPatterns(folder: string): Promise<readonly Subject[]> {
   return text.split(/\r?\n/).map((line) => ({ type: 'pattern', folder: '.', line }));
 }
 
-async function findSubject(context: CliContext, folder: string, name: string): Promise<Subject> {
+/** Null if the name can only be a path. */
+async function findSubject(context: CliContext, folder: string, name: string): Promise<Subject | null> {
   if (name === '.') return { type: 'folder' };
   if (name === '.git') return { type: 'git' };
-  const given = await storedAnswers(context, folder);
+  // `/data` may be a folder at the top of the disk, as well as a pattern.
+  if (isAbsolute(name) && (await lstat(name).catch(() => null)) !== null) return null;
+  const { answers: given } = await storedAnswers(context, folder);
   const asked = [...given, ...(await openItems(context, folder))].map(({ subject }) => subject);
   const subjects = [...asked, ...(await topPatterns(folder))];
   // The slashes around a pattern are easily left out.
   const bare = (text: string): string => text.replace(/^\/|\/$/g, '');
-  const found =
+  return (
     subjects.find((subject) => subjectLabel(subject) === name) ??
-    subjects.find((subject) => bare(subjectLabel(subject)) === bare(name));
-  if (found === undefined)
-    throw failureError('not-found', `there is no question about “${name}” in ${folder}`, 'List them: skein answers');
-  return found;
+    subjects.find((subject) => bare(subjectLabel(subject)) === bare(name)) ??
+    null
+  );
 }

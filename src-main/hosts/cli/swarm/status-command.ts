@@ -116,6 +116,11 @@ export async function statusLines(context: CliContext, view: Overview): Promise<
       context.paint('warn', `Waiting for your approval: ${formatApprovalRequest(question)}`),
       `  skein accept ${question.id}, or skein refuse ${question.id}`,
     );
+  for (const { job, text, root, command } of (view.taskQuestions ?? []).slice(0, requestsMax))
+    lines.push(
+      context.paint('warn', `Job ${job} waits for your answer: ${text}`),
+      `  skein answers, or in ${root}: ${command}`,
+    );
   if (self.undecided)
     lines.push('May the others run work here? skein accept commands --from everyone, or skein accept nothing');
   if (view.message !== '') lines.push(context.paint('warn', view.message));

@@ -18,6 +18,8 @@ import { afterEarlierJobs } from '../submit/earlier-jobs.ts';
 import { JobCanceller, reasonOfSignal } from '../submit/job-canceller.ts';
 import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
 import { resultRemarks } from '../jobs/wait-for-job.ts';
+import { printFailure } from '../terminal/failure-output.ts';
+import { TaskQuestionPrompt } from '../terminal/task-question-prompt.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
 
 const interruptMs = 10_000;
@@ -74,6 +76,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
   });
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
+  const prompt = new TaskQuestionPrompt(context);
   const printer = new AttemptPrinter(context, id, detach.signal, node.lost);
   if (stdin === true) feedInput(context, job, detach.signal).catch(onInputError);
   if (port !== undefined)
@@ -87,7 +90,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
   let hasEnded = false;
   try {
     for await (const frame of await client.tasks.watchOne(
-      { selector: id, attached: true },
+      { selector: id, attached: true, canAnswer: prompt.canAnswer },
       { signal: detach.signal },
     )) {
       const detail = frame.view;
@@ -103,8 +106,9 @@ export async function runAttached(context: CliContext, submission: Submission): 
         else if (runsInWorkspace && terminal === undefined && line.isVisible)
           line.note(context.paint('quiet', `On ${worker.node.name}`));
       }
-      // The screen belongs to the command.
-      const isSilent = hasStarted && terminal !== undefined;
+      prompt.show(detail.job.question);
+      // The screen belongs to the command, or to its question.
+      const isSilent = (hasStarted && terminal !== undefined) || (prompt.canAnswer && detail.job.question !== undefined);
       line.show(transfer === undefined || isSilent ? '' : `${state}: ${formatTransferProgress(transfer)}`);
       printer.follow(detail.tasks[0]?.attempts ?? []);
       const isShown =
@@ -137,6 +141,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       );
     return exitCodes.interrupted;
   } finally {
+    prompt.show(undefined);
     notice.update('');
     line.show('');
     detach.abort();
@@ -171,6 +176,10 @@ async function finish(
       : reportFailure(context, job.id, describeCancellation(detail), exitCodes.taskCancelled);
   if (job.state === 'timed-out')
     return reportFailure(context, job.id, 'took longer than its --timeout', exitCodes.taskFailed);
+  if (job.unanswered !== undefined) {
+    printFailure(context.world, job.unanswered, context.format === 'json');
+    return exitCodes.usage;
+  }
   if (isLost(detail)) return reportFailure(context, job.id, `was lost: ${tasks[0]?.reason}`, exitCodes.runBroken);
   // Its results were rejected, so the command's own exit code would claim a success.
   if (attempt?.state === 'succeeded')

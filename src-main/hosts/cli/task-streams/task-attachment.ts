@@ -11,6 +11,7 @@ import {
 } from '../../../../shared/domain/attach.ts';
 import type { CliContext } from '../cli-context.ts';
 import { controlPath } from '../connection/control-socket-path.ts';
+import { shareKeyboard } from '../terminal/keyboard.ts';
 
 const portPollMs = 200;
 
@@ -52,22 +53,31 @@ export async function relayTerminal(
   const send = (input: TerminalInput): boolean => socket.write(`${JSON.stringify(input)}\n`);
   const sendSize = (): boolean =>
     send({ columns: stdout.columns || 80, rows: stdout.rows || 24, name: env['TERM'] ?? 'xterm-256color' });
-  if (stdin.isTTY) stdin.setRawMode(true);
-  // Node's raw mode still adds a carriage return to line feeds, which full-screen programs use to move down.
-  if (stdin.isTTY && process.platform !== 'win32')
-    spawnSync('stty', ['-opost'], { stdio: ['inherit', 'ignore', 'ignore'] });
   sendSize();
   stdout.on('resize', sendSize);
   let recent = '\r';
-  stdin.on('data', (keys: Buffer) => {
+  const relayKeys = (keys: Buffer): void => {
     recent = (recent + keys.toString('latin1')).slice(-3);
     if (recent === '\r~.') onEscape();
     else if (!send({ base64: keys.toString('base64') })) stdin.pause();
+  };
+  const unshare = shareKeyboard(context, {
+    take() {
+      if (stdin.isTTY) stdin.setRawMode(true);
+      // Node's raw mode still adds a carriage return to line feeds, which full-screen programs use to move down.
+      if (stdin.isTTY && process.platform !== 'win32')
+        spawnSync('stty', ['-opost'], { stdio: ['inherit', 'ignore', 'ignore'] });
+      stdin.on('data', relayKeys).resume();
+    },
+    release() {
+      stdin.off('data', relayKeys).pause();
+      if (stdin.isTTY) stdin.setRawMode(false);
+    },
   });
   stdin.on('end', () => send({ base64: btoa('\x04'), isEnd: true }));
-  socket.on('drain', () => stdin.resume()).pipe(stdout);
+  socket.on('drain', () => stdin.listenerCount('data') > 0 && stdin.resume()).pipe(stdout);
   await once(socket, 'close', { signal }).catch(() => socket.destroy());
-  if (stdin.isTTY) stdin.setRawMode(false);
+  unshare();
   stdin.destroy();
 }
 

@@ -4,6 +4,16 @@ import type { CliContext } from '../cli-context.ts';
 import { sanitizeForTerminal } from './sanitize-output.ts';
 import { formatTimeSpan } from './format.ts';
 
+const latestLines = new WeakMap<CliContext, ProgressLine>();
+const suspended = new WeakSet<CliContext>();
+
+/** Clears the command's progress line and keeps it away, until the returned function is called. */
+export function suspendProgress(context: CliContext): () => void {
+  latestLines.get(context)?.show('');
+  suspended.add(context);
+  return () => suspended.delete(context);
+}
+
 /** A status line that is overwritten in place. It is shown only if standard error is a terminal. */
 export class ProgressLine {
   readonly #context: CliContext;
@@ -27,7 +37,8 @@ export class ProgressLine {
 
   /** Replaces the progress line; an empty text clears it. */
   show(text: string): void {
-    if (!this.isVisible || text === this.#shown) return;
+    if (!this.isVisible || text === this.#shown || suspended.has(this.#context)) return;
+    latestLines.set(this.#context, this);
     this.#shown = text;
     this.#context.world.stderr.write(`\r\u001B[K${sanitizeForTerminal(text)}`);
   }

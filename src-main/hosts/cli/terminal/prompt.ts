@@ -60,7 +60,7 @@ export function hasTerminal({ world }: CliContext): boolean {
   return own !== null;
 }
 
-function openControllingTerminal(): ReadStream | null {
+export function openControllingTerminal(): ReadStream | null {
   try {
     return new ReadStream(openSync('/dev/tty', 'r'));
   } catch {

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { dirname } from 'node:path';
 import type { TaskQuestion } from '../../../../shared/contract/questions.ts';
-import { makeFailure } from '../../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
@@ -16,11 +16,17 @@ const unprintable = /[\p{Cc}\p{Bidi_Control}\p{Surrogate}]/gu;
 /** A worker chooses the names that it creates, and must not be able to disguise one. */
 const shown = (path: string): string => readableName(path).replace(unprintable, '?');
 
+export interface DescribedQuestion {
+  readonly shown: Unrendered<TaskQuestion>;
+  /** For a task whose question nobody can answer. */
+  readonly failure: Failure;
+}
+
 export async function describeQuestion(
   question: FileQuestion,
   root: string,
   machineName: string,
-): Promise<Unrendered<TaskQuestion>> {
+): Promise<DescribedQuestion> {
   const { job, machine, program, access, reason, path, folder } = question;
   const isWide = folder !== null && (await isWideFolder(folder));
   const text = wishOf(question, machineName);
@@ -30,7 +36,7 @@ export async function describeQuestion(
     folder: shown(root),
     command,
   });
-  return {
+  const forClients: DescribedQuestion['shown'] = {
     id: randomUUID(),
     job,
     machine: { id: machine, name: machineName },
@@ -42,8 +48,9 @@ export async function describeQuestion(
     isWide,
     root,
     text,
-    failure: makeFailure('needs-answer', msg('question.nobodyToAsk', { wish: text }), hint),
+    command,
   };
+  return { shown: forClients, failure: makeFailure('needs-answer', msg('question.nobodyToAsk', { wish: text }), hint) };
 }
 
 function wishOf({ program, access, reason, path }: FileQuestion, machine: string): Text {

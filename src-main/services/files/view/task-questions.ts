@@ -12,7 +12,7 @@ import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder, resolveExisting } from '../paths/real-path.ts';
 import { isWideFolder } from '../paths/wide-folders.ts';
 import type { RememberedAnswers } from '../projects/remembered-answers.ts';
-import { describeQuestion } from './describe-question.ts';
+import { describeQuestion, type DescribedQuestion } from './describe-question.ts';
 import type { FileQuestion, Questioner } from './file-questions.ts';
 
 export interface TaskQuestionsDependencies {
@@ -22,14 +22,13 @@ export interface TaskQuestionsDependencies {
 }
 
 /** A client that follows one job, or as the window does, all of them. */
-export interface Follower {
+interface Follower {
   readonly job: JobId | null;
   readonly canAnswer: boolean;
 }
 
-interface Waiting {
+interface Waiting extends DescribedQuestion {
   readonly asked: FileQuestion;
-  readonly shown: Unrendered<TaskQuestion>;
   readonly cannotAsk: boolean;
   readonly reply: PromiseWithResolvers<Reply | PathAnswer>;
 }
@@ -42,7 +41,7 @@ export class TaskQuestions {
   readonly #waiting = new Map<string, Waiting>();
   readonly #followers = new Set<Follower>();
   /** For each job, the last question that has failed a task, until an answer covers it. */
-  readonly #refusals = new Map<JobId, Pick<Waiting, 'asked' | 'shown'>>();
+  readonly #refusals = new Map<JobId, Pick<Waiting, 'asked' | 'shown' | 'failure'>>();
 
   constructor(dependencies: TaskQuestionsDependencies) {
     this.#dependencies = dependencies;
@@ -67,7 +66,7 @@ export class TaskQuestions {
 
   /** Why a task of the job has failed for want of an answer. */
   refusalOf(job: JobId): Failure | undefined {
-    return this.#refusals.get(job)?.shown.failure;
+    return this.#refusals.get(job)?.failure;
   }
 
   /** Counts the client until `signal` aborts. */
@@ -112,14 +111,14 @@ export class TaskQuestions {
 
   async #ask(asked: FileQuestion, root: string, cannotAsk: boolean, signal: AbortSignal): Promise<Reply | PathAnswer> {
     const { answers, nameOf, changed } = this.#dependencies;
-    const shown = await describeQuestion(asked, root, nameOf(asked.machine));
+    const { shown, failure } = await describeQuestion(asked, root, nameOf(asked.machine));
     // The user may have answered since the job began, for example for another job of the folder.
     const stored = await answers.pathsOf(root);
     for (const answer of stored.toSorted((one, other) => other.path.length - one.path.length))
       if ((await covers(answer, asked)) && !(await hasBecomeWide(answer))) return this.#use(root, answer);
 
     signal.throwIfAborted();
-    const waiting: Waiting = { asked, shown, cannotAsk, reply: Promise.withResolvers() };
+    const waiting: Waiting = { asked, shown, failure, cannotAsk, reply: Promise.withResolvers() };
     this.#waiting.set(shown.id, waiting);
     this.#refuseUnanswerable();
     changed();
@@ -160,14 +159,14 @@ export class TaskQuestions {
 
   /** A task does without a settings file, so that question waits for nobody. */
   #refuseUnanswerable(): void {
-    for (const { asked, shown, cannotAsk, reply } of this.#waiting.values()) {
+    for (const { asked, shown, failure, cannotAsk, reply } of this.#waiting.values()) {
       const audience = this.#audienceOf(asked.job, cannotAsk);
       const isSetting = asked.reason === 'setting';
       if (audience === 'present' || (audience === 'away' && !isSetting)) continue;
-      if (!isSetting) this.#refusals.set(asked.job, { asked, shown });
+      if (!isSetting) this.#refusals.set(asked.job, { asked, shown, failure });
       for (const oldest of this.#refusals.keys()) if (this.#refusals.size > refusalsMax) this.#refusals.delete(oldest);
       this.#waiting.delete(shown.id);
-      reply.reject(new FailureError(shown.failure));
+      reply.reject(new FailureError(failure));
     }
   }
 }

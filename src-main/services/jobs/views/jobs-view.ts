@@ -47,6 +47,7 @@ import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
 import { decidingAttemptName } from '../../files/results/records/attempt-names.ts';
+import type { TaskQuestions } from '../../files/view/task-questions.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import { formatAttemptOutcome } from './attempt-outcome.ts';
@@ -78,6 +79,7 @@ export interface TaskPage {
 
 export interface JobViewDependencies extends WaitReasonDependencies, StatusSources, HandoverDependencies {
   readonly isOnWifi: () => boolean;
+  readonly taskQuestions: TaskQuestions;
 }
 
 /** Lists use `jobRow` instead, which cannot fail. */
@@ -101,7 +103,24 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
     transfer: peer.transferProgress.progressOf(job.id, null) ?? undefined,
     endsAt: peer.etaEstimator.endOf(job) ?? undefined,
     delivery: deliveryOf(peer, job),
+    ...questionFields(peer, job, status),
   };
+}
+
+/** A question goes before all else that could be said about the job, since only the user can end that wait. */
+function questionFields(
+  { taskQuestions }: JobViewDependencies,
+  job: Job,
+  status: Unrendered<JobView>['status'],
+): Partial<Unrendered<JobView>> {
+  const [question] = taskQuestions.open(job.id);
+  if (question === undefined) {
+    const unanswered = job.counts.failed > 0 ? taskQuestions.refusalOf(job.id) : undefined;
+    return unanswered === undefined ? {} : { unanswered };
+  }
+  const reason = msg('question.waits', { wish: question.text });
+  const hint = msg('question.answerWith', { folder: question.root, command: question.command });
+  return { question, status: { ...status, text: reason }, reason, hint };
 }
 
 /** The fields of a job's view that are copied from the job log. */

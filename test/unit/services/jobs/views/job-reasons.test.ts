@@ -42,6 +42,7 @@ const peerWith = (hints = {}) =>
     etaEstimator: { format: () => '', endOf: none },
     transferProgress: { progressOf: none },
     progress: { progressOf: none },
+    taskQuestions: { open: () => [], refusalOf: none },
     absentInputs: { reasonOf: none },
   }) as unknown as ExplainDependencies & JobViewDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));

@@ -35,6 +35,7 @@
   import LostLockNotices from './views/locks/LostLockNotices.svelte';
   import ReloadedWaits from './views/locks/ReloadedWaits.svelte';
   import FileQuestionDialog from './views/tasks/FileQuestionDialog.svelte';
+  import TaskQuestions from './views/tasks/TaskQuestions.svelte';
   import TasksView from './views/tasks/TasksView.svelte';
   import TableView from './views/table/TableView.svelte';
   import TopicsView from './views/topics/TopicsView.svelte';
@@ -128,6 +129,7 @@
         <LocalDrill />
         <DownloadBanner downloads={overview.downloads ?? []} />
         <ApprovalRequests />
+        <TaskQuestions />
         <ArrivalBanner />
         <LostLockNotices />
         <ReloadedWaits />

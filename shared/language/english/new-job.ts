@@ -287,6 +287,7 @@ export const newJob = {
   'newJob.answeredOnlyNamed': 'Send only the named files for {names}.',
   'newJob.answeredAskEach': 'Ask for each program whether it needs the whole folder.',
   'newJob.answeredTravels': 'Send {names}.',
+  'newJob.answeredOnce': '{path} (for one job)',
   'newJob.answeredStays': 'Leave {names} here.',
   'newJob.askAgain': 'Ask me again',
   'newJob.filesSent': 'Sent along:',

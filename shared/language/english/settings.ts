@@ -67,7 +67,7 @@ export const settings = {
   'settings.limitsHint': 'Cores and memory cover all their tasks together. The other two limits include your own work.',
   'settings.askFirst': 'Ask me first, each time',
   'settings.notifyJobEnded': 'One of my jobs fails, or ends after more than 30 seconds',
-  'settings.notifyApproval': 'Another machine needs my approval to run something here',
+  'settings.notifyApproval': 'A job needs my approval, to run here or to open a file',
   'settings.notifyTransfer': 'Somebody sends a file or a text, or does not get mine',
   'settings.notifyDrill': 'Somebody elsewhere pulls the plug of this machine',
   'settings.notificationsTitle': 'Notify me while the window is in the background',

@@ -284,6 +284,14 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.removeOnItsPage':
     'Einige Ergebnisse sind noch nicht in seinem Ordner. Öffne den Auftrag, um auf sie zu verzichten.',
   'jobs.waitsForAnswer': 'Auftrag {id} wartet auf deine Antwort',
+  'jobs.needsAnswer': 'Wartet auf deine Antwort',
+  'jobs.allowFile': 'Diese Datei',
+  'jobs.allowNames': 'Nur die Namen',
+  'jobs.allowChange': 'Nur dies',
+  'jobs.allowFolder': 'Ganzer Ordner',
+  'jobs.allowFiles': 'Auch die Dateien',
+  'jobs.answerIsRemembered': 'Deine Antwort gilt auch für spätere Aufträge in {root}.',
+  'jobs.wideFolderHoldsOnce': '{folder} als Ganzes wird nur für diesen Auftrag erlaubt.',
   'jobs.jobBlocked': '„{name}“ braucht deine Hilfe',
   'jobs.fileGone': 'Die Datei wurde verschoben oder gelöscht.',
   'jobs.otherFailures':

@@ -299,6 +299,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.answeredOnlyNamed': 'Für {names} nur die genannten Dateien mitschicken.',
   'newJob.answeredAskEach': 'Bei jedem Programm fragen, ob es den ganzen Ordner braucht.',
   'newJob.answeredTravels': '{names} mitschicken.',
+  'newJob.answeredOnce': '{path} (für einen Auftrag)',
   'newJob.answeredStays': '{names} hierlassen.',
   'newJob.askAgain': 'Noch einmal fragen',
   'newJob.filesSent': 'Wird mitgeschickt:',

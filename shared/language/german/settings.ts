@@ -72,7 +72,7 @@ export const settings: Record<keyof typeof english, string> = {
     'Kerne und Speicher gelten für all ihre Aufgaben zusammen, die anderen beiden Grenzen auch für deine Arbeit.',
   'settings.askFirst': 'Mich jedes Mal vorher fragen',
   'settings.notifyJobEnded': 'Ein Auftrag von mir scheitert oder ist nach mehr als 30 Sekunden zu Ende',
-  'settings.notifyApproval': 'Ein anderer Rechner möchte hier etwas ausführen, und ich werde vorher gefragt',
+  'settings.notifyApproval': 'Ein Auftrag braucht meine Erlaubnis, um hier zu laufen oder eine Datei zu öffnen',
   'settings.notifyTransfer': 'Jemand schickt eine Datei oder einen Text, oder meine kommen nicht an',
   'settings.notifyDrill': 'Jemand zieht von einem anderen Rechner aus den Stecker dieses Rechners',
   'settings.notificationsTitle': 'Sag mir Bescheid, während ich etwas anderes ansehe',

@@ -136,7 +136,8 @@ async function* finishedTasks(
   let yielded = 0;
   for (let total = Infinity; yielded < total && !signal.aborted;) {
     const offset = yielded;
-    const subscribe = () => following.tasks.watchOne({ selector, offset, limit: tasksPerPage, canAnswer: false }, { signal });
+    const subscribe = () =>
+      following.tasks.watchOne({ selector, offset, limit: tasksPerPage, canAnswer: false }, { signal });
     for await (const { view } of framesOf(subscribe, signal)) {
       total = view.tasksTotal;
       const remaining = view.tasks.slice(yielded - offset);

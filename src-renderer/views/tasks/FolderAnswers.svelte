@@ -9,7 +9,7 @@
   const { remembered }: { remembered: FolderAnswers } = $props();
   const app = useApp();
 
-  function sentences({ answers }: FolderAnswers): string {
+  function sentences({ answers, paths = [] }: FolderAnswers): string {
     const { true: aboutFolder = [], false: parts = [] } = Object.groupBy(
       answers,
       ({ subject }) => `${subject.type === 'folder'}` as const,
@@ -18,12 +18,20 @@
     const whole = aboutFolder.find((answer) => !forPrograms.includes(answer));
     const names = (some: readonly Answer[]): string =>
       formatNameSummary(some.map(({ subject }) => subjectLabel(subject)));
-    const { true: travelling, false: staying } = Object.groupBy(parts, ({ travels }) => `${travels}` as const);
+    const labelled = [
+      ...parts.map(({ subject, travels }) => ({ label: subjectLabel(subject), travels })),
+      ...paths.map(({ path, travels, isOnce }) => ({
+        label: isOnce === true ? t('newJob.answeredOnce', { path }) : path,
+        travels,
+      })),
+    ];
+    const { true: travelling, false: staying } = Object.groupBy(labelled, ({ travels }) => `${travels}` as const);
+    const labels = (some: typeof labelled): string => formatNameSummary(some.map(({ label }) => label));
     return [
       ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredAskEach')] : []),
       ...(forPrograms.length > 0 ? [t('newJob.answeredOnlyNamed', { names: names(forPrograms) })] : []),
-      ...(travelling ? [t('newJob.answeredTravels', { names: names(travelling) })] : []),
-      ...(staying ? [t('newJob.answeredStays', { names: names(staying) })] : []),
+      ...(travelling ? [t('newJob.answeredTravels', { names: labels(travelling) })] : []),
+      ...(staying ? [t('newJob.answeredStays', { names: labels(staying) })] : []),
     ].join(' ');
   }
 
@@ -33,7 +41,7 @@
   }
 </script>
 
-<p class="hint">
+<p class="hint wrap-anywhere">
   {t('newJob.yourAnswers')}
   {sentences(remembered)}
   <button type="button" class="link" onclick={() => void forget()}>{t('newJob.askAgain')}</button>

@@ -28,7 +28,7 @@
 </script>
 
 {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
-{:else if job.hint !== undefined}<p class="hint">{job.hint}</p>{/if}
+{:else if job.hint !== undefined && job.question === undefined}<p class="hint">{job.hint}</p>{/if}
 {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
     <ReachMachine peer={absent} />
   </div>{/if}

@@ -24,6 +24,8 @@ export const isAbridged = (job: Job): boolean =>
 
 /** The text beside a job's badge. */
 export function jobHeadline(job: Job, now: number): string {
+  // The question itself is at the top of the window.
+  if (job.question !== undefined) return t('jobs.needsAnswer');
   const reason = unbrokenPercents(besideBadge(job.status));
   const isOnlyHeld = job.status.kind === 'held' && reason === '' && hasCountableTasks(job);
   if (!isAbridged(job) && !isOnlyHeld) return reason;

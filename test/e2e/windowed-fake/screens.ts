@@ -71,6 +71,8 @@ export const screens: readonly Screen[] = [
   { name: 'send', route: '#/send', ready: 'Accepted automatically', variant: 'sending', pictured: true },
   { name: 'send-banner', route: '#/locks', ready: 'Always accept from', variant: 'sending' },
   { name: 'join-request', route: '#/tasks', ready: 'kitchen-pc asks to join', variant: 'joining' },
+  { name: 'task-asks', route: '#/tasks', ready: 'waits for your answer', variant: 'opening' },
+  { name: 'task-asks-page', route: '#/tasks/214', ready: 'Waits for your answer', variant: 'opening' },
   { name: 'asked-first', route: '#/tasks', ready: 'wants to run', variant: 'lending' },
   { name: 'may-run-here', route: '#/overview', ready: 'May this machine work for the others', variant: 'joined' },
   { name: 'send-empty', route: '#/send', ready: 'No other machine', variant: 'empty' },

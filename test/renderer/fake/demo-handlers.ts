@@ -29,6 +29,8 @@ import {
   demoOverview,
   demoPeers,
   demoQuestion,
+  demoTaskQuestion,
+  withTaskQuestion,
   demoRequest,
   drillVariants,
   nodes,
@@ -123,9 +125,11 @@ export function demoHandlers(
   const frame = (view: unknown, sequence = 1) => ({ sequence, provenance: provenance(), view });
   const live = (view: () => unknown) => (_input: unknown, signal: AbortSignal | undefined) =>
     frames((sequence) => frame(view(), sequence), signal);
+  let isOpening = shown === 'opening';
+  const jobsNow = () => demoJobs(variant, now()).map((job) => (isOpening ? withTaskQuestion(job) : job));
   const jobOf = (input: unknown) => {
     const selector = field(input, 'selector');
-    const job = demoJobs(variant, now()).find((entry) => String(entry.id) === String(selector).split('.')[0]);
+    const job = jobsNow().find((entry) => String(entry.id) === String(selector).split('.')[0]);
     if (job === undefined)
       throw fakeFailure({
         code: 'not-found',
@@ -146,6 +150,7 @@ export function demoHandlers(
       ...(shown === 'cloned' ? cloned : {}),
       requests: shown === 'joining' ? [demoRequest(now())] : [],
       questions: shown === 'lending' ? [demoQuestion(now())] : [],
+      taskQuestions: isOpening ? [demoTaskQuestion] : [],
       nearby: variant === 'founding' ? demoNearby : variant === 'empty' ? demoNearby.slice(0, 1) : [],
     })),
     'swarm.diagnose': () => ({
@@ -308,6 +313,12 @@ export function demoHandlers(
     'services.forward': (_input, signal) => frames(() => ({ type: 'listening', port: 41_873 }), signal),
     'sending.watch': live(() => (shown === 'sending' ? demoSending(now()) : { parcels: [], always: [] })),
     'sending.accept': (input) => input,
+    'files.watchQuestions': (_input, signal) =>
+      frames(() => ({ questions: isOpening ? [demoTaskQuestion] : [] }), signal),
+    'files.answerQuestion': () => {
+      isOpening = false;
+      return { isAnswered: true };
+    },
     'files.places': () => ({ home: '/home/ada', recent: ['/home/ada/reels', '/home/ada/photos'] }),
     'files.look': (input) => ({
       path: field(input, 'path'),
@@ -355,7 +366,7 @@ export function demoHandlers(
         ],
       }),
     'tasks.watchChanges': live(() => {
-      const jobs = demoJobs(variant, now());
+      const jobs = jobsNow();
       return { jobs: shown === 'hosting' ? jobs.map(hostedHere) : jobs, gone: [] };
     }),
     'tasks.watchOne': (input, signal) => {

@@ -16,7 +16,9 @@ export async function whileAsking<Value>(
     const { job } = (await showTasks(context, { selector, offset: 0, limit: 1 })).view;
     if (job.endedAt !== null) return;
     const input = { job: job.id, isAttended: prompt.canAnswer };
-    for await (const { questions } of await resumingClient(context).files.watchQuestions(input, { signal: stop.signal })) {
+    for await (const { questions } of await resumingClient(context).files.watchQuestions(input, {
+      signal: stop.signal,
+    })) {
       stop.signal.throwIfAborted();
       prompt.show(questions[0]);
       for (const { text, root, command } of prompt.canAnswer ? [] : questions)
@@ -39,7 +41,9 @@ export async function askOpenQuestions(context: CliContext): Promise<void> {
   if (!prompt.canAnswer) return;
   const stop = new AbortController();
   try {
-    for await (const { questions } of await (await context.node()).client.files.watchQuestions({}, { signal: stop.signal })) {
+    for await (const { questions } of await (
+      await context.node()
+    ).client.files.watchQuestions({}, { signal: stop.signal })) {
       const [question] = questions;
       if (question === undefined) return;
       prompt.show({ ...question, text: `Job ${question.job}: ${question.text}` });

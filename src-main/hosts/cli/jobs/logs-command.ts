@@ -49,7 +49,11 @@ export function addLogsCommand(program: Command, run: ActionFactory): void {
       'after',
       `\nTasks are printed in order, one after another. If some output is missing, the exit code is not 0.\n${outputRetentionHelp}`,
     )
-    .action(run((context, flags: LogFlags, id: string) => flags.follow === true ? whileAsking(context, id, () => logs(context, flags, id)) : logs(context, flags, id)));
+    .action(
+      run((context, flags: LogFlags, id: string) =>
+        flags.follow === true ? whileAsking(context, id, () => logs(context, flags, id)) : logs(context, flags, id),
+      ),
+    );
 }
 
 async function logs(context: CliContext, flags: LogFlags, selector: string): Promise<number> {

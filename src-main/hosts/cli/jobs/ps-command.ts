@@ -26,7 +26,8 @@ async function listJobs(context: CliContext): Promise<number> {
     empty: 'No jobs yet. Submit one: skein run -- echo hello',
   });
   if (context.format !== 'table') return exitCodes.done;
-  for (const { id, question, hint } of jobs) if (question !== undefined) context.note(`Job ${id} waits for you. ${hint}`);
+  for (const { id, question, hint } of jobs)
+    if (question !== undefined) context.note(`Job ${id} waits for you. ${hint}`);
   await printPendingSteps(context);
   return exitCodes.done;
 }

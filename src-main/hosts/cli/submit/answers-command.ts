@@ -2,7 +2,13 @@ import { lstat, readFile, realpath, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
-import type { Answer, FolderAnswers, PathAnswer, QuestionItem, Subject } from '../../../../shared/contract/questions.ts';
+import type {
+  Answer,
+  FolderAnswers,
+  PathAnswer,
+  QuestionItem,
+  Subject,
+} from '../../../../shared/contract/questions.ts';
 import { subjectLabel } from '../../../../shared/contract/subjects.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -114,7 +120,11 @@ const rowOfPath = ({ type, path, travels, isOnce }: PathAnswer): string[] => [
 ];
 
 /** A shell leaves the tilde in `--send=~/data`, and Windows in any word. */
-const pathNamed = (cwd: string, name: string): string => resolve(cwd, name.replace(/^~(?=$|[\\/])/, () => homedir()));
+const pathNamed = (cwd: string, name: string): string =>
+  resolve(
+    cwd,
+    name.replace(/^~(?=$|[\\/])/, () => homedir()),
+  );
 
 /** A task may want to create the path. A bare name that does not exist is more likely a mistyped pattern. */
 async function answerPath(
@@ -129,7 +139,9 @@ async function answerPath(
   const { isOnce } = await (await context.node()).client.files.answerPath({ folder, path, travels });
   if (isOnce) context.note(context.paint('warn', `${path} collects unrelated files, so only one job gets it.`));
   if (!travels && `${path}${sep}`.startsWith(`${folder}${sep}`))
-    context.note(context.paint('warn', `${name} still travels with a project. To prevent that, add it to .skeinignore.`));
+    context.note(
+      context.paint('warn', `${name} still travels with a project. To prevent that, add it to .skeinignore.`),
+    );
 }
 
 async function forgetPath(context: CliContext, folder: string, given: string): Promise<void> {

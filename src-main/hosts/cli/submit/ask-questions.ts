@@ -7,13 +7,11 @@ import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { formatTable } from '../terminal/format-table.ts';
-import { hasTerminal, openTerminal, type Terminal } from '../terminal/prompt.ts';
+import { openTerminal, type Terminal } from '../terminal/prompt.ts';
 
 interface Step {
   readonly submission: Submission;
 }
-
-export const canAsk = (context: CliContext): boolean => context.format !== 'json' && hasTerminal(context);
 
 /**
  * Runs `work`, and again after the user has answered, if it fails for a question. Without a terminal that failure is thrown. The

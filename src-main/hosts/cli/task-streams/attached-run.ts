@@ -108,7 +108,8 @@ export async function runAttached(context: CliContext, submission: Submission): 
       }
       prompt.show(detail.job.question);
       // The screen belongs to the command, or to its question.
-      const isSilent = (hasStarted && terminal !== undefined) || (prompt.canAnswer && detail.job.question !== undefined);
+      const isSilent =
+        (hasStarted && terminal !== undefined) || (prompt.canAnswer && detail.job.question !== undefined);
       line.show(transfer === undefined || isSilent ? '' : `${state}: ${formatTransferProgress(transfer)}`);
       printer.follow(detail.tasks[0]?.attempts ?? []);
       const isShown =

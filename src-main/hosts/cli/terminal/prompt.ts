@@ -51,8 +51,10 @@ export function openTerminal({ world }: CliContext): Terminal | null {
   };
 }
 
+export const canAsk = (context: CliContext): boolean => context.format !== 'json' && hasTerminal(context);
+
 /** Whether `openTerminal` would find one. */
-export function hasTerminal({ world }: CliContext): boolean {
+function hasTerminal({ world }: CliContext): boolean {
   if (world.stderr.isTTY !== true) return false;
   if (world.stdin.isTTY === true) return true;
   const own = world.stdinKind === 'none' ? null : openControllingTerminal();

@@ -4,7 +4,7 @@ import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { borrowKeyboard } from './keyboard.ts';
 import { suspendProgress } from './progress-line.ts';
-import { hasTerminal, openControllingTerminal } from './prompt.ts';
+import { canAsk, openControllingTerminal } from './prompt.ts';
 import { sanitizeCell } from './sanitize-output.ts';
 
 /** What the task has printed just before it asked is still on its way, and belongs above the question. */
@@ -17,7 +17,7 @@ export class TaskQuestionPrompt {
 
   constructor(context: CliContext) {
     this.#context = context;
-    this.canAnswer = context.format !== 'json' && hasTerminal(context);
+    this.canAnswer = canAsk(context);
   }
 
   /** Call it with the open question whenever that may have changed, and with undefined at the end. */
@@ -102,7 +102,7 @@ async function send(context: CliContext, { id, isWide }: TaskQuestion, reply: Re
  */
 function readLines({ world }: CliContext, onLine: (line: string) => void): () => void {
   const own = world.stdin.isTTY === true ? null : openControllingTerminal();
-  const input = world.stdin.isTTY === true ? world.stdin : own;
+  const input: NodeJS.ReadableStream | null = world.stdin.isTTY === true ? world.stdin : own;
   let rest = '';
   const onData = (data: Buffer | string): void => {
     const lines = (rest + data.toString()).split(/\r\n?|\n/);

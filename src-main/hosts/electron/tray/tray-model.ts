@@ -25,7 +25,8 @@ export function progressOf(summary: Summary | null): number | null {
 }
 
 export const awaitsUser = (summary: Summary | null): boolean =>
-  summary !== null && [summary.requests, summary.questions, summary.taskQuestions ?? [], summary.arrivals].some(({ length }) => length > 0);
+  summary !== null &&
+  [summary.requests, summary.questions, summary.taskQuestions ?? [], summary.arrivals].some(({ length }) => length > 0);
 
 /** Chooses the icon's shape. States differ by shape, never by colour alone. */
 export function trayShape({ node, summary }: TrayModel): TrayShape {

@@ -1,0 +1,82 @@
+<script lang="ts">
+  import FileLock from '@lucide/svelte/icons/file-lock';
+  import type { SkeinClient } from '../../../shared/contract/client.ts';
+  import type { Reply, TaskQuestion } from '../../../shared/contract/questions.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+
+  /** Shows the questions for which this machine's jobs wait, on every page, until they are answered or gone. */
+  const app = useApp();
+  const shownMax = 3;
+  const questions = $derived(app.overview.view?.taskQuestions ?? []);
+  const more = $derived(questions.length - shownMax);
+  let visibility = $state<DocumentVisibilityState>();
+  let answering = $state('');
+
+  /** Tasks ask for settings files only while somebody can see the question. */
+  async function attend(client: SkeinClient, signal: AbortSignal): Promise<void> {
+    for await (const _ of await client.files.watchQuestions({ isAttended: true }, { signal })) continue;
+  }
+
+  $effect(() => {
+    const { client } = app.connection;
+    const abort = new AbortController();
+    // It fails with the connection, and the next one starts it again.
+    if (client !== null && visibility === 'visible' && !app.paused) attend(client, abort.signal).catch(() => undefined);
+    return () => abort.abort();
+  });
+
+  async function answer({ id }: TaskQuestion, reply: Reply): Promise<void> {
+    answering = id;
+    await app.notices.attempt(() => app.client.files.answerQuestion({ id, reply }));
+    answering = '';
+    app.questions.revision += 1;
+  }
+
+  const labelOfFile = ({ access }: TaskQuestion): string =>
+    ({ open: t('jobs.allowFile'), list: t('jobs.allowNames'), change: t('jobs.allowChange') })[access];
+</script>
+
+<svelte:document bind:visibilityState={visibility} />
+
+<div aria-live="polite">
+  {#each questions.slice(0, shownMax) as question (question.id)}
+    {const { id, job, text, access, folder, isWide, root } = $derived(question)}
+    <section class="ask" aria-label={t('jobs.waitsForAnswer', { id: job })}>
+      <FileLock size={17} />
+      <div class="ask-about wrap-anywhere">
+        <p class="font-medium">{text}</p>
+        <p class="hint">
+          <a class="link" href="#/tasks/{job}">{t('common.jobTitle', { id: job })}</a>
+          · {t('jobs.answerIsRemembered', { root })}
+          {#if isWide && folder !== null}{t('jobs.wideFolderHoldsOnce', { folder })}{/if}
+        </p>
+      </div>
+      <div class="flex flex-wrap items-center gap-2">
+        <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, 'no')}>
+          {t('machines.no')}
+        </button>
+        {#if folder !== null}
+          <button
+            type="button"
+            class="button"
+            title={folder}
+            disabled={answering === id}
+            onclick={() => void answer(question, 'folder')}
+          >
+            {access === 'list' ? t('jobs.allowFiles') : t('jobs.allowFolder')}
+          </button>
+        {/if}
+        <button
+          type="button"
+          class="button button-primary"
+          disabled={answering === id}
+          onclick={() => void answer(question, 'file')}
+        >
+          {labelOfFile(question)}
+        </button>
+      </div>
+    </section>
+  {/each}
+  {#if more > 0}<p class="ask">{t('common.moreItems', { count: more })}</p>{/if}
+</div>

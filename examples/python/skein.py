@@ -288,7 +288,7 @@ READS = frozenset("""
     jobFiles/read jobFiles/reread jobFiles/write jobFiles/saved
     locks/list locks/watch locks/hold locks/show locks/guard locks/barrier
     kv/get kv/range kv/watch kv/watchKeys kv/watchOne kv/usage
-    files/places files/look files/expand files/answers
+    files/places files/look files/expand files/answers files/questions files/watchQuestions
     disk/kept
     sandbox/get
     consensus/status consensus/watch consensus/log consensus/watchLog
@@ -1019,6 +1019,8 @@ class Commands(Client):
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
         more.setdefault("callerEnv", dict(os.environ))
+        # A program that waits for its job would otherwise hang on a question.
+        more.setdefault("isAwaited", True)
         submitted = self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)
         return Job(self, submitted["job"], submitted["warnings"], is_own=True)
 
@@ -1057,7 +1059,7 @@ class Job:
         operation, yielded, total = self._following(timeout), 0, 1
         while yielded < total:
             offset = yielded
-            for frame in operation.resume("tasks/watchOne", selector=str(self.id), offset=offset, limit=100):
+            for frame in operation.resume("tasks/watchOne", selector=str(self.id), offset=offset, limit=100, canAnswer=False):
                 tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
                 for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
                     yielded += 1
@@ -1088,7 +1090,7 @@ class Job:
         return failed
 
     def _done(self, operation: Operation) -> dict[str, Any]:
-        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True):
+        for frame in operation.resume("tasks/watchOne", selector=str(self.id), limit=1, failedFirst=True, canAnswer=False):
             job = frame["view"]["job"]
             delivery = job["delivery"]
             if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
@@ -1096,6 +1098,7 @@ class Job:
                 if job["state"] == "succeeded" and not fails:
                     self._check_delivery(delivery)
                 if fails or job["state"] == "failed":
+                    self._check_answered(job.get("unanswered"))
                     self._check_carried_out(frame["view"]["tasks"][0])
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
@@ -1108,6 +1111,11 @@ class Job:
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
+
+    def _check_answered(self, failure: dict[str, Any] | None) -> None:
+        """A task has asked for a file, and a program cannot answer. The hint has the command that does."""
+        if failure:
+            raise SkeinError(failure["code"], f"Job {self.id} has failed: {failure['message']}.", failure["hint"])
 
     def _check_carried_out(self, task: dict[str, Any]) -> None:
         """A task that has failed although its command succeeded left changes that could not be made here."""

@@ -16,7 +16,7 @@ READS = frozenset("""
     jobFiles/read jobFiles/reread jobFiles/write jobFiles/saved
     locks/list locks/watch locks/hold locks/show locks/guard locks/barrier
     kv/get kv/range kv/watch kv/watchKeys kv/watchOne kv/usage
-    files/places files/look files/expand files/answers
+    files/places files/look files/expand files/answers files/questions files/watchQuestions
     disk/kept
     sandbox/get
     consensus/status consensus/watch consensus/log consensus/watchLog

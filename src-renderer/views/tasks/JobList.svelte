@@ -170,7 +170,10 @@
                     </div>
                   </td>
                   <td class={['wide text-soft', { minor: !needsReason(job) && !hasBar }]} title={status.text}>
-                    {#if needsReason(job)}<p class="reason">{unbrokenPercents(status.text)}</p>
+                    {#if job.question !== undefined}<p class="reason font-medium text-(--accent-ink)">
+                        {t('jobs.needsAnswer')}
+                      </p>
+                    {:else if needsReason(job)}<p class="reason">{unbrokenPercents(status.text)}</p>
                     {:else if hasBar}<div class="flex items-center gap-3">
                         <div class="w-32 flex-none">
                           <SegmentedBar segments={jobSegments(job)} total={job.taskCount} />

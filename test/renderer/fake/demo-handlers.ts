@@ -29,8 +29,6 @@ import {
   demoOverview,
   demoPeers,
   demoQuestion,
-  demoTaskQuestion,
-  withTaskQuestion,
   demoRequest,
   drillVariants,
   nodes,
@@ -39,6 +37,7 @@ import {
   type DrillVariant,
   type DemoVariant,
 } from './demo-swarm.ts';
+import { demoTaskQuestion, withTaskQuestion } from './demo-task-question.ts';
 import { sentences } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 

@@ -1,4 +1,3 @@
-import type { TaskQuestion } from '../../../shared/contract/questions.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import type { ConsentRequest } from '../../../shared/contract/peers.ts';
@@ -70,29 +69,6 @@ export const demoQuestion = (now: number): ConsentRequest => ({
   tasks: 48,
   since: now - 12_000,
 });
-
-/** A task of job 214 asks for a file. */
-export const demoTaskQuestion: TaskQuestion = {
-  id: 'q1',
-  job: 214,
-  machine: { id: nodes.studio.id, name: nodes.studio.name },
-  program: 'ffmpeg',
-  access: 'open',
-  reason: 'elsewhere',
-  path: '/home/ada/Downloads/logo.png',
-  folder: '/home/ada/Downloads',
-  isWide: true,
-  root: '/home/ada/reels',
-  text: 'ffmpeg on studio-mac wants to read /home/ada/Downloads/logo.png',
-  command: 'skein answers --send /home/ada/Downloads/logo.png',
-};
-
-export function withTaskQuestion(job: Job): Job {
-  if (job.id !== demoTaskQuestion.job) return job;
-  const reason = `waits for your answer: ${demoTaskQuestion.text}`;
-  const hint = 'The question is at the top of the window.';
-  return { ...job, question: demoTaskQuestion, status: { ...job.status, text: reason }, reason, hint };
-}
 
 export const demoRequest = (now: number): PairingRequest => ({
   id: 'r1',

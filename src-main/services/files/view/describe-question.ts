@@ -31,7 +31,7 @@ export async function describeQuestion(
   const isWide = folder !== null && (await isWideFolder(folder));
   const text = wishOf(question, machineName);
   const suggested = suggestedPath(question, isWide);
-  const command = `skein answers --send ${quotePath(suggested)}`;
+  const command = ['skein', 'answers', '--send', quotePath(suggested)].join(' ');
   const hint = msg(isWide && suggested === folder ? 'question.allowOnceWith' : 'question.allowWith', {
     folder: shown(root),
     command,

@@ -62,7 +62,10 @@ export async function submitterDisk(tree: Tree) {
   const path = (name: string): string => toViewPath(local(name));
   const nameOf = (absolute: string): string => relative(home, absolute).replaceAll(sep, '/') || '.';
 
-  const submit = async ({ folder = 'project', root = folder, typed = [], ...rest }: Partial<JobScope> = {}) => {
+  const submit = async (
+    { folder = 'project', root = folder, typed = [], ...rest }: Partial<JobScope> = {},
+    questioner: Questioner = user,
+  ) => {
     const scope: JobScope = {
       job: jobId(7),
       isSingleTask: true,
@@ -74,7 +77,7 @@ export async function submitterDisk(tree: Tree) {
       ...rest,
     };
     const machine = { home, nodeHome: local('skein'), temporary: local('../tmp'), env: {} };
-    const consent = await JobConsent.of(scope, machine, user);
+    const consent = await JobConsent.of(scope, machine, questioner);
     const asOf = systemClock.wall();
     // The clock of file times lags behind, so a change must wait for it.
     const stampProbe = async () => {

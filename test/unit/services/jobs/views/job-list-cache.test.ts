@@ -33,6 +33,7 @@ describe('the job list cached by a window', () => {
     clock: systemClock,
     transferProgress: unknown,
     etaEstimator: unknown,
+    taskQuestions: { open: () => [], refusalOf: () => undefined },
     progress: unknown,
     jobInfo: { sourceOf: () => undefined },
     delivery: { ...unknown, reasonOf: () => null },

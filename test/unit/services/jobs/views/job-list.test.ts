@@ -38,6 +38,7 @@ async function peerWith({ stateOf = none, sourceOf = () => undefined }: Record<s
     progress: { progressOf: none },
     jobInfo: { sourceOf: ({ id }: { id: number }) => (id === brokenJob ? sourceOf() : undefined) },
     delivery: { stateOf: (id: number) => (id === brokenJob ? stateOf() : null), reasonOf: none, awaited: () => [] },
+    taskQuestions: { open: () => [], refusalOf: () => undefined },
     absentInputs: { reasonOf: none },
   } as unknown as JobListDependencies;
   return { peer, logError };

@@ -86,7 +86,13 @@ export const jobSchema = z.object({
    * would not (`needed`).
    */
   handover: z.optional(
-    z.object({ state: z.enum(['done', 'copying', 'needed']), words: textSchema, bytesLeft: z.optional(z.number()) }),
+    z.object({
+      state: z.enum(['done', 'copying', 'needed']),
+      words: textSchema,
+      bytesLeft: z.optional(z.number()),
+      /** With `done`, if the tasks fetch files on demand: what they have. One that opens another file waits for the submitter. */
+      sentAhead: z.optional(z.enum(['named', 'project'])),
+    }),
   ),
   /** Progress of file transfers to or from the job's workers, if any are known. */
   transfer: z.optional(transferSchema),

@@ -14,6 +14,16 @@ export interface ViewDetails {
   readonly fonts: readonly string[];
   /** See `services/files/view/name-hashes.ts`. Absent if tasks get the files as they are when they start. */
   readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
+  /** For a project that runs in the background: what else lies in the folders that are sent ahead. See `services/files/view/sent-project.ts`. */
+  readonly unsent?: readonly UnsentEntry[] | undefined;
+}
+
+/** `entry` is a `SourceEntry`, with its 64-bit numbers in decimal. */
+export interface UnsentEntry {
+  readonly path: string;
+  readonly entry: Record<'mode' | 'bytes' | 'links', number> &
+    Record<'device' | 'inode' | 'modifiedNs' | 'changedNs' | 'version', string> &
+    ({ readonly type: 'file' | 'folder' } | { readonly type: 'link'; readonly target: string });
 }
 
 /** At the top of a view, these are the worker's own. */

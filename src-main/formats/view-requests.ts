@@ -44,6 +44,11 @@ const entryField = z.union([
 ]);
 type EncodedEntry = z.infer<typeof entryField>;
 
+export const unsentEntriesMax = 2_000;
+export const unsentEntriesSchema = z
+  .array(z.object({ path: pathField, entry: entryField }))
+  .check(z.maxLength(unsentEntriesMax));
+
 export const encodeEntry = (entry: SourceEntry): EncodedEntry => ({
   ...entry,
   device: String(entry.device),

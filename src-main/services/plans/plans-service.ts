@@ -65,7 +65,14 @@ export function createPlansService(
   };
   const answered = async <Step extends { readonly submission: CheckedSubmission }>(steps: readonly Step[]) => {
     const found: Step[] = [];
-    for (const step of steps) found.push({ ...step, submission: await withAnswers(step.submission) });
+    for (const step of steps) {
+      // A step is the same whether or not its caller has a terminal, unless that caller waits for it without one.
+      const { canAsk, isAwaited, ...submission } = await withAnswers(step.submission);
+      found.push({
+        ...step,
+        submission: { ...submission, ...(isAwaited === true && canAsk !== true && { isAwaited }) },
+      });
+    }
     return found;
   };
   const checked = async ({ missed, overlap, ...asked }: NewPlan, call: Call) => {

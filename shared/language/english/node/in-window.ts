@@ -300,6 +300,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.allowOnceWith': 'Run the job again from here, to be asked.',
   'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',
+  'status.sendFolderAhead': 'A job that sends its folder as a project has those files.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',
 };

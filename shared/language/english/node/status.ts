@@ -49,6 +49,8 @@ export const status = {
   'status.firstFailure': '{counts}; first task: {reason}',
   'status.othersWait': '{progress}; the others wait: {waiting}',
   'status.keepMachineOn': 'Keep this machine on: {why}.',
+  'status.unsentFileWaits': 'A task that needs a file or folder that was not sent ahead waits until then.',
+  'status.sendFolderAhead': 'A job with --project sends its folder ahead.',
   'status.mayCloseMachine': 'You can close this machine now. The results arrive when it is back.',
   'status.neededForMajority': 'this job needs a majority, and the others have none without it',
   'status.onlySubmitterAssigns': 'only it may start the tasks of this job',

@@ -52,6 +52,9 @@ export const status: Record<keyof typeof english, string> = {
   'status.firstFailure': '<t>{counts}</t>; erste Aufgabe: <t>{reason}</t>',
   'status.othersWait': '<t>{progress}</t>; die anderen warten: <t>{waiting}</t>',
   'status.keepMachineOn': 'Lass diesen Rechner an: {why}.',
+  'status.unsentFileWaits':
+    'Eine Aufgabe, die eine Datei oder einen Ordner braucht, die nicht vorab gesendet wurden, wartet bis dahin.',
+  'status.sendFolderAhead': 'Sendest du den Ordner als Projekt, geht er vorab mit.',
   'status.mayCloseMachine': 'Du kannst diesen Rechner jetzt zuklappen. Die Ergebnisse kommen, wenn er zurück ist.',
   'status.neededForMajority': 'dieser Auftrag braucht eine Mehrheit, und ohne ihn haben die anderen keine',
   'status.onlySubmitterAssigns': 'nur er darf die Aufgaben dieses Auftrags starten',

@@ -14,11 +14,26 @@ export function addHandoverCommand(program: Command, run: ActionFactory): void {
     .action(
       run(async (context) => {
         const neededFor = await handOver(context);
-        if (!context.outJson('Handover', { neededFor }) && neededFor.length === 0)
+        if (!context.outJson('Handover', { neededFor }) && neededFor.length === 0) {
           context.note('You can close this machine now.');
+          await noteFilesOnDemand(context);
+        }
         return neededFor.length === 0 ? exitCodes.done : exitCodes.preconditionFailed;
       }),
     );
+}
+
+/** Names the jobs whose tasks may still wait for this machine, with the commands that send their folders ahead. */
+async function noteFilesOnDemand(context: CliContext): Promise<void> {
+  const { client } = await context.node();
+  for (const { id, handover } of (await client.tasks.list()).view.jobs) {
+    if (handover?.sentAhead === undefined) continue;
+    context.note(`A task of job ${id} that needs a file or folder that was not sent ahead waits until you are back.`);
+    if (handover.sentAhead === 'named')
+      context.note(
+        `To start its unfinished tasks again with the whole folder: skein cancel ${id} && skein again ${id} --failed --project && skein handover`,
+      );
+  }
 }
 
 /** Shows the progress of a handover, and then prints and returns what still needs this machine. */

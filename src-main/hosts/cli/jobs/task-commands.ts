@@ -110,6 +110,7 @@ export function addTaskCommands(program: Command, run: ActionFactory): void {
     .summary('resubmit a job with the current files')
     .option('--failed', 'run only the tasks that failed or were cancelled')
     .option('--new-only', 'skip tasks that succeeded and whose files are unchanged')
+    .option('--project', 'send the whole project ahead this time')
     .option(jobFields.memoryBytes.flag, 'memory to reserve for each task this time')
     .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .action(run(again));
@@ -193,7 +194,7 @@ async function submitNow(
 /** Resubmits a job with the current contents of its input files. */
 async function again(
   context: CliContext,
-  flags: WaitFlags & { failed?: boolean; newOnly?: boolean; memory?: string },
+  flags: WaitFlags & { failed?: boolean; newOnly?: boolean; project?: boolean; memory?: string },
   selector: string,
 ): Promise<number> {
   const memoryBytes = flags.memory === undefined ? undefined : parseSizeArgument(flags.memory);
@@ -211,6 +212,7 @@ async function again(
     ...(waitsForJob(flags) && whileWaiting),
     ...(flags.keepOrder === true && submission.split !== undefined && { cutFirst: true }),
     ...(flags.newOnly === true ? { newOnly: true } : {}),
+    ...(flags.project === true && !submission.project && { project: true, onlyNamed: undefined }),
     ...(failedOf === undefined ? {} : { failedOf }),
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
   };

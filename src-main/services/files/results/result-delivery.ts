@@ -146,6 +146,10 @@ export class ResultDelivery {
     return tasks.length;
   }
 
+  usesView(job: JobId): boolean {
+    return this.#jobs.get(job)?.record?.view !== undefined;
+  }
+
   /** The folder and files that a job works on, for the list of jobs. */
   sourceOf(job: JobId): JobSource | undefined {
     return this.#jobs.get(job)?.record?.source;

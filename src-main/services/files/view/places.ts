@@ -153,7 +153,7 @@ export class Places {
     // A linked work tree keeps its history in another folder.
     const { common } = gitFoldersOf(root);
     const gitFolders = (await statOrNull(join(common, 'HEAD'))) === null ? [] : [common];
-    for (const local of [folder, root, ...gitFolders]) {
+    for (const local of new Set([folder, root, ...gitFolders])) {
       const real = await this.#leadTo(local);
       const path = toViewPath(real);
       if (local === common && lineageOf(path).some((above) => this.#jobFolders.has(above))) continue;

@@ -1,4 +1,4 @@
-/** The source of a view on a worker, which asks the submitter. Only an answer of the submitter's makes a file missing or denied. */
+/** The source of a view on a worker, which asks the submitter. Only what the submitter has said makes a file missing or denied. */
 import { failureError, FailureError, fallbackOnFailure, toResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { Text } from '../../../../shared/language/message.ts';
@@ -25,6 +25,7 @@ import { KeyedLimiter, unlessAborted } from '../../common/concurrency.ts';
 import { malformed, type Exchange } from '../../common/exchange.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { NameHashes } from './name-hashes.ts';
+import type { SentProject } from './sent-project.ts';
 
 /** A worker's attempts share one. */
 export const newRequestLimiter = (): KeyedLimiter => new KeyedLimiter(concurrentRequestsMax);
@@ -34,6 +35,9 @@ export interface RemoteSourceOptions {
   readonly submitterName: string;
   /** Null if the job has none, or its task gets the files as they are now, as under a lock. */
   readonly names: NameHashes | null;
+  /** Answers for the submitter while that is unreachable. */
+  readonly project?: SentProject | undefined;
+  readonly isConnected?: () => boolean;
   readonly rpc: PeerRpc;
   readonly limiter: KeyedLimiter;
   /** Called with what the task has waited for longest, and with null when it no longer waits. */
@@ -46,6 +50,8 @@ interface Call<Request, Served, Value> {
   readonly request: NoInfer<Omit<Request, 'key'>>;
   readonly path: string;
   readonly receive: (served: NoInfer<Served>, exchange: Exchange) => Value | Promise<Value>;
+  /** The result if the submitter cannot be reached. Without one, the call waits. */
+  readonly fallback?: NoInfer<Value> | undefined;
 }
 
 /** A stream that ends early looks malformed too, as when the submitter stops. */
@@ -60,7 +66,8 @@ export class RemoteSource implements ViewSource {
   }
 
   lacks(path: string): boolean {
-    return this.#options.names?.lacks(path) === true;
+    const { names, project } = this.#options;
+    return names?.lacks(path) === true || project?.entryAt(path) === null;
   }
 
   async lookUp(path: string, signal: AbortSignal): Promise<SourceEntry | null> {
@@ -70,17 +77,19 @@ export class RemoteSource implements ViewSource {
       request: { ask: 'look-up', asked: { path } },
       path,
       receive: ({ entry }) => entry && decodeEntry(entry),
+      fallback: this.#options.project?.entryAt(path),
     });
   }
 
   async list(path: string, program: string, signal: AbortSignal): Promise<readonly ListedEntry[] | 'denied'> {
-    if (this.lacks(path)) return [];
+    if (this.#options.names?.lacks(path) === true) return [];
     const asked = { path, program: program.slice(0, programCharsMax) };
     const entries = await this.#call(signal, {
       type: requests.viewList,
       request: { ask: 'list', asked },
       path,
       receive: receiveEntries,
+      fallback: this.#options.project?.entriesOf(path),
     });
     return entries ?? 'denied';
   }
@@ -127,7 +136,8 @@ export class RemoteSource implements ViewSource {
     signal: AbortSignal,
     call: Call<Request, Served, Value>,
   ): Promise<Value> {
-    const { path } = call;
+    const { path, fallback } = call;
+    if (fallback !== undefined && this.#options.isConnected?.() === false) return fallback;
     // The submitter would refuse the stream, which looks like a lost link.
     if (!isViewPath(path)) throw failureError('bad-input', msg('files.nameNotAllowed', { name: shown(path) }));
     let malformedTries = 0;
@@ -138,6 +148,7 @@ export class RemoteSource implements ViewSource {
       const response = outcome.ok ? outcome.value : null;
       if (response !== null && 'value' in response) return response;
       if (response !== null && 'failure' in response) throw new FailureError(response.failure);
+      if (response === null && fallback !== undefined && !signal.aborted) return { value: fallback };
       if (!signal.aborted) this.#setWaiting(call, { path, isForAnswer: response?.waitsFor === 'answer' });
       return null;
     };
@@ -194,7 +205,7 @@ const shown = (path: string): string => readableName(`/${path}`);
 async function receiveEntries(
   { entries: count }: { readonly entries: number | null },
   exchange: Exchange,
-): Promise<ListedEntry[] | null> {
+): Promise<readonly ListedEntry[] | null> {
   if (count === null) return null;
   const entries: ListedEntry[] = [];
   while (entries.length < count)

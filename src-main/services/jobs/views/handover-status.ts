@@ -2,7 +2,8 @@
 import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
-import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
+import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
+import { joined, storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Lock } from '../../../core/locks/records.ts';
 import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
@@ -11,6 +12,7 @@ import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
+import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { CopyDelays } from '../inputs/copy-delays.ts';
 import { inputReplicaCandidates } from '../inputs/input-copies.ts';
 import type { JobManager } from '../assign/job-manager.ts';
@@ -22,6 +24,7 @@ export interface HandoverDependencies {
   readonly replica: Replica;
   readonly jobs: JobManager;
   readonly copyDelays: CopyDelays;
+  readonly delivery: ResultDelivery;
 }
 
 type HandoverStatus = Unrendered<JobView>['handover'];
@@ -33,7 +36,17 @@ const needed = (why: Text): HandoverStatus => ({
 const done = (): HandoverStatus => ({ state: 'done', words: msg('status.mayCloseMachine') });
 
 /** Whether an unfinished local job would continue if this machine were shut down now. */
-export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new Set<JobId>()): HandoverStatus {
+export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverStatus {
+  const status = statusOfSentFiles(peer, job, new Set());
+  if (status?.state !== 'done' || !(job.spec.needsView === true || peer.delivery.usesView(job.id))) return status;
+  const isProject = fileModeOf(job.spec).sendsFolder;
+  const remedy = isProject ? [] : [msg('status.sendFolderAhead')];
+  const words = joined([status.words, msg('status.unsentFileWaits'), ...remedy], ' ');
+  return { ...status, words, sentAhead: isProject ? 'project' : 'named' };
+}
+
+/** Leaves aside the files that tasks fetch on demand. */
+function statusOfSentFiles(peer: HandoverDependencies, job: Job, seen: Set<JobId>): HandoverStatus {
   if (job.submitter !== peer.self || job.endedAt !== null || job.attended === true) return undefined;
   if (peer.membership.members().length === 1) return undefined;
 
@@ -46,7 +59,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
     const dependency = state.tasks.job(id);
     if (dependency === null || seen.has(id)) continue;
     seen.add(id);
-    const status = handoverStatus(peer, dependency, seen);
+    const status = statusOfSentFiles(peer, dependency, seen);
     if (status !== undefined && status.state !== 'done') return status;
   }
 

@@ -41,7 +41,7 @@ export async function storeSubmission(
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
   {
-    isFollowed: _isFollowed,
+    isFollowed,
     isAwaited: _isAwaited,
     canAsk: _canAsk,
     isOnTerminal,
@@ -61,7 +61,9 @@ export async function storeSubmission(
   const followed = workspace?.emptying && (await emptyingOf(peer, workspace.emptying));
   const refreshesInputs = canRefreshInputs(plan, options.storage);
   const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
-  const view = plan.view && (await viewDetailsOf(peer, plan.view));
+  // A job that is followed ends with its command, so it never runs without this machine.
+  const project = mode.sendsFolder && isFollowed !== true ? plan.shared : undefined;
+  const view = plan.view && (await viewDetailsOf(peer, plan.view, project));
   const {
     hash: manifest,
     sharedIn,

@@ -2,15 +2,19 @@
 import { dirname } from 'node:path';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { ViewDetails } from '../../../../../shared/domain/view.ts';
+import { composed } from '../../../../os/composed-names.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
+import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import { realFolder, resolveExisting } from '../../../files/paths/real-path.ts';
 import type { Questioner } from '../../../files/view/file-questions.ts';
 import { JobConsent } from '../../../files/view/job-consent.ts';
 import { jobScopeOf, machineFoldersOf } from '../../../files/view/job-scope.ts';
 import { hashNames } from '../../../files/view/name-hashes.ts';
 import type { Places } from '../../../files/view/places.ts';
+import { findUnsentEntries } from '../../../files/view/sent-project.ts';
 import { isInSystemFolder, isSystemsOwn } from '../../../files/view/system-paths.ts';
-import { lineageOf, parentOf, toViewPath } from '../../../files/view/view-paths.ts';
+import { childOf, lineageOf, parentOf, toViewPath } from '../../../files/view/view-paths.ts';
 import type { ViewPlan } from '../plan/submission-plan.ts';
 
 export interface ViewDetailsDependencies {
@@ -29,10 +33,11 @@ const attentiveUser: Questioner = {
   ask: async () => 'no',
 };
 
-/** Throws a FailureError. */
+/** `project` has the entries of a project whose tasks should go on without this machine. Throws a FailureError. */
 export async function viewDetailsOf(
   peer: ViewDetailsDependencies,
   { scope, spellings }: ViewPlan,
+  project?: readonly SelectedEntry[],
 ): Promise<ViewDetails> {
   const machine = machineFoldersOf(peer.nodeHome);
   // The job has no number yet, and neither that nor its size decides whether a name exists.
@@ -55,8 +60,25 @@ export async function viewDetailsOf(
     typed,
     reached: reachedIn(places, toViewPath(scope.root)),
     fonts: places.fonts,
-    ...(scope.isCurrent !== true && { names: await hashNames(consent) }),
+    ...(scope.isCurrent !== true && {
+      names: await hashNames(consent),
+      unsent: project && (await unsentBeside(project, toViewPath(folder), consent, scope)),
+    }),
   };
+}
+
+async function unsentBeside(
+  entries: readonly SelectedEntry[],
+  top: string,
+  consent: JobConsent,
+  { hasOwnDependencies }: ViewPlan['scope'],
+): Promise<ViewDetails['unsent']> {
+  const inView = (path: string): string => childOf(top, composed(path));
+  const parents = parentsOf(entries.map(({ type, path }) => (type === 'folder' ? `${path}/` : path)));
+  const folders = [...parents].map(inView);
+  const paths = new Set([...folders, ...entries.map(({ path }) => inView(path))]);
+  const worker = { isSubmitter: false, sharesDependencies: hasOwnDependencies !== true };
+  return (await findUnsentEntries(consent, { paths, folders: [top, ...folders] }, worker)) ?? undefined;
 }
 
 const isBelowRoot = (path: string): boolean => path !== dirname(path);

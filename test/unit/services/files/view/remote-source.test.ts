@@ -12,6 +12,7 @@ import {
   RemoteSource,
   type RemoteSourceOptions,
 } from '../../../../../src-main/services/files/view/remote-source.ts';
+import { findUnsentEntries, SentProject } from '../../../../../src-main/services/files/view/sent-project.ts';
 import { SourceServer, type SourceServerOptions } from '../../../../../src-main/services/files/view/source-server.ts';
 import { failingInEnglish } from '../../../failing-in-english.ts';
 import { LocalReplica, plainJob, silentLogger } from '../../fakes.ts';
@@ -112,6 +113,23 @@ describe('a worker’s source', () => {
     startServer();
     network.cut.clear();
     expect([await reading, await missing, statuses.at(-1)]).toEqual([Buffer.from('bc'), false, null]);
+  });
+
+  it('lists the folders of a project without its submitter, and waits only for what was not sent', async () => {
+    const { disk, job, replica, network, connect, statuses } = await swarmOver({
+      'project/a': '',
+      'project/data/b': '',
+    });
+    const sent = { paths: new Set([disk.path('project/a')]), folders: [disk.path('project')] };
+    const unsent = await findUnsentEntries(job.consent, sent, worker);
+    const task = connect({ project: new SentProject(disk.path('project'), unsent!) });
+    network.cut.add(replica.self);
+    const known = [await task.ls('project'), await task.exists('project/data'), await task.exists('project/none')];
+    expect(known).toEqual([['data'], true, false]);
+    const inside = task.exists('project/data/b');
+    await expect.poll(() => statuses).toEqual([`waiting for desk to send /${disk.path('project/data/b')}`]);
+    network.cut.clear();
+    expect(await inside).toBe(true);
   });
 
   it('repeats a read whose link breaks halfway', async () => {

@@ -15,7 +15,8 @@ import type { PeerRpc } from '../../../../common/peer-rpc.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
 import type { MachineViews } from '../../../../files/view/machine-views.ts';
 import { NameHashes } from '../../../../files/view/name-hashes.ts';
-import { newRequestLimiter, RemoteSource } from '../../../../files/view/remote-source.ts';
+import { newRequestLimiter, RemoteSource, type RemoteSourceOptions } from '../../../../files/view/remote-source.ts';
+import { SentProject } from '../../../../files/view/sent-project.ts';
 import { lineageOf } from '../../../../files/view/view-paths.ts';
 import type { Replica } from '../../../../replica/replica.ts';
 import type { JobViews } from '../../../inputs/job-views.ts';
@@ -45,8 +46,11 @@ interface ViewedAttempt {
   readonly onWaiting: (reason: Text | null) => void;
 }
 
+/** What a source knows without its submitter. */
+type Known = Pick<RemoteSourceOptions, 'names' | 'project' | 'isConnected'>;
+
 /** What all tasks of a job share. */
-const prepared = new WeakMap<ViewDetails, { readonly places: OwnPlaces; readonly names: NameHashes | null }>();
+const prepared = new WeakMap<ViewDetails, { readonly places: OwnPlaces; readonly known: Known }>();
 
 export class TaskViews {
   readonly #options: TaskViewsOptions;
@@ -62,9 +66,12 @@ export class TaskViews {
     const { self, machineViews, connected } = this.#options;
     const { view: details } = manifest;
     if (details === undefined || !(await machineViews.isAvailable())) return null;
-    const { places, names } = prepared.getOrInsertComputed(details, () => ({
+    const { places, known } = prepared.getOrInsertComputed(details, () => ({
       places: new OwnPlaces(details),
-      names: details.names === undefined ? null : new NameHashes(details.names),
+      known: {
+        names: details.names === undefined ? null : new NameHashes(details.names),
+        project: details.unsent && new SentProject(details.folder, details.unsent),
+      },
     }));
     const isConnected = (): boolean => work.submitter === self || connected().includes(work.submitter);
     const { runsInWorkspace } = fileModeOf(work.spec, manifest);
@@ -80,22 +87,19 @@ export class TaskViews {
       driver: machineViews.driverFor(work.submitter),
       // Builds and set-ups record the path at which they ran.
       nameFor: (taskFolder) => (runsInWorkspace ? workspaceNameOf(taskFolder) : name),
-      source: async () => withoutOwnPlaces(await this.#sourceOf(work, names, onWaiting), places, isConnected),
+      source: async () =>
+        withoutOwnPlaces(await this.#sourceOf(work, { ...known, isConnected }, onWaiting), places, isConnected),
       onDisposed: () => void this.#options.clock.setTimer(nameReuseMs, () => this.#busyNames.delete(name)),
     });
   }
 
-  async #sourceOf(
-    work: AttemptWork,
-    names: NameHashes | null,
-    onWaiting: ViewedAttempt['onWaiting'],
-  ): Promise<ViewSource> {
+  async #sourceOf(work: AttemptWork, known: Known, onWaiting: ViewedAttempt['onWaiting']): Promise<ViewSource> {
     const { self, replica, rpc, jobViews, nameOf } = this.#options;
     const { key, submitter } = work;
     if (submitter !== self)
       return new RemoteSource({
+        ...known,
         work,
-        names,
         rpc,
         onWaiting,
         limiter: this.#limiter,

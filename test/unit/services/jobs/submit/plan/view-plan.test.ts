@@ -9,6 +9,7 @@ import { english } from '../../../../../../shared/language/message.ts';
 import { runTool } from '../../../../../../src-main/adapters/process/local-tool.ts';
 import { supportedLevel } from '../../../../../../src-main/core/levels/feature-levels.ts';
 import { NameHashes } from '../../../../../../src-main/services/files/view/name-hashes.ts';
+import { SentProject } from '../../../../../../src-main/services/files/view/sent-project.ts';
 import { toViewPath } from '../../../../../../src-main/services/files/view/view-paths.ts';
 import { filesOfPlan } from '../../../../../../src-main/services/jobs/submit/plan/planned-files.ts';
 import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
@@ -228,6 +229,17 @@ describe.skipIf(process.platform === 'win32')('the details for a worker', () => 
       hashes.lacks(inHome(path)),
     );
     expect(lacking).toEqual(['work/a.srt', '.editorconfig']);
+  });
+
+  it('tell what else lies in the folders of a project, but not inside what stays here', async () => {
+    const { view, shared } = await plan(['make'], { cwd: join(home, 'project'), project: true, exclude: ['logs'] });
+    const { folder, unsent } = await viewDetailsOf({ runTool, nodeHome: join(home, '.skein') }, view!, shared);
+    const project = new SentProject(folder, unsent!);
+    const names = project.entriesOf(folder)?.map(({ name }) => name);
+    expect(names?.sort()).toEqual(['.env', 'data']);
+    expect(project.entryAt(`${folder}/Makefile`)).toBeNull();
+    expect(project.entryAt(`${folder}/data/big.bin`)).toBeUndefined();
+    expect(project.entryAt(`${folder}-2/main.c`)).toBeUndefined();
   });
 
   it('leave a program that a typed link leads to to the worker', async () => {

@@ -39,15 +39,18 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('ls -A ~/.local; test ! -e ~/.tool')).toBe('share');
   });
 
-  it.each(['bob', 'cy'])('gives a project its ignored data, and runs its set-up at the same path, on %s', async (name) => {
-    const { sh } = await folder({
-      '.gitignore': 'data\ninstalled\n',
-      'data/n.txt': '7\n',
-      'job.sh': 'test "$(cat installed)" = "$(pwd -P)" && cat data/n.txt',
-    });
-    const run = `skein here --on ${name} --setup 'pwd -P > installed' -- sh job.sh`;
-    expect(await sh(`git init -q .; ${run}; ${run}`)).toBe('7\n7');
-  });
+  it.each(['bob', 'cy'])(
+    'gives a project its ignored data, and runs its set-up at the same path, on %s',
+    async (name) => {
+      const { sh } = await folder({
+        '.gitignore': 'data\ninstalled\n',
+        'data/n.txt': '7\n',
+        'job.sh': 'test "$(cat installed)" = "$(pwd -P)" && cat data/n.txt',
+      });
+      const run = `skein here --on ${name} --setup 'pwd -P > installed' -- sh job.sh`;
+      expect(await sh(`git init -q .; ${run}; ${run}`)).toBe('7\n7');
+    },
+  );
 
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });
@@ -69,11 +72,13 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const script = `until [ -e ${cwd}-go ]; do sleep 0.05; done
       test ! -e film.srt -a ! -e ../.rc && : > ${cwd}-go.passed; cat n.txt > out.txt`;
     await writeFile(join(cwd, 'job.sh'), script);
-    const job = await sh('skein submit -q --on cy -- sh job.sh');
+    const job = await sh('skein submit --on cy -- sh job.sh');
     await workerOf(job);
     await machine('ada').kill();
     await sh(`touch ${cwd}-go; eventually test -e ${cwd}-go.passed`);
-    await sh(`eventually sh -c 'SKEIN_HOME=${machine('cy').home} skein show ${job} | grep -q "waiting for ada to send"'`);
+    await sh(
+      `eventually sh -c 'SKEIN_HOME=${machine('cy').home} skein show ${job} | grep -q "waiting for ada to send"'`,
+    );
     await machine('ada').start();
     expect(await sh(`skein wait ${job} > /dev/null; cat out.txt`)).toBe('1');
   });

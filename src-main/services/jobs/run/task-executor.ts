@@ -214,6 +214,7 @@ export class TaskExecutor {
     await this.#supervisor.stop();
     this.#options.tailSender.flush();
     this.#options.faultBreaker.stop();
+    this.#views.dropFetched();
     this.#memory.stop();
     this.#suspender.stop();
     this.#unstarted.stop();
@@ -229,6 +230,7 @@ export class TaskExecutor {
     const recordFault = async (reason: Text): Promise<void> => {
       logger.error('unexpected error while running a task', { attempt: attemptFolderName(work.key), reason });
       faultBreaker.record(reason);
+      this.#views.dropFetched();
       await disk.reportNoSpace();
     };
     const refusal = this.#admission.refuseOnArrival(work) ?? (await this.#admission.refuseWithoutView(work));

@@ -13,6 +13,7 @@ import type { ViewSource } from '../../../../../ports/view-source.ts';
 import type { AttemptWork } from '../../../../common/attempt-work.ts';
 import type { PeerRpc } from '../../../../common/peer-rpc.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
+import { FetchedBlocks } from '../../../../files/view/fetched-blocks.ts';
 import type { MachineViews } from '../../../../files/view/machine-views.ts';
 import { NameHashes } from '../../../../files/view/name-hashes.ts';
 import { newRequestLimiter, RemoteSource, type RemoteSourceOptions } from '../../../../files/view/remote-source.ts';
@@ -28,6 +29,7 @@ import { withoutOwnPlaces } from './worker-source.ts';
 export interface TaskViewsOptions {
   readonly self: NodeId;
   readonly replica: Pick<Replica, 'state'>;
+  readonly attemptsHome: string;
   readonly rpc: PeerRpc;
   readonly clock: Pick<Clock, 'setTimer'>;
   readonly machineViews: Pick<MachineViews, 'isAvailable' | 'driverFor'>;
@@ -55,10 +57,17 @@ const prepared = new WeakMap<ViewDetails, { readonly places: OwnPlaces; readonly
 export class TaskViews {
   readonly #options: TaskViewsOptions;
   readonly #limiter = newRequestLimiter();
+  readonly #fetched: FetchedBlocks;
   readonly #busyNames = new Set<string>();
 
   constructor(options: TaskViewsOptions) {
     this.#options = options;
+    this.#fetched = new FetchedBlocks({ folder: options.attemptsHome, clock: options.clock });
+  }
+
+  /** Frees the disk space of what earlier tasks have fetched. */
+  dropFetched(): void {
+    this.#fetched.clear();
   }
 
   /** Null if the job uses no view, or this machine has none. The caller must dispose of it. */
@@ -96,15 +105,11 @@ export class TaskViews {
   async #sourceOf(work: AttemptWork, known: Known, onWaiting: ViewedAttempt['onWaiting']): Promise<ViewSource> {
     const { self, replica, rpc, jobViews, nameOf } = this.#options;
     const { key, submitter } = work;
-    if (submitter !== self)
-      return new RemoteSource({
-        ...known,
-        work,
-        rpc,
-        onWaiting,
-        limiter: this.#limiter,
-        submitterName: nameOf(submitter),
-      });
+    if (submitter !== self) {
+      const submitterName = nameOf(submitter);
+      const remote = new RemoteSource({ ...known, work, rpc, onWaiting, submitterName, limiter: this.#limiter });
+      return this.#fetched.share(submitter, remote);
+    }
     const job = replica.state().tasks.job(key.job);
     const source = job && (await jobViews.sourceOf(job, key, self));
     if (source === null) throw failureError('not-found', msg('files.notRunningThere'));

@@ -8,7 +8,7 @@ import type { PreparedTask } from '../../../../../../src-main/services/jobs/run/
 async function argumentsOnEachMachine(submitterHome: string, rights = {}): Promise<readonly string[]> {
   const argv = ['cat', `${submitterHome}/backup.log`, `${submitterHome}2/other`];
   const folder = { path: tmpdir(), submitterPaths: [] };
-  const task = { manifest: { roots: [], submitterHome }, item: { index: 0 }, jobEnv: {}, folder };
+  const task = { manifest: { roots: [], submitterHome }, item: { index: 0 }, jobEnv: {}, folder, view: null };
   const request = await withLocalBehaviour(
     { argv, eachMachine: true } as unknown as JobSpec,
     task as unknown as PreparedTask,

@@ -185,6 +185,8 @@ export interface StagedFile {
   readonly lackedEarlier?: true | undefined;
   /** For a task that was meant to get a piece of this file. */
   readonly isWhole?: true | undefined;
+  /** For a result of one of several tasks: its view has seen the task do nothing to the file but append. */
+  readonly isAppended?: true | undefined;
 }
 
 export interface StagedLink {

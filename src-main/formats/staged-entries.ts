@@ -34,6 +34,7 @@ export function serializeEntries(entries: readonly ResultEntry[]): readonly obje
       leftover,
       lackedEarlier,
       isWhole,
+      isAppended: entry.isAppended,
       executable: isExecutable(entry),
       at: at === 0 ? undefined : at,
     };
@@ -145,6 +146,7 @@ function parseFile(
     leftover,
     lackedEarlier,
     isWhole,
+    isAppended,
   }: Readonly<Record<string, unknown>>,
   modifiedMs: number | null,
 ): StagedFile | null {
@@ -163,6 +165,7 @@ function parseFile(
     ...((leftover === 'untouched' || leftover === 'extended') && { leftover }),
     ...(lackedEarlier === true && { lackedEarlier }),
     ...(isWhole === true && { isWhole }),
+    ...(isAppended === true && { isAppended }),
   };
 }
 

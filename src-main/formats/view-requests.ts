@@ -4,6 +4,8 @@ import { hasRawBytes, nameFromBytes, nameToBytes } from '../../shared/domain/fil
 import { readAheadFilesMax, sourceReadBytesMax, type SourceEntry } from '../ports/view-source.ts';
 import { attemptKeyField, count, failureField, KiB, MiB, text } from './fields.ts';
 import { anyMember, defineRequest, explained, message } from './request-type.ts';
+import { outputListBytesMax } from './staged-entries.ts';
+import { reportedChangesSchema, stayingSchema } from './view-changes.ts';
 
 export const listedEntriesMax = 500_000;
 export const entriesPerMessageMax = 256;
@@ -73,12 +75,13 @@ const viewRequest = <const Ask extends string, Asked extends z.core.$ZodShape, S
   ask: Ask,
   asked: Asked,
   served: Served,
+  bytesMax = { request: MiB, response: 128 * KiB },
 ) =>
   defineRequest({
     service: 'view',
     who: anyMember,
-    request: message(MiB, z.object({ ask: z.literal(ask), key: attemptKeyField, asked: z.object(asked) })),
-    response: explained(128 * KiB, z.union([...unserved, z.object({ served: z.object(served) })])),
+    request: message(bytesMax.request, z.object({ ask: z.literal(ask), key: attemptKeyField, asked: z.object(asked) })),
+    response: explained(bytesMax.response, z.union([...unserved, z.object({ served: z.object(served) })])),
     // Some requests may have been aborted on the worker's side only.
     perPeerMax: 2 * concurrentRequestsMax,
     // The submitter may be away for days.
@@ -100,6 +103,13 @@ export const viewRequests = {
     'read-ahead',
     { files: z.readonly(z.array(fileField).check(z.maxLength(readAheadFilesMax))) },
     { lengths: z.array(z.nullable(rangeBytes)).check(z.maxLength(readAheadFilesMax)) },
+  ),
+  /** Sent once the task has ended. The submitter has a record of the changes when it answers. */
+  viewChanges: viewRequest(
+    'changes',
+    { changes: reportedChangesSchema },
+    { staying: stayingSchema },
+    { request: outputListBytesMax, response: outputListBytesMax },
   ),
 };
 

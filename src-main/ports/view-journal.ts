@@ -22,12 +22,14 @@ export type ViewChange =
       readonly type: 'created';
       readonly path: string;
       readonly kind: 'file' | 'folder' | 'link' | 'pipe' | 'socket';
+      /** The task has opened a file by this name without truncating it, and only wrote with O_APPEND. So it would have continued one. */
+      readonly isAppended?: true;
     }
-  /** `path` is a new hard link to the file that is at `existing` after the task. */
-  | { readonly type: 'linked'; readonly path: string; readonly existing: string }
+  /** `path` is a new hard link to the file that is at `existing` after the task, and that was `original` unless it is new. */
+  | { readonly type: 'linked'; readonly path: string; readonly existing: string; readonly original?: GivenVersion }
   /** The whole file is in the backing folder. Its other hard links have changed with it. */
   | { readonly type: 'edited'; readonly given: GivenVersion; readonly path: string }
-  /** The task only wrote with O_APPEND. The new bytes are those of the local file `content` from `start` on. */
+  /** The task only wrote with O_APPEND. A file that was not sent ahead also has its path and mode. The new bytes are those of the local file `content` from `start` on. */
   | {
       readonly type: 'appended';
       readonly given: GivenVersion;

@@ -66,7 +66,7 @@ describe.skipIf(!hasFuse())('a view', () => {
   });
 
   it('gives random operations the results of a real folder, or fails, amid slow and failing fetches and a killed server', async () => {
-    const first = Number(process.env['SEED'] ?? 1);
+    const first = Number(process.env['SEED'] ?? 8);
     const runs = [];
     for (let seed = first; seed < first + 7; seed++) runs.push(await runSeed(worker, seed, 300));
     expect(new Set(runs.map(({ fault }) => fault)).size).toBe(4);

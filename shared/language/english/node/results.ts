@@ -77,6 +77,11 @@ export const results = {
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, run: skein retry {job}',
   'results.recoveredInto': 'This machine has lost its record of where the results should go, so they are in {folder}.',
   'results.largerThanInput': '{path} ({size}) is larger than its original ({original}).',
+  'results.cannotChange': 'The task changed {path}, which cannot be changed on this machine.',
+  'results.changeRefused': 'The task changed {path}, which this job may not change.',
+  'results.changesStayed': 'Changes to dependencies and settings do not come back, so these are as they were: {names}',
+  'results.moveStays': 'The task moved a file to or from {path}, and changes there do not come back.',
+  'results.nothingChanged': 'nothing was changed here. {reason}',
   'results.gitChangesStay':
     'The command changed the git repository, and changes in .git do not come back. Run that step on your own machine.',
   'results.newRepositoryStays':

@@ -82,6 +82,13 @@ export const results: Record<keyof typeof english, string> = {
   'results.recoveredInto':
     'Dieser Rechner weiß nicht mehr, wohin die Ergebnisse sollten, daher liegen sie in {folder}.',
   'results.largerThanInput': '{path} ({size}) ist größer als das Original ({original}).',
+  'results.cannotChange': 'Die Aufgabe hat {path} geändert, was sich auf diesem Rechner nicht ändern lässt.',
+  'results.changeRefused': 'Die Aufgabe hat {path} geändert, was dieser Auftrag nicht ändern darf.',
+  'results.changesStayed':
+    'Änderungen an Abhängigkeiten und Einstellungen kommen nicht zurück, daher ist unverändert: {names}',
+  'results.moveStays':
+    'Die Aufgabe hat eine Datei nach oder aus {path} verschoben, und Änderungen dort kommen nicht zurück.',
+  'results.nothingChanged': 'hier wurde nichts geändert. {reason}',
   'results.gitChangesStay':
     'Der Befehl hat das Git-Repository geändert, und Änderungen in .git kommen nicht zurück. Führe diesen Schritt auf deinem eigenen Rechner aus.',
   'results.newRepositoryStays':

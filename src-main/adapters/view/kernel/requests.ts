@@ -23,7 +23,8 @@ export type FileOperation =
   | { readonly type: 'lookup' | 'unlink' | 'rmdir'; readonly name: string }
   | { readonly type: 'setattr'; readonly change: AttributeChange }
   | { readonly type: 'symlink'; readonly name: string; readonly target: string }
-  | { readonly type: 'mknod' | 'mkdir' | 'create'; readonly name: string; readonly mode: number }
+  | { readonly type: 'mknod' | 'mkdir'; readonly name: string; readonly mode: number }
+  | { readonly type: 'create'; readonly name: string; readonly mode: number; readonly flags: number }
   | { readonly type: 'tmpfile'; readonly mode: number }
   | {
       readonly type: 'rename';
@@ -124,7 +125,7 @@ function parseOperation(opcode: number, body: Buffer, id: NodeId): KernelRequest
     case opcodes.mkdir:
       return { type: 'mkdir', mode: body.readUInt32LE(0), name: nameAt(body, 8) };
     case opcodes.create:
-      return { type: 'create', mode: body.readUInt32LE(4), name: nameAt(body, 16) };
+      return { type: 'create', flags: body.readUInt32LE(0), mode: body.readUInt32LE(4), name: nameAt(body, 16) };
     case opcodes.tmpfile:
       return { type: 'tmpfile', mode: body.readUInt32LE(4) };
     case opcodes.unlink:

@@ -7,7 +7,7 @@ import { Refusal } from './outcomes.ts';
 import type { ReadLog } from './read-log.ts';
 import type { Tree } from './tree.ts';
 
-const { O_APPEND, O_TRUNC, O_WRONLY } = constants;
+const { O_APPEND, O_EXCL, O_TRUNC, O_WRONLY } = constants;
 const O_ACCMODE = 3;
 
 /** Beyond this many gaps in a file, a write first fetches its surroundings, so that it makes no further gap. */
@@ -28,6 +28,10 @@ export class ContentOperations {
     this.#loader = loader;
     this.#log = log;
     this.#budget = budget;
+  }
+
+  created(file: FileNode, flags: number): void {
+    file.mayContinue = (flags & (O_TRUNC | O_EXCL)) === 0;
   }
 
   open(file: FileNode, flags: number, program: () => string): void {

@@ -72,8 +72,11 @@ export class FileSystem {
         );
       case 'mkdir':
         return this.#entry(names.create(placeIn(node, operation.name), { type: 'folder' }, operation.mode));
-      case 'create':
-        return this.#opened(names.create(placeIn(node, operation.name), { type: 'file' }, operation.mode));
+      case 'create': {
+        const file = names.create(placeIn(node, operation.name), { type: 'file' }, operation.mode);
+        contents.created(asFile(file), operation.flags);
+        return this.#opened(file);
+      }
       case 'tmpfile':
         return this.#opened(tree.create({ type: 'file' }, operation.mode & 0o7777));
       case 'link': {

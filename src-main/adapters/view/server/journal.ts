@@ -3,7 +3,7 @@ import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { GivenVersion, ViewChange } from '../../../ports/view-journal.ts';
-import { depthOf, isAt, pathOf, type Given, type Name, type Origin, type ViewNode } from './nodes.ts';
+import { depthOf, isAt, pathOf, type FileNode, type Given, type Name, type Origin, type ViewNode } from './nodes.ts';
 import { givenVersion } from './read-log.ts';
 
 /** In the order that `ViewJournal` promises. */
@@ -25,7 +25,9 @@ export function changesOf(node: ViewNode): ViewChange[] {
   if (given === null) {
     const [first, ...others] = names;
     if (first === undefined) return [];
-    return [{ type: 'created', path: pathOf(first), kind: node.type }, ...linksTo(first, others)];
+    const path = pathOf(first);
+    const isAppended = node.type === 'file' && node.change === 'appended' && node.mayContinue === true;
+    return [{ type: 'created', path, kind: node.type, ...(isAppended && { isAppended }) }, ...linksTo(first, others)];
   }
   const [firstOrigin] = given.origins;
   if (firstOrigin.folder === null) return changesInPlace(node, given, givenVersion(node, firstOrigin), '');
@@ -36,14 +38,26 @@ export function changesOf(node: ViewNode): ViewChange[] {
     if (!isAt(name, origin)) changes.push({ type: 'renamed', given: givenVersion(node, origin), path: pathOf(name) });
   const [first] = kept;
   if (first !== undefined) {
-    const inPlace = changesInPlace(node, given, givenVersion(node, first.origin), pathOf(first.name));
-    return [...changes, ...linksTo(first.name, added), ...inPlace];
+    const original = givenVersion(node, first.origin);
+    const links = linksTo(first.name, added).map((link) => ({ ...link, original }));
+    return [...changes, ...links, ...changesInPlace(node, given, original, pathOf(first.name))];
   }
   if (node.type === 'file' && node.stat.links > 0 && (node.change !== 'none' || node.stat.mode !== given.mode)) {
     const path = readableName(`/${firstOrigin.path}`);
     throw failureError('precondition-failed', msg('fuse.changeWithoutName', { path }));
   }
   return changes;
+}
+
+/**
+ * Whether delivery needs the whole of a file that was not sent ahead, although the task has only appended to it. The submitter
+ * can repeat an append only to a file that keeps its names and mode.
+ */
+export function needsWholeContent({ given, names, change, stat, remote }: FileNode): boolean {
+  if (given === null || remote === null || change !== 'appended') return false;
+  const { kept, added } = matchNames(names, given.origins);
+  const isMoved = kept.some(({ name, origin }) => pathOf(name) !== origin.path);
+  return added.length > 0 || isMoved || stat.mode !== given.mode;
 }
 
 /** A new hard link to a file that has lost a name counts as a rename, which needs no content. */

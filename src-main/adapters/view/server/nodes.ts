@@ -77,6 +77,8 @@ export interface FileNode extends NodeBase {
   readonly remote: RemoteContent | null;
   /** `replaced`: none of the given bytes is left. */
   change: 'none' | 'appended' | 'edited' | 'replaced';
+  /** The task has created it under its name, and would have opened an existing file there as it was. */
+  mayContinue?: boolean;
 }
 
 export interface LinkNode extends NodeBase {

@@ -95,6 +95,7 @@ export class Tree {
       this.#budget.take(costs.text(to) - costs.text(name.name));
       name.folder = folder;
       name.name = to;
+      if (name.node.type === 'file') name.node.mayContinue = false;
       this.#enter(name);
     }
   }

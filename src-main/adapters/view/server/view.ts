@@ -14,7 +14,7 @@ import { ContentLoader, isRemote } from './content-loader.ts';
 import { ContentOperations } from './content-operations.ts';
 import { FileSystem } from './file-system.ts';
 import { FolderHandles } from './folder-handles.ts';
-import { changesOf, sortChanges } from './journal.ts';
+import { changesOf, needsWholeContent, sortChanges } from './journal.ts';
 import type { MemoryBudget } from './memory-budget.ts';
 import { NameOperations } from './name-operations.ts';
 import { NameResolver } from './name-resolver.ts';
@@ -151,6 +151,7 @@ export class View {
   async #completeEditedFiles(): Promise<void> {
     const loads: Promise<void>[] = [];
     for (const node of this.#tree.touched) {
+      if (node.type === 'file' && needsWholeContent(node)) node.change = 'edited';
       if (node.type !== 'file' || node.change !== 'edited' || node.names.length === 0) continue;
       this.#log.read(node);
       if (isRemote(node)) loads.push(untilDone(() => void (this.#state === 'closing' && this.#loader.loadAll(node))));

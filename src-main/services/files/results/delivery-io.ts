@@ -192,6 +192,7 @@ export class DeliveryIo {
         list,
         isFromWindows,
         isForeign: worker !== undefined && this.#isForeign(worker),
+        hadView: worker !== undefined && job.record.view !== undefined && this.#hasView(worker),
         retainedBlobs: () => retainedBlobsExcept({ manifest, name }),
       });
       this.#writing.set(writing, job.id);
@@ -218,6 +219,10 @@ export class DeliveryIo {
     await this.#prepareFolder(job);
     const task = { index, name, failed: false, list, isFromWindows };
     await records.recordRemarks(manifest, await this.placer.placePostponed(job, task, paths));
+  }
+
+  #hasView(worker: NodeId): boolean {
+    return this.#options.replica.state().inventory.attributesOf(worker)?.hasView === true;
   }
 
   /** Whether a worker is known to have another system or processor than this machine. */

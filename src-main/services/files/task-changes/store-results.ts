@@ -27,6 +27,8 @@ export interface ResultRules {
 export interface TaskResults extends StoredOutputs {
   /** Why some changes that should have been returned are missing. */
   readonly unreturnable: readonly Text[];
+  /** The submitter has a record of further changes, which it carries out when it gets the list, even an empty one. */
+  readonly isReported?: boolean | undefined;
 }
 
 /** Throws a FailureError. */

@@ -197,5 +197,8 @@ export class WorkspaceChanges {
 /** Git's index does not count, because commands that only read, such as `git status`, refresh it. */
 function hasChangedRepository({ created, edited, deleted }: Difference): boolean {
   const files = [...created, ...edited].filter(({ type }) => type === 'file').map(({ path }) => path);
-  return [...files, ...deleted].some((path) => /(^|\/)\.git\/(HEAD$|config$|packed-refs$|refs\/|objects\/)/.test(path));
+  return [...files, ...deleted].some(isRepositoryState);
 }
+
+export const isRepositoryState = (path: string): boolean =>
+  /(^|\/)\.git\/(HEAD$|config$|packed-refs$|refs\/|objects\/)/.test(path);

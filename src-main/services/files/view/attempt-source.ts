@@ -5,6 +5,7 @@ import { failureError, FailureError, fallbackOnFailure } from '../../../../share
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { ChangeReceiver, ReportedChanges, Staying } from '../../../formats/view-changes.ts';
 import { isViewPath, programCharsMax } from '../../../formats/view-requests.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -23,7 +24,14 @@ import { hasCommitsInLog, isDatabaseName } from '../inputs/database-files.ts';
 import { secretKindOf } from '../inputs/secret-files.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
 import { resolveExisting } from '../paths/real-path.ts';
-import { verdictOf, type Access, type AskReason, type ConsentFacts, type Verdict } from './consent-rules.ts';
+import {
+  verdictOf,
+  type AbsentReason,
+  type Access,
+  type AskReason,
+  type ConsentFacts,
+  type Verdict,
+} from './consent-rules.ts';
 import type { Found, Location } from './disk-entries.ts';
 import { filterInTurns } from './filter-in-turns.ts';
 import type { JobConsent, WorkerTraits } from './job-consent.ts';
@@ -42,6 +50,8 @@ export interface AttemptSourceOptions {
   readonly ownChanges: OwnChanges | null;
   readonly userFiles: Pick<UserFiles, 'areOpenDatabases'>;
   readonly clock: Pick<Clock, 'wall'>;
+  /** Judges the task's changes with this source, and records them. Absent if the attempt may change nothing. */
+  readonly accept?: (source: AttemptSource, changes: ReportedChanges, signal: AbortSignal) => Promise<Staying>;
   /** Withdraws the attempt's question. The signal of a call only ends the wait for it, so that a lost link does not ask twice. */
   readonly ended: AbortSignal;
 }
@@ -51,7 +61,7 @@ type Asker = { readonly program: string; readonly signal: AbortSignal } | null;
 
 const concurrentReads = 8;
 
-export class AttemptSource implements ViewSource {
+export class AttemptSource implements ViewSource, ChangeReceiver {
   readonly served = new ServedFiles();
   readonly #options: AttemptSourceOptions;
   readonly #files: SubmittedFiles;
@@ -119,14 +129,26 @@ export class AttemptSource implements ViewSource {
     return files.map((file) => contents.get(file) ?? null);
   }
 
+  async report(changes: ReportedChanges, signal: AbortSignal): Promise<Staying> {
+    const { accept } = this.#options;
+    if (accept === undefined) throw failureError('not-authorised', msg('files.notRunningThere'));
+    return accept(this, changes, signal);
+  }
+
   /**
    * The real path at which a change from the journal may be made; null if it stays on the worker. May ask, and throws a FailureError.
    * Both paths of a rename need it.
    */
   async destinationOf(path: string, isFolder: boolean, signal: AbortSignal): Promise<string | null> {
+    const destination = await this.judgeChange(path, isFolder, signal);
+    return typeof destination === 'string' ? null : destination.local;
+  }
+
+  /** The same, with the reason why a change stays. */
+  async judgeChange(path: string, isFolder: boolean, signal: AbortSignal): Promise<Location | AbsentReason> {
     const { consent, program } = this.#options;
     const given = consent.disk.localPathOf(sanitizePath(checked(path), process.platform));
-    if (given === null) return null;
+    if (given === null) return 'excluded';
     // A change may spell a name in any way, and its folder may have become a link.
     const stats = await lstat(toFsPath(given)).catch(nullIfNotFound(given));
     const local = await withReadFailure(given, async () =>
@@ -134,7 +156,23 @@ export class AttemptSource implements ViewSource {
     );
     const location = { path: toViewPath(local), local };
     const facts = { isFolder: stats?.isDirectory() ?? isFolder, isNew: stats === null };
-    return (await this.#isAllowed(location, 'change', facts, { program, signal })) ? local : null;
+    if (await this.#isAllowed(location, 'change', facts, { program, signal })) return location;
+    const verdict = this.#judge(location, 'change', facts);
+    return verdict.action === 'absent' ? verdict.reason : 'declined';
+  }
+
+  get consent(): JobConsent {
+    return this.#options.consent;
+  }
+
+  /** The disk as it was at the submission, with the entries that are hidden from the task. */
+  get files(): SubmittedFiles {
+    return this.#files;
+  }
+
+  /** What the task has at a path before it changes anything. */
+  originalAt(path: string): Promise<Found | null> {
+    return this.#find(path);
   }
 
   /** Goes down from the root, so that a path exists only if each folder on it does, and is no link. */

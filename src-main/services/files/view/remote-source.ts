@@ -6,6 +6,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { RequestType } from '../../../formats/request-type.ts';
 import { messages, requests } from '../../../formats/requests.ts';
+import type { ChangeReceiver, ReportedChanges, Staying } from '../../../formats/view-changes.ts';
 import {
   concurrentRequestsMax,
   decodeEntry,
@@ -57,7 +58,7 @@ interface Call<Request, Served, Value> {
 /** A stream that ends early looks malformed too, as when the submitter stops. */
 const malformedTriesMax = 5;
 
-export class RemoteSource implements ViewSource {
+export class RemoteSource implements ViewSource, ChangeReceiver {
   readonly #options: RemoteSourceOptions;
   readonly #waiting = new Map<object, { readonly path: string; readonly isForAnswer: boolean }>();
 
@@ -129,6 +130,15 @@ export class RemoteSource implements ViewSource {
       receive: ({ lengths }, exchange) => receiveContents(lengths, exchange),
     });
     return files.map((_, index) => contents?.[index] ?? null);
+  }
+
+  report(changes: ReportedChanges, signal: AbortSignal, path = ''): Promise<Staying> {
+    return this.#call(signal, {
+      type: requests.viewChanges,
+      request: { ask: 'changes', asked: { changes } },
+      path,
+      receive: ({ staying }) => staying,
+    });
   }
 
   /** Tries until the submitter has answered. Throws its failure, or the reason of `signal`. */

@@ -7,6 +7,7 @@ import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
 import type { RequestType } from '../../../formats/request-type.ts';
 import { messages, requests } from '../../../formats/requests.ts';
+import type { ChangeReceiver } from '../../../formats/view-changes.ts';
 import { encodeEntry, entriesPerMessageMax, type Unserved } from '../../../formats/view-requests.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -15,13 +16,15 @@ import type { Exchange } from '../../common/exchange.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { Replica } from '../../replica/replica.ts';
 
+type Source = ViewSource & ChangeReceiver;
+
 export interface SourceServerOptions {
   readonly replica: Pick<Replica, 'self' | 'state' | 'hasReached'>;
   readonly rpc: PeerRpc;
   readonly clock: Clock;
   readonly logger: Pick<Logger, 'warn'>;
   /** The same source for all requests of an attempt; null if the job uses no view. Throws a FailureError. */
-  readonly sourceOf: (job: Job, key: AttemptKey, worker: NodeId) => Promise<ViewSource | null>;
+  readonly sourceOf: (job: Job, key: AttemptKey, worker: NodeId) => Promise<Source | null>;
 }
 
 /** A response, and what follows it on the stream. */
@@ -71,11 +74,14 @@ export class SourceServer {
         sendRest: (exchange) => exchange.write(Buffer.concat(contents.filter((content) => content !== null))),
       };
     });
+    this.#serve(requests.viewChanges, async (source, { changes }) => ({
+      served: { staying: await source.report(changes, withoutWaiting) },
+    }));
   }
 
   #serve<Request extends { readonly key: AttemptKey; readonly asked: unknown }, Served>(
     type: RequestType<Request, Unserved | { served: Served }>,
-    answer: (source: ViewSource, asked: Request['asked']) => Promise<Reply<NoInfer<Served>>>,
+    answer: (source: Source, asked: Request['asked']) => Promise<Reply<NoInfer<Served>>>,
   ): void {
     const { rpc, clock } = this.#options;
     rpc.serve(type, async ({ key, asked }, exchange) => {
@@ -94,7 +100,7 @@ export class SourceServer {
   async #reply<Served>(
     key: AttemptKey,
     worker: NodeId,
-    answer: (source: ViewSource) => Promise<Reply<Served>>,
+    answer: (source: Source) => Promise<Reply<Served>>,
   ): Promise<Reply<Served> | Unserved> {
     const { replica, sourceOf, logger } = this.#options;
     if (!replica.hasReached(key)) return { waitsFor: 'log' };

@@ -9,14 +9,15 @@ import { AttemptSource } from '../../files/view/attempt-source.ts';
 import type { JobConsent } from '../../files/view/job-consent.ts';
 import { OwnChanges, type JobDelivery } from '../../files/view/own-changes.ts';
 import { SourceServer, type SourceServerOptions } from '../../files/view/source-server.ts';
+import { acceptChanges } from './accept-changes.ts';
 
 export interface JobViewsOptions extends Omit<SourceServerOptions, 'sourceOf'> {
   readonly self: NodeId;
-  readonly records: Pick<SubmissionRecords, 'read'>;
+  readonly records: Pick<SubmissionRecords, 'read' | 'acceptedOf' | 'recordAccepted'>;
   readonly store: ContentStore;
   /** Throws a FailureError. */
   readonly consentOf: (job: Job, view: ViewScope) => Promise<JobConsent>;
-  readonly deliveryOf: (job: Job) => Promise<JobDelivery | null> | null;
+  readonly deliveryOf: (job: Job) => Promise<JobDelivery | null>;
 }
 
 /** What the attempts of one job share. */
@@ -98,6 +99,7 @@ export class JobViews {
       program: job.spec.argv[0] ?? '',
       asOf: view.isCurrent === true ? clock.wall() : submittedAt,
       userFiles: store.userFiles,
+      accept: (judge, changes, signal) => acceptChanges(this.#options, { job, key, source: judge }, changes, signal),
       ended: ended.signal,
     });
     return { key, source, ended };

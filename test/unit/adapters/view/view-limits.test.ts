@@ -47,7 +47,7 @@ describe.skipIf(process.platform !== 'linux')('the memory of a view', () => {
   it('is not used up by files that come and go', async () => {
     const { view, perform } = await smallView(new MemoryBudget(Infinity));
     for (let count = 0; count < 1_000; count++) {
-      const node = await perform({ type: 'create', name: 'temporary', mode: 0o644 });
+      const node = await perform({ type: 'create', flags: 0, name: 'temporary', mode: 0o644 });
       await perform({ type: 'unlink', name: 'temporary' });
       view.forget(node, 1);
     }

@@ -14,7 +14,7 @@ import { composed } from '../../../../os/composed-names.ts';
  * `merged`: the task's new lines are added to the user's file. `kept`: the same if the file was sent to the task; if it
  * was not, the user's file is never replaced. See `AppendedFiles`.
  */
-type AppendRule = 'merged' | 'kept' | null;
+export type AppendRule = 'merged' | 'kept' | null;
 
 const compiledRules = new WeakMap<AppendedFiles, (path: string) => AppendRule>();
 

@@ -14,7 +14,7 @@ import { describeText, isSameVersion } from '../../history/versions.ts';
 import { isSameFile } from '../../manifests/compare-files.ts';
 import { lstat } from '../../paths/read-only-fs.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
-import { type AppendJournal, addedPart, appendRuleFor } from './appended-results.ts';
+import { type AppendJournal, type AppendRule, addedPart, appendRuleFor } from './appended-results.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
 import type { LocatedResult } from './result-paths.ts';
 import type { PlacingSteps } from './placing-steps.ts';
@@ -32,6 +32,10 @@ export interface Producer {
 export interface Appends extends AppendJournal {
   /** The files that the command line appends to, as with `>>`. */
   readonly files: AppendedFiles | undefined;
+  /** The rule for a file that the task's view has seen it append to; null for any other. */
+  readonly seenRuleOf?: (file: StagedFile) => AppendRule;
+  /** The originals for which such an append has been judged. */
+  readonly judged?: ReadonlySet<string>;
   /** Whether an input that has only grown counts as appended to, although the command line does not show it. */
   readonly treatsGrowthAsAppend: (path: string) => boolean;
 }
@@ -168,7 +172,8 @@ async function findingsOf(
   // With the files of its submission, the holder of a lock has missed the work of those before it. Even lines that it has only added,
   // or a file that it has created with the same content, may then repeat their numbers.
   const hasMissedHolders = policy.hasLock && !task.isRefreshed && (isChangedInput || isCreatedMeanwhile);
-  const added = mayBeAppend && !hasMissedHolders ? await addedText(entry, task) : null;
+  const isForeignFile = stat !== null && sibling !== 'appended' && isUnjudgedAppend(entry, task);
+  const added = mayBeAppend && !hasMissedHolders && !isForeignFile ? await addedText(entry, task) : null;
 
   const relation = isContinuation || (isGivenVersion && isReturned) ? undefined : producer?.relation;
   const isInStateFolder = policy.stateFolder !== undefined && entry.path.startsWith(`${policy.stateFolder}/`);
@@ -205,8 +210,20 @@ async function findingsOf(
 export const isSavedSince = (stat: PathState['stat'], time: number): boolean => (stat?.changedMs ?? -Infinity) > time;
 
 /** A file that the command has not written has no new lines. */
-const appendRuleOf = (entry: StagedEntry, appends: Appends | undefined) =>
-  entry.type === 'file' && entry.leftover === 'untouched' ? null : appendRuleFor(appends?.files, entry.path);
+export function appendRuleOf(entry: StagedEntry, appends: Appends | undefined): AppendRule {
+  if (entry.type === 'file' && entry.leftover === 'untouched') return null;
+  const shown = appendRuleFor(appends?.files, entry.path);
+  if (shown === 'merged' || entry.type !== 'file') return shown;
+  return appends?.seenRuleOf?.(entry) ?? shown;
+}
+
+/** The worker says that its task has begun the file. That lets it continue only what other tasks of the job have appended. */
+const isUnjudgedAppend = (entry: StagedEntry, task: TaskFacts): boolean =>
+  entry.type === 'file' &&
+  entry.isAppended === true &&
+  task.given(entry.path) === undefined &&
+  task.appends?.judged?.has(entry.path) !== true &&
+  appendRuleFor(task.appends?.files, entry.path) !== 'merged';
 
 function kindOfPath(stat: PathStat | null, isReturned: boolean, isGivenVersion: boolean): FileFacts['here'] {
   if (stat === null) return 'nothing';

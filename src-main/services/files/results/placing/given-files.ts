@@ -39,16 +39,35 @@ async function indexByContent(inputs: ReadonlyMap<string, StagedEntry>, store: C
   return new Map([...groups].map(([key, group]) => [key, group.map(({ file }) => file)]));
 }
 
-/** A task has the inputs that all tasks of the job share, and inputs of its own, which take precedence. */
+/** The originals that a task has changed in its view, and the real paths of the names outside the job's folder. */
+interface ViewedFiles {
+  readonly given: readonly StagedEntry[];
+  readonly outside: ReadonlyMap<string, string>;
+}
+
+/**
+ * A task has the inputs that all tasks of the job share, and inputs of its own, which take precedence. The originals that it has changed in
+ * its view count as shared, since every task could see them.
+ */
 export class GivenFiles {
   #taskInputsByContent: ByContent | undefined;
   #taskInputsBySource: BySource | undefined;
   readonly #sharedInputs: ReadonlyMap<string, StagedEntry>;
   readonly #taskInputs: ReadonlyMap<string, StagedEntry>;
+  readonly #viewed: ReadonlyMap<string, StagedEntry>;
+  readonly #outside: ViewedFiles['outside'];
   readonly #record: InputOrigin;
   readonly #isTaskForFile: boolean;
 
-  constructor(record: InputOrigin, manifest: JobManifest, item: TaskItem, taskInputs: readonly StagedEntry[]) {
+  constructor(
+    record: InputOrigin,
+    manifest: JobManifest,
+    item: TaskItem,
+    taskInputs: readonly StagedEntry[],
+    viewed?: ViewedFiles,
+  ) {
+    this.#viewed = new Map(viewed?.given.map((entry) => [entry.path, entry]));
+    this.#outside = viewed?.outside ?? new Map();
     this.#sharedInputs = sharedByPath(manifest);
     this.#taskInputs = new Map(taskInputs.map((entry) => [entry.path, entry]));
     this.#record = record;
@@ -56,7 +75,7 @@ export class GivenFiles {
   }
 
   get(name: string): StagedEntry | undefined {
-    return this.#taskInputs.get(name) ?? this.#sharedInputs.get(name);
+    return this.#taskInputs.get(name) ?? this.#sharedInputs.get(name) ?? this.#viewed.get(name);
   }
 
   get bytes(): number {
@@ -85,7 +104,7 @@ export class GivenFiles {
   }
 
   isShared(name: string): boolean {
-    return this.#sharedInputs.has(name);
+    return this.#sharedInputs.has(name) || (this.#viewed.has(name) && !this.#taskInputs.has(name));
   }
 
   /**
@@ -94,6 +113,8 @@ export class GivenFiles {
    */
   sourceOf(name: string): string | null {
     const { sentFrom } = this.#record;
+    const outside = this.#outside.get(name);
+    if (outside !== undefined) return outside;
     if (sentFrom === undefined) return null;
     const except = sourceExceptions.get(this.#record) ?? new Map(sentFrom.except);
     sourceExceptions.set(this.#record, except);

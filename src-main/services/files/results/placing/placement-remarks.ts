@@ -10,6 +10,7 @@ import { isSameVersion } from '../../history/versions.ts';
 import { formatProducer } from '../../ledger/runs.ts';
 import { realPath } from '../../paths/real-path.ts';
 import { splitFileOf } from '../../pieces/file-format.ts';
+import { leadsOutside } from './accepted-changes.ts';
 import type { TaskDelivery } from './task-delivery.ts';
 
 /** `areDeletionsLogged` is false if the task's deletions could not be recorded, so that they will never be carried out. */
@@ -40,7 +41,7 @@ async function editsElsewhere(delivery: TaskDelivery): Promise<readonly Text[]> 
     if (folder.appended.has(file) || reachesOriginal) continue;
     const input = difference.givenVersion(file.path);
     const source = given.sourceOf(file.path);
-    const path = join(run.folder, subfolder ?? '', file.path);
+    const path = join(run.folder, leadsOutside(file.path) ? '' : (subfolder ?? ''), file.path);
     if (input?.type !== 'file' || source === null || source === path) continue;
     if (!isSameVersion(input, changes.versionOf(file)) && (await realPath(dirname(path))) !== dirname(source))
       remarks.push(msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }));

@@ -18,8 +18,8 @@ import { realFolder } from '../../paths/real-path.ts';
 import { parentsOf } from '../../paths/relative-paths.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { Step } from '../../writer/steps.ts';
-import { appendRuleFor } from './appended-results.ts';
-import { examine, type Findings, isSavedSince } from './file-facts.ts';
+import { appendRuleOf, examine, type Findings, isSavedSince } from './file-facts.ts';
+import { type KeptContents, withKeptContents } from './kept-contents.ts';
 import { LinkedAppends } from './linked-appends.ts';
 import { resultMode } from './result-modes.ts';
 import { type LocatedResult, ResultPaths } from './result-paths.ts';
@@ -27,7 +27,7 @@ import { type Placement, type ResultFate, ResultSteps, type StepRules } from './
 import { noRoomToLog, throwIfFailed } from './placing-steps.ts';
 
 /** Everything that `ResultFolder` needs to know about the task whose results it places. */
-export interface ResultSource extends StepRules {
+export interface ResultSource extends StepRules, KeptContents {
   /** Locks by path, so that no other task or job changes a path between the decision about it and the write. */
   readonly mutex: KeyedMutex;
 }
@@ -115,7 +115,8 @@ export class ResultFolder {
       this.#source,
       located.map(({ path }) => path),
     );
-    await this.#placeFiles(located, steps);
+    using hold = this.#source.store.hold();
+    await this.#placeFiles(await withKeptContents(located, this.#source, { hold, remarks: this.remarks }), steps);
     await this.#finishFolders(folders, paths);
     await this.#logDivertedFolders(folders, entries, paths);
   }
@@ -170,7 +171,7 @@ export class ResultFolder {
   async #appendShared(entries: readonly StagedEntry[], paths: ResultPaths): Promise<void> {
     const shared: LocatedResult[] = [];
     for (const file of filesOf(entries)) {
-      if (appendRuleFor(this.#source.appends?.files, file.path) === null) continue;
+      if (appendRuleOf(file, this.#source.appends) === null) continue;
       const result = await paths.locate(file);
       if (result !== null) shared.push(result);
     }

@@ -1,6 +1,7 @@
 /** Works out where each of a task's results belongs in the user's folder, and creates the folders on the way. */
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix } from 'node:path';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { StagedFile, StagedLink } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -15,6 +16,7 @@ import { access, constants, lstat, type Stats } from '../../paths/read-only-fs.t
 import { realPath } from '../../paths/real-path.ts';
 import { renamedPath } from '../../paths/relative-paths.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
+import { leadsOutside } from './accepted-changes.ts';
 import type { PlacingSteps } from './placing-steps.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { defaultAclBitsIn } from './default-acl.ts';
@@ -48,6 +50,8 @@ export interface PathRules {
   readonly renamedFolders?: ReadonlyMap<string, Version> | undefined;
   /** See `TaskDifference.interimNames`. */
   readonly interimNames?: ReadonlyMap<string, string> | undefined;
+  /** The names of the folders among the results. Outside the results folder, no others are created. */
+  readonly resultFolders?: ReadonlySet<string> | undefined;
 }
 
 /** A result, and where it would go if nothing were in the way. */
@@ -79,10 +83,13 @@ export class ResultPaths {
   /** The first result at each path, keyed by the path as this platform compares it. */
   readonly #firstByFoldedPath = new Map<string, string>();
   readonly #defaultAclBits = new Map<string, number | undefined>();
+  /** The results folder, from which names that lead outside count, also for a task with a subfolder. */
+  readonly #top: string;
   #root: string;
   #home: string | null = null;
 
   private constructor(root: string, rules: PathRules, remarks: Text[]) {
+    this.#top = root;
     this.#root = root;
     this.#rules = rules;
     this.#remarks = remarks;
@@ -104,6 +111,7 @@ export class ResultPaths {
   /** Returns the local path of a folder among the results, and creates the folder if it is missing. */
   async folderFor(path: string): Promise<string> {
     const name = this.#sanitize(this.#interimPathOf(path));
+    if (posix.basename(name) === '..') return this.#existingOutside(name);
     const wanted = join(await this.#ensureFolder(posix.dirname(name)), posix.basename(name));
     // A read-only folder diverts only the files that would go into it.
     const found = await lstat(toFsPath(wanted)).catch(() => null);
@@ -139,7 +147,8 @@ export class ResultPaths {
 
   /** The path of a result if nothing is in its way. */
   ownPathOf({ path }: { readonly path: string }): string {
-    return join(this.#root, sanitizePath(this.#interimPathOf(path), this.#rules.platform));
+    const from = leadsOutside(path) ? this.#top : this.#root;
+    return join(from, sanitizePath(this.#interimPathOf(path), this.#rules.platform));
   }
 
   /** The `defaultAclBitsIn` of the folder that contains `path`, cached per folder. */
@@ -152,10 +161,20 @@ export class ResultPaths {
 
   #staysInside(link: StagedLink): boolean {
     const { platform, linkedInputs } = this.#rules;
+    if (leadsOutside(link.path)) return linkStaysInside({ ...link, path: this.#withinResults(link.path) }, platform);
     // In a linked folder, `..` does not lead back to the results folder.
     const absolute = join(this.#root, sanitizePath(link.path, platform));
     const withinLinkedFolders = [...(linkedInputs?.keys() ?? [])].flatMap((top) => pathWithin(top, absolute) ?? []);
     return [link.path, ...withinLinkedFolders].every((path) => linkStaysInside({ ...link, path }, platform));
+  }
+
+  /** The part of a name outside the results folder that begins with the folder that the task has made, if it has made one. */
+  #withinResults(name: string): string {
+    const parent = posix.dirname(name);
+    const isInResult = this.#rules.resultFolders?.has(parent) === true && this.created.has(join(this.#top, parent));
+    return isInResult
+      ? posix.join(this.#withinResults(posix.dirname(name)), posix.basename(name))
+      : posix.basename(name);
   }
 
   #interimPathOf(path: string): string {
@@ -185,11 +204,28 @@ export class ResultPaths {
   async #ensureFolder(name: string): Promise<string> {
     const cached = name === '.' ? this.#root : this.#folders.get(name);
     if (cached !== undefined) return cached;
+    if (leadsOutside(name) && !this.#mayCreate(name)) return this.#existingOutside(name);
     const parent = await this.#ensureFolder(posix.dirname(name));
     const wanted = join(parent, posix.basename(name));
     const isProtected = this.#isProtected(wanted);
     const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
     const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
+    this.#folders.set(name, folder);
+    return folder;
+  }
+
+  #mayCreate(name: string): boolean {
+    const { resultFolders, interimNames } = this.#rules;
+    if (posix.basename(name) === '..') return false;
+    const ownNames = new Map([...(interimNames ?? [])].map(([own, interim]) => [interim, own]));
+    return resultFolders?.has(renamedPath(ownNames, name)) === true;
+  }
+
+  /** The folder was real when the change in it was judged. Throws if it is no longer, so that the results wait for it. */
+  async #existingOutside(name: string): Promise<string> {
+    const folder = join(this.#top, name);
+    if ((await realPath(folder)) !== folder)
+      throw failureError('precondition-failed', msg('results.folderAway', { path: readableName(folder) }));
     this.#folders.set(name, folder);
     return folder;
   }

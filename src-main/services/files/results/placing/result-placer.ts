@@ -17,6 +17,7 @@ import { KeyedMutex } from '../../../common/concurrency.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
 import type { SubmissionHistory } from '../records/submission-history.ts';
+import { leadsOutside } from './accepted-changes.ts';
 import { withAppendMarks } from './appended-results.ts';
 import { holdIgnoredResults } from './hold-ignored-results.ts';
 import { InterruptedAppends } from './interrupted-appends.ts';
@@ -139,20 +140,22 @@ export class ResultPlacer {
   }
 
   /** The ledger lets later jobs recognise these files as results. Any that it misses now are added when the job has ended. */
-  #addToLedger({ job, entries, ledgerFiles, difference, folder }: TaskDelivery): Promise<void> {
+  async #addToLedger({ job, entries, ledgerFiles, difference, folder }: TaskDelivery): Promise<void> {
     const { deletesOriginals } = difference;
     const areOnlyCopies = filesOf(entries).map((file) => deletesOriginals || folder.updatedOnlyCopies.has(file));
     const results = ledgerFiles.map((file, index) =>
       areOnlyCopies[index] === true ? { ...file, isOnlyCopy: true } : file,
     );
     const placement = folder.remarks.length === 0 ? 'plain' : 'conflict';
-    return this.#warnIfFails(this.#context.ledger.files.add(withAppendMarks(results, job.record), placement));
+    for (const inFolder of Map.groupBy(withAppendMarks(results, job.record), ({ run }) => run.folder).values())
+      await this.#warnIfFails(this.#context.ledger.files.add(inFolder, placement));
   }
 
   /** Records the links that the results create in a project, so that no later job asks about those that git ignores. */
   async #addToProject({ policy, run, subfolder }: TaskDelivery, entries: readonly StagedEntry[]): Promise<void> {
     if (!policy.followsGit || policy.isApartFromInputs || subfolder !== null) return;
-    await this.#warnIfFails(this.#context.projectLogs.recordArriving(run.folder, entries));
+    const inside = entries.filter(({ path }) => !leadsOutside(path));
+    await this.#warnIfFails(this.#context.projectLogs.recordArriving(run.folder, inside));
   }
 
   /** The inputs that the task renamed to `paths`, and that the user has removed since. */

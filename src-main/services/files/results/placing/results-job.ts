@@ -28,6 +28,8 @@ export interface EndedTask {
   readonly isFromWindows: boolean;
   /** Its worker has another system or processor than this machine. */
   readonly isForeign?: boolean;
+  /** It ran in a view, which has shown where its files went. */
+  readonly hadView?: boolean;
   /** The blobs that must stay in the store. Any other large blob may be moved into the folder instead of being copied. */
   readonly retainedBlobs?: () => Promise<RetainedBlobs>;
 }

@@ -70,7 +70,7 @@ async function folderOf(
   changes: PlacingSteps,
   difference: TaskDifference,
 ): Promise<ResultFolder> {
-  const { job, task, policy, run, subfolder, item, given, namedOutputs } = results;
+  const { job, task, policy, run, subfolder, item, given, namedOutputs, entries, kept } = results;
   const hasSubfolder = subfolder !== null;
   return new ResultFolder(job.record.folder, {
     store: context.store,
@@ -93,11 +93,18 @@ async function folderOf(
     inheritedModes: difference.inheritedModes,
     interimNames: difference.interimNames,
     renamedFolders: await difference.renamedFolders(),
+    resultFolders: new Set(entries.flatMap(({ type, path }) => (type === 'folder' ? path : []))),
     // A retry would add the lines of a failed task again.
     appends: task.failed && hasSubfolder ? undefined : appendsOf(context, results),
 
     // Look-ups for single files.
     originOf: (name) => difference.originOf(name),
+    keptFrom: (result) => {
+      const name = kept.get(result);
+      const file = name === undefined ? undefined : given.get(name);
+      const path = file && given.sourceOf(file.path);
+      return file?.type === 'file' && path ? { file, path } : undefined;
+    },
     given: (name) => difference.given(name),
     givenVersion: (name) => difference.givenVersion(name),
     sourceOf: (name) => given.sourceOf(name),
@@ -108,11 +115,17 @@ async function folderOf(
 /** Keeps the journal of a task's appends in the job's record. */
 function appendsOf(
   { records, interruptedAppends }: PlacingContext,
-  { job, task, policy, given }: TaskResults,
+  { job, task, policy, given, view }: TaskResults,
 ): Appends {
   const { record, manifest } = job;
   return {
     files: record.appended,
+    judged: view.appended,
+    seenRuleOf: ({ path, isAppended }) => {
+      if (view.appended.has(path)) return policy.keepsExistingFiles ? 'kept' : 'merged';
+      const isShared = given.get(path) === undefined || (policy.mergesAddedLines && !given.isTaskInput(path));
+      return isAppended === true && isShared ? 'merged' : null;
+    },
     treatsGrowthAsAppend: (path) => policy.mergesAddedLines && !given.isTaskInput(path),
     offsetOf: (name) => record.appendOffsets.of(task.index, name),
     isWhole: (name) => record.appendOffsets.wholeAttemptOf(task.index, name) === task.name,

@@ -35,6 +35,7 @@ interface DifferenceOptions {
     readonly name: string;
     readonly failed: boolean;
     readonly isFromWindows: boolean;
+    readonly hadView?: boolean;
   };
   /** The real path of the results folder. */
   readonly folder: string;
@@ -262,8 +263,8 @@ export class TaskDifference {
    * the file's name and another extension outweighs.
    */
   #outsideFolderFinder(): (name: string, hash: string) => string | undefined {
-    const { entries, versionOf, absent, job } = this.#options;
-    const named = job.record.outsideFolder;
+    const { entries, versionOf, absent, job, task } = this.#options;
+    const named = task.hadView === true ? undefined : job.record.outsideFolder;
     const strays = absent.flatMap(({ place, path }) => (place === undefined ? [] : `${place}/${path}`));
     if (named === undefined && strays.length === 0) return () => undefined;
     const hashes = new Set<string>();

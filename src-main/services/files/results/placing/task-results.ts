@@ -4,7 +4,7 @@ import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { AbsentEntry, JobManifest, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Run } from '../../../../formats/ledger.ts';
-import { isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
+import { filesOf, isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
 import { withOwnHashes } from '../../ledger/own-hashes.ts';
 import { placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
 import { readDifference } from '../../manifests/manifest-codec.ts';
@@ -12,6 +12,7 @@ import { withPosixModes } from '../../manifests/windows-modes.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
 import type { DeliveryPolicy } from '../delivery-policy.ts';
 import { editedInputsOf, partitionRequestedOutputs } from '../transport/requested-outputs.ts';
+import { nothingAccepted, ViewResults } from './accepted-changes.ts';
 import { GivenFiles } from './given-files.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 import type { PlacingContext } from './placing-context.ts';
@@ -45,6 +46,10 @@ export interface TaskResults {
   readonly entries: readonly StagedEntry[];
   /** The inputs that it deleted, and the files that it wrote but did not return. */
   readonly absent: readonly AbsentEntry[];
+  /** What the task has changed in its view beyond its inputs. */
+  readonly view: ViewResults;
+  /** The results that have the content of an original and no blob, each with that original's name. See `kept-contents.ts`. */
+  readonly kept: ReadonlyMap<StagedEntry, string>;
   /** The paths that `--output` names. */
   readonly namedOutputs: ReadonlySet<string>;
   /** The files among `entries`, in their order, as the ledger records them. */
@@ -63,20 +68,28 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   const { manifest: sent, item } = inputs;
   const givenAt = refreshed?.readAt ?? submissionTimeOf(job, context.clock);
 
+  // A task that has failed into a subfolder changes nothing else, so its files from outside the job's folder go there too.
+  const subfolder = await taskSubfolderOf(context, job, task);
+  const run = await runOf(job, record);
+  const accepted = task.failed && subfolder !== null ? null : await records.acceptedOf(job.manifest, task.name);
+  const view = new ViewResults(accepted ?? nothingAccepted, run.folder);
+
   // What the task returned. The list comes from the worker, and may name files that nobody asked for.
   const listed = await readDifference(store, task.list);
-  const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
-  const returned = await spelling.spellEntries(requested);
+  const edited = editedInputsOf(sent, item, accepted);
+  const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, edited);
+  const returned = await spelling.spellEntries(view.withDeletions(requested));
   const named = await spelling.spellEntries(partitionRequestedOutputs(requested, spec.outputs, item).requested);
 
   // What it was given.
   const manifest = { ...sent, shared: await spelling.spellEntries(sent.shared) };
   const own = await spelling.spellEntries(await records.parts.inputsOf(job.manifest, task.index, item));
-  const given = new GivenFiles(refreshed ?? record, manifest, item, own);
+  const given = new GivenFiles(refreshed ?? record, manifest, item, own, {
+    given: await spelling.spellEntries(view.given),
+    outside: view.outside,
+  });
 
   // Where its results go, and with which permissions and times.
-  const subfolder = await taskSubfolderOf(context, job, task);
-  const run = await runOf(job, record);
   const changeLog = await caches.changeLogOf(job, run.folder);
   const present = presentEntries(returned).filter(({ path }) => !(policy.followsGit && isInGitFolder(path)));
   const withModes = task.isFromWindows ? await withPosixModes(present, store) : present;
@@ -86,9 +99,15 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
     sourceOf: (name: string) => given.sourceOf(name),
     isWritten: (path: string) => changeLog.writtenAt(changeLog.log.nameOf(path)) !== undefined,
   };
-  const entries = await caches.unseenEditsOf(job).dateResults(withModes, sources, givenAt);
+  const written = await caches.unseenEditsOf(job).dateResults(withModes, sources, givenAt);
+  const kept = view.keptBeside(written);
+  const entries = kept.size === 0 ? written : [...written, ...kept.keys()];
 
-  const ledgerFiles = placedResults({ run, spec, manifest }, task.index, subfolder, entries);
+  const files = filesOf(entries);
+  const ledgerFiles = placedResults({ run, spec, manifest }, task.index, subfolder, files).map((result, index) =>
+    view.forLedger(result, files[index]?.path ?? ''),
+  );
+  const writtenCount = filesOf(written).length;
   return {
     job,
     task,
@@ -103,7 +122,12 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
     isRefreshed: refreshed !== undefined,
     entries,
     absent: returned.filter(isAbsent),
+    view,
+    kept,
     namedOutputs: new Set(named.map(({ path }) => path)),
-    ledgerFiles: await withOwnHashes(store, ledgerFiles),
+    ledgerFiles: [
+      ...(await withOwnHashes(store, ledgerFiles.slice(0, writtenCount))),
+      ...ledgerFiles.slice(writtenCount),
+    ],
   };
 }

@@ -25,6 +25,7 @@ export const prefixes = {
   published: 'told ',
   spilled: 'spilled ',
   refreshed: 'refreshed ',
+  accepted: 'accepted ',
   cut: 'cut ',
   absent: 'absent ',
   postponed: 'postponed ',
@@ -84,6 +85,8 @@ function applyResultEvent(history: LiveHistory, lineOffset: number, event: strin
     const { data } = refreshedInputsSchema.safeParse(payloadOf(event, prefixes.refreshed));
     if (data !== undefined) history.refreshed.set(data.attempt, data);
   }
+  const [, accepted] = /^accepted (\d+#\d+) /.exec(event) ?? [];
+  if (accepted !== undefined) history.accepted.set(accepted, lineOffset);
   if (event.startsWith(prefixes.published))
     for (const name of event.slice(prefixes.published.length).split(' ')) history.published.add(name);
   if (event.startsWith(prefixes.spilled)) history.spilled.add(event.slice(prefixes.spilled.length));

@@ -60,6 +60,8 @@ export interface LiveHistory extends SubmissionRecord {
   readonly joined: Set<string>;
   readonly spilled: Set<string>;
   readonly refreshed: Map<string, RefreshedInputs>;
+  /** For each attempt, the file offset of the line with those changes. */
+  readonly accepted: AttemptNumberMap;
   readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
@@ -87,6 +89,7 @@ export const newHistory = (record: SubmissionRecord): LiveHistory => ({
   joined: new Set(),
   spilled: new Set(),
   refreshed: new Map(),
+  accepted: new AttemptNumberMap(),
   appendOffsets: new AppendOffsets(),
   notices: new ResultNotices(),
   existingAtFirst: record.existing,

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../../shared/domain/ids.ts';
+import { parseJson } from '../../../../../shared/domain/json.ts';
 import type { JobManifest, ResultEntry } from '../../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -15,6 +16,7 @@ import {
 } from '../../../../formats/job-records.ts';
 import { lineLogs, records } from '../../../../formats/records.ts';
 import { serializeEntries } from '../../../../formats/staged-entries.ts';
+import { acceptedChangesSchema, type AcceptedChanges } from '../../../../formats/view-changes.ts';
 import { LineLog } from '../../../../store/line-log.ts';
 import { listKeys, StoredRecord, type RecordType } from '../../../../store/record.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
@@ -182,6 +184,20 @@ export class SubmissionRecords {
 
   recordRefreshed(manifest: ContentHash, inputs: RefreshedInputs): Promise<void> {
     return this.#record(manifest, prefixes.refreshed + JSON.stringify(inputs), { sync: true });
+  }
+
+  /** Records the changes in a view that have been accepted for an attempt. They are on disk when this resolves. */
+  recordAccepted(manifest: ContentHash, name: string, changes: AcceptedChanges): Promise<void> {
+    const stored = { ...changes, given: serializeEntries(changes.given), kept: serializeEntries(changes.kept) };
+    return this.#record(manifest, `${prefixes.accepted}${name} ${JSON.stringify(stored)}`, { sync: true });
+  }
+
+  /** Null if there are none, or a crash has cut their line short. Throws on file system errors. */
+  async acceptedOf(manifest: ContentHash, name: string): Promise<AcceptedChanges | null> {
+    const lineOffset = (await this.#historyOf(manifest))?.accepted.get(name);
+    if (lineOffset === undefined) return null;
+    const line = await this.#fileOf(manifest).lineAt(lineOffset);
+    return acceptedChangesSchema.safeParse(parseJson(line.slice(line.indexOf('{')))).data ?? null;
   }
 
   recordSpilled(manifest: ContentHash, name: string): Promise<void> {

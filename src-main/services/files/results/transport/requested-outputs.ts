@@ -5,16 +5,22 @@
 import { posix } from 'node:path';
 import type { TaskItem, JobManifest, ResultEntry } from '../../../../../shared/domain/task.ts';
 import { isAbsent } from '../../../../formats/staged-entries.ts';
+import type { AcceptedChanges } from '../../../../formats/view-changes.ts';
 import { expandPattern, expandPlaceholders, elementsOf } from '../../../common/placeholders.ts';
 import { lossyName } from '../../../../os/fs-path.ts';
 import { inputPathsOf, sharedByPath } from '../../manifests/long-list.ts';
 import { compileGlobMatcher, type GlobMatcher } from '../../paths/glob-matcher.ts';
 
-/** Whether a task may return this path because it is one of its inputs. */
+/** Whether a task may return this path because it is one of its inputs, or an original that it has changed in its view. */
 export type EditedInputs = (path: string) => boolean;
 
-export const editedInputsOf = (manifest: JobManifest, item: TaskItem): EditedInputs => {
-  const taskInputs = new Set(manifest.returnsEdits === true ? inputPathsOf(item) : []);
+export const editedInputsOf = (
+  manifest: JobManifest,
+  item: TaskItem,
+  accepted?: AcceptedChanges | null,
+): EditedInputs => {
+  const originals = accepted ? [...accepted.given.map(({ path }) => path), ...accepted.appended] : [];
+  const taskInputs = new Set(manifest.returnsEdits === true ? [...inputPathsOf(item), ...originals] : []);
   return (path) => manifest.returnsEdits === true && (taskInputs.has(path) || sharedByPath(manifest).has(path));
 };
 

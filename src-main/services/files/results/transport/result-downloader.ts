@@ -155,23 +155,27 @@ export class ResultDownloader {
    */
   async #withItem(
     verdict: Verdict,
-    { index, attempt }: AttemptKey,
+    key: AttemptKey,
     worker: NodeId,
   ): Promise<
     | (Verdict & { readonly type: 'ours'; readonly item: TaskItem; readonly edited: EditedInputs })
     | Exclude<Verdict, { type: 'ours' }>
   > {
     if (verdict.type !== 'ours') return verdict;
-    const { manifests, exchange, records } = this.#options;
+    const { manifests, exchange, records, replica } = this.#options;
+    const { index, attempt } = key;
     const { manifest } = verdict;
     const fetchOptions = () => ({ sources: () => [worker], signal: AbortSignal.timeout(manifestTimeoutMs) });
     if ((await manifests.read(manifest)) === null)
       await manifests.fetch(manifest, exchange, fetchOptions()).catch(fallbackOnFailure(null));
     const refreshed = (await records.read(manifest))?.refreshed.get(attemptName(index, attempt));
     const given = await readAttemptInputs(manifests, manifest, index, refreshed);
-    return given === null
-      ? { type: 'refused', reason: msg('results.manifestMissing') }
-      : { ...verdict, item: given.item, edited: editedInputsOf(given.manifest, given.item) };
+    if (given === null) return { type: 'refused', reason: msg('results.manifestMissing') };
+    const accepted = await records.acceptedOf(
+      manifest,
+      attemptName(index, storedAttemptNumber(replica.state().tasks, key)),
+    );
+    return { ...verdict, item: given.item, edited: editedInputsOf(given.manifest, given.item, accepted) };
   }
 
   /**

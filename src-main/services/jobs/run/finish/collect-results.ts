@@ -1,5 +1,5 @@
 /** Turns the changes of a task whose command has ended into stored results. */
-import type { AbsentEntry, JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
+import type { AbsentEntry, JobManifest, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -10,10 +10,12 @@ import type { VerifiedExit } from '../execute/verified-run.ts';
 import type { TaskFolder } from '../prepare/folder/task-folder.ts';
 import { strayInLastingPlaces } from '../attempt/stray-files.ts';
 import type { FinishContext } from './finish-context.ts';
+import { ViewChanges } from './view-changes.ts';
 
 export interface EndedCommand {
   readonly manifest: JobManifest;
   readonly item: TaskItem;
+  readonly own: readonly StagedEntry[];
   readonly folder: TaskFolder;
   readonly exit: VerifiedExit;
   readonly hold: BlobPin;
@@ -21,38 +23,45 @@ export interface EndedCommand {
   readonly startedAt: number;
 }
 
-/** Throws a FailureError. */
+/** Throws a FailureError, or a `ChangesRefusedError` for a task that has succeeded. */
 export async function collectResults(
-  { spec }: AttemptWork,
-  { manifest, item, folder, exit, hold, startedAt }: EndedCommand,
+  { spec, taskCount }: AttemptWork,
+  { manifest, item, own, folder, exit, hold, startedAt }: EndedCommand,
   { store, isConfined, folder: attempt, runTool }: FinishContext,
-  { hasSucceeded }: { readonly hasSucceeded: boolean },
+  { hasSucceeded, signal }: { readonly hasSucceeded: boolean; readonly signal: AbortSignal },
 ): Promise<TaskResults> {
   if (exit.hasNoResult === true) return { entries: [], remarks: [], unreturnable: [] };
-  const { mode } = folder;
+  const { mode, closedView } = folder;
+  const { statReader } = store;
+  const isCarriedOut = hasSucceeded || mode.keepsChangesOfFailure;
+  const returnsCreated = spec.createdFiles === true;
+  const besidesCreated = manifest.returnsEdits === true && isCarriedOut ? 'edits' : 'nothing';
+  const alsoReturns = returnsCreated ? 'everything' : besidesCreated;
+  const rules: ResultRules = { alsoReturns, listsAbsent: isCarriedOut, mayMove: !mode.runsInWorkspace };
+
+  const inputs = [...manifest.shared, ...own];
+  const view = closedView && new ViewChanges(closedView, { inputs, alsoReturns, isList: taskCount > 1, statReader });
+  await using _ = await view?.writeTails();
   const ifUnmatched = mode.needsEveryOutput ? 'fail' : 'remark';
-  const changes = await folder.diff({
+  const scanned = await folder.diff({
     patterns: elementsOf(item).flatMap((element) => spec.outputs.map((pattern) => expandPattern(pattern, element))),
     ifUnmatched: hasSucceeded ? ifUnmatched : 'ignore',
     followsLinksOutside: mode.followsOutputLinks && !isConfined,
     aliases: folder.submitterPaths,
   });
 
-  const isCarriedOut = hasSucceeded || mode.keepsChangesOfFailure;
-  const returnsCreated = spec.createdFiles === true;
-  const besidesCreated = manifest.returnsEdits === true && isCarriedOut ? 'edits' : 'nothing';
-  const rules: ResultRules = {
-    alsoReturns: returnsCreated ? 'everything' : besidesCreated,
-    listsAbsent: isCarriedOut,
-    mayMove: !mode.runsInWorkspace,
-  };
+  // Results that are only handed on, and those that go into the folder of a failed task, change none of the user's files.
+  if (hasSucceeded && spec.handOn !== 'only') await view?.report(signal);
+  else if (!hasSucceeded && mode.placesFailedResults) await view?.reportIfAccepted(signal);
+  const changes = (await view?.addTo(scanned)) ?? scanned;
+
   // A file that was left in the home may be an input that the task has moved there.
   const deleted = exit.leftInHome === undefined ? changes.deleted : [];
   const strays = await strayEntriesOf(exit, deleted, runTool);
   const taken = strays.length > 0 ? [] : (exit.takenInputs?.among({ ...changes, deleted }) ?? []);
   const staying = [...changes.staying, ...strays, ...taken];
   const results = await storeResults({ ...changes, deleted, staying }, rules, { store, hold });
-  const { statReader } = store;
+  if (view !== null) return { ...results, isReported: view.isReported };
   return withWrittenAbove(results, { folder: folder.path, attempt, startedAt, returnsCreated, statReader });
 }
 

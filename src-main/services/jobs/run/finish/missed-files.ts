@@ -12,7 +12,8 @@ export async function checkMissedFiles(
   context: FinishContext,
   signal: AbortSignal,
 ): Promise<UnsentVerdict> {
-  if (!mayLackFiles(manifest)) return 'none';
+  // A view fetches what the task looks for.
+  if (folder.closedView !== null || !mayLackFiles(manifest)) return 'none';
   // A task with a terminal has no standard error of its own.
   const complaints = await readComplaints(context.folder.stderr).catch(() => []);
   if (complaints.length === 0) return 'none';

@@ -2,10 +2,11 @@
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, type Failure } from '../../../../../shared/domain/failure.ts';
 import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
-import { joined, type Text } from '../../../../../shared/language/message.ts';
+import { joined, sentences, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import { summarizeEntries, totalFileBytes, presentEntries } from '../../../../formats/staged-entries.ts';
+import { isOutsideName } from '../../../../formats/view-changes.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { isDiskFailure } from '../../../common/file-failure.ts';
 import type { TaskResults } from '../../../files/task-changes/store-results.ts';
@@ -15,6 +16,7 @@ import { Cancellation, outlastingCancellation } from '../attempt/cancellation.ts
 import { collectResults, type EndedCommand } from './collect-results.ts';
 import type { FinishContext } from './finish-context.ts';
 import { diskFilledUp } from './full-disk.ts';
+import { ChangesRefusedError } from './view-changes.ts';
 
 /** How long a failed attempt waits for a submitter that may not want its files. */
 const partialUploadTimeoutMs = 60_000;
@@ -56,7 +58,8 @@ export async function returnOutputs(
   if (!returnsFiles(work.spec) && work.spec.handOn === undefined) return end;
 
   if (work.spec.outputs.length > 0) context.progressed('uploading');
-  const results = await collectResults(work, ended, context, { hasSucceeded: true }).catch(failureOf);
+  const results = await collectResults(work, ended, context, { hasSucceeded: true, signal }).catch(failureOf);
+  if (results instanceof ChangesRefusedError) return endRefused(ended, results.failure);
   // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
   if (ended.wasDiskFull && (!('entries' in results) || results.entries.length > 0)) return diskFilledUp(context);
   if (!('entries' in results)) return endWithoutResults(work, ended, context, signal, results);
@@ -67,9 +70,16 @@ export async function returnOutputs(
   return { outcome, outputs: await deliver(work, ended, context, signal, results) };
 }
 
-function failureOf(error: unknown): Failure {
+function failureOf(error: unknown): Failure | ChangesRefusedError {
+  if (error instanceof ChangesRefusedError) return error;
   if (error instanceof FailureError && !isDiskFailure(error.failure)) return error.failure;
   throw error;
+}
+
+/** The changes of a task belong together, so none is returned. Another machine would get the same answer. */
+async function endRefused({ folder }: EndedProcess, { message, hint }: Failure): Promise<AttemptEnd> {
+  await folder.markReturned();
+  return broken(msg('results.nothingChanged', { reason: sentences(message, hint) }), false);
 }
 
 const unreturnedMessage = (reasons: readonly Text[]): Text =>
@@ -102,7 +112,7 @@ async function deliver(
   await folder.resultsStored();
   context.diskSpace.produced(work, totalFileBytes(results.entries));
   if (handOn !== undefined) {
-    const entries = presentEntries(results.entries);
+    const entries = presentEntries(results.entries).filter(({ path }) => !isOutsideName(path));
     const options = { kind: 'intermediate', workMs: 0, priority: 'result', hold, signal } as const;
     const list = await context.taskFiles.put(work, entries, options);
     if (handOn === 'only') {
@@ -114,7 +124,8 @@ async function deliver(
   const { entries } = results;
   const remarks = [...(exit.remarks ?? []), ...results.unreturnable, ...results.remarks];
   // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
-  const isListExpected = patterns.length > 0 || entries.length + remarks.length > 0 || isLongJob(work);
+  const hasNews = entries.length + remarks.length > 0 || results.isReported === true;
+  const isListExpected = patterns.length > 0 || hasNews || isLongJob(work);
   if (isListExpected && patterns.length === 0) context.progressed('uploading');
   const outputs = { entries, remarks, isAwaited: expectsEveryChange(manifest) };
   const summary = isListExpected ? await context.uploader.deliver(work, outputs, hold, signal) : null;
@@ -135,14 +146,14 @@ async function returnPartialResults(
   const isAwaited = expectsEveryChange(manifest);
   try {
     if (work.spec.outputs.length > 0) context.progressed('uploading');
-    const { entries, remarks, unreturnable } =
-      collected ?? (await collectResults(work, ended, context, { hasSucceeded: false }));
+    const { entries, remarks, unreturnable, isReported } =
+      collected ?? (await collectResults(work, ended, context, { hasSucceeded: false, signal }));
     await folder.resultsStored();
     if (!isAwaited && isDeferred(work.spec, summarizeEntries(entries))) return;
     const hasTimeout = !isAwaited && !folder.mode.keepsChangesOfFailure;
     const uploadSignal = hasTimeout ? AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]) : signal;
     const outputs = { entries, remarks: collected ? remarks : [...unreturnable, ...remarks], isAwaited };
-    if (entries.length > 0) await context.uploader.deliver(work, outputs, hold, uploadSignal);
+    if (entries.length > 0 || isReported === true) await context.uploader.deliver(work, outputs, hold, uploadSignal);
     await folder.markReturned();
   } catch (error) {
     context.logger.info('could not return the files of a failed task', { job: work.key.job, reason: String(error) });

@@ -1,4 +1,5 @@
 import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
+import type { ChangeReceiver } from '../../../../../formats/view-changes.ts';
 import type { ViewJournal } from '../../../../../ports/view-journal.ts';
 
 /** What a task has done in its view. Its folder then has the changes in the job's folder, as far as they have content. */
@@ -8,6 +9,8 @@ export interface ClosedView {
   readonly journal: ViewJournal;
   /** What the task's absolute paths into the view began with. Empty if the view was its root. */
   readonly prefix: string;
+  /** The submitter, which judges the changes. */
+  readonly receiver: ChangeReceiver;
   /** Where an entry that the task has created or edited is on this machine, until the attempt ends. */
   localPathOf(path: string): string;
 }

@@ -44,6 +44,9 @@ export function sortOutChanges(
       returned.push(change);
       continue;
     }
+    // The stray holds this deletion back until the user confirms it.
+    if (change.type === 'renamed' && places.placeOf(change.given.path) === null)
+      returned.push({ type: 'deleted', given: change.given });
     const mayBeInput = change.type === 'renamed' || (place !== 'cache' && !isFolder && !isSpecial);
     if (mayBeInput && strays.length < straysMax) strays.push({ place: `/${parentOf(path)}`, path: nameOf(path) });
   }

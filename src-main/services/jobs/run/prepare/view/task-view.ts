@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { ok, unwrapResult, type Failure, type Result } from '../../../../../../shared/domain/failure.ts';
 import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
+import type { ChangeReceiver } from '../../../../../formats/view-changes.ts';
 import { makeTemporaryFolder, removeTree } from '../../../../../os/own-folders.ts';
 import type { FileView, FixedEntry, ViewDriver } from '../../../../../ports/file-view.ts';
 import type { HomeUse, ProcessExit, ProcessRequest, RunningProcess } from '../../../../../ports/process-runner.ts';
@@ -28,6 +29,7 @@ export interface TaskViewOptions {
   readonly nameFor: (taskFolder: string) => string;
   /** Throws a FailureError. */
   readonly source: () => Promise<ViewSource>;
+  readonly receiver: ChangeReceiver;
   /** Aborts when the attempt is stopped. */
   readonly signal: AbortSignal;
   readonly onDisposed: () => void;
@@ -186,7 +188,7 @@ export class TaskView implements AsyncDisposable {
     taskFolder: string,
     exit: ProcessExit,
   ): Promise<ProcessExit> {
-    const { details, places, isSingleTask } = this.#options;
+    const { details, places, isSingleTask, receiver } = this.#options;
     const closed = await this.#closeUnlessStopped(view);
     if (!closed.ok) {
       this.failure = closed.failure;
@@ -198,7 +200,7 @@ export class TaskView implements AsyncDisposable {
     const { returned, inCaches, strays } = sortOutChanges(closed.value.changes, { places, isFixed, isSingleTask });
     await home?.keep(inCaches, localPathOf);
     const journal = { ...closed.value, changes: returned };
-    this.closed = { details, journal, localPathOf, prefix: this.prefixFor(taskFolder) };
+    this.closed = { details, journal, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
     return strays.length === 0 ? exit : { ...exit, leftInTemporary: [...strays, ...(exit.leftInTemporary ?? [])] };
   }
 

@@ -9,6 +9,7 @@ import type { Text } from '../../../../../../shared/language/message.ts';
 import { msg } from '../../../../../../shared/language/msg.ts';
 import type { Clock } from '../../../../../ports/clock.ts';
 import { nameReuseMs, type FixedEntry } from '../../../../../ports/file-view.ts';
+import type { ChangeReceiver } from '../../../../../formats/view-changes.ts';
 import type { ViewSource } from '../../../../../ports/view-source.ts';
 import type { AttemptWork } from '../../../../common/attempt-work.ts';
 import type { PeerRpc } from '../../../../common/peer-rpc.ts';
@@ -86,6 +87,7 @@ export class TaskViews {
     const { runsInWorkspace } = fileModeOf(work.spec, manifest);
     const mountPoints = isConfined ? await this.#mountPointsAround(details, runsInWorkspace) : null;
     const name = this.#takeName();
+    const openSource = () => this.#sourceOf(work, { ...known, isConnected }, onWaiting);
     return new TaskView({
       details,
       places,
@@ -96,13 +98,13 @@ export class TaskViews {
       driver: machineViews.driverFor(work.submitter),
       // Builds and set-ups record the path at which they ran.
       nameFor: (taskFolder) => (runsInWorkspace ? workspaceNameOf(taskFolder) : name),
-      source: async () =>
-        withoutOwnPlaces(await this.#sourceOf(work, { ...known, isConnected }, onWaiting), places, isConnected),
+      source: async () => withoutOwnPlaces(await openSource(), places, isConnected),
+      receiver: { report: async (...changes) => (await openSource()).report(...changes) },
       onDisposed: () => void this.#options.clock.setTimer(nameReuseMs, () => this.#busyNames.delete(name)),
     });
   }
 
-  async #sourceOf(work: AttemptWork, known: Known, onWaiting: ViewedAttempt['onWaiting']): Promise<ViewSource> {
+  async #sourceOf(work: AttemptWork, known: Known, onWaiting: ViewedAttempt['onWaiting']): Promise<ViewSource & ChangeReceiver> {
     const { self, replica, rpc, jobViews, nameOf } = this.#options;
     const { key, submitter } = work;
     if (submitter !== self) {

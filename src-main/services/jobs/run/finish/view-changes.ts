@@ -1,0 +1,193 @@
+/** Adds to the scan of a task's folder what only the journal of its view knows, once the submitter has accepted that. */
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdir, unlink } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { FailureError, type Failure } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isOutsideName, type Staying } from '../../../../formats/view-changes.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import type { FileStatReader } from '../../../../ports/file-stats.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import { toEntries, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { isBytecode, topAmong } from '../../../files/paths/relative-paths.ts';
+import type { ChangeSet } from '../../../files/task-changes/change-set.ts';
+import { JournalChanges } from '../../../files/task-changes/journal-changes.ts';
+import type { ResultRules } from '../../../files/task-changes/store-results.ts';
+import { isRepositoryState } from '../../../files/task-changes/workspace-changes.ts';
+import type { ClosedView } from '../prepare/folder/closed-view.ts';
+
+/** The submitter has not accepted a task's changes, so none of them is returned. */
+export class ChangesRefusedError extends Error {
+  readonly failure: Failure;
+
+  constructor(failure: Failure) {
+    super(failure.code);
+    this.failure = failure;
+  }
+}
+
+interface ViewChangesOptions {
+  readonly inputs: readonly StagedEntry[];
+  readonly alsoReturns: ResultRules['alsoReturns'];
+  /** The job has other tasks, which may append to the same files. */
+  readonly isList: boolean;
+  readonly statReader: FileStatReader;
+}
+
+/** The methods are listed in the order of their use. */
+export class ViewChanges {
+  /** Whether the submitter has a record of the changes, and so expects a result list. */
+  isReported = false;
+  readonly #view: ClosedView;
+  readonly #options: ViewChangesOptions;
+  readonly #journal: JournalChanges;
+  #staying: ReadonlyMap<string, Staying[number]['kind']> = new Map();
+  #refusal: Text | null = null;
+
+  constructor(view: ClosedView, options: ViewChangesOptions) {
+    this.#view = view;
+    this.#options = options;
+    const sent = new Map(options.inputs.map((entry) => [entry.path, entry]));
+    this.#journal = new JournalChanges(view.journal.changes, view.details.folder, sent);
+  }
+
+  /**
+   * Writes the new bytes of each file that was only appended to under its name, where output patterns find them. Dispose of the result once
+   * they are stored, since a workspace would show them to later tasks.
+   */
+  async writeTails(): Promise<AsyncDisposable> {
+    await using written = new AsyncDisposableStack();
+    for (const [name, { content, start }] of this.#journal.tails) {
+      const path = this.#localPathOf(name);
+      await mkdir(toFsPath(dirname(path)), { recursive: true });
+      written.defer(async () => void (await succeeds(unlink(toFsPath(path)))));
+      await pipeline(createReadStream(toFsPath(content), { start }), createWriteStream(toFsPath(path)));
+    }
+    return written.move();
+  }
+
+  /** Waits for the submitter if it must judge any change. Throws a `ChangesRefusedError`, or the reason of `signal`. */
+  async report(signal: AbortSignal): Promise<void> {
+    const { alsoReturns } = this.#options;
+    const changes = alsoReturns === 'nothing' ? null : this.#journal.report(() => alsoReturns === 'everything');
+    if (changes === null) return;
+    const names = [...changes.created, ...changes.originals].map(({ name }) => name);
+    const shown = this.#journal.pathOf(names.find(isOutsideName) ?? names[0] ?? '');
+    const staying = await this.#view.receiver.report(changes, signal, shown).catch((error: unknown) => {
+      throw error instanceof FailureError && !signal.aborted ? new ChangesRefusedError(error.failure) : error;
+    });
+    this.#staying = new Map(staying.map(({ name, kind }) => [name, kind]));
+    this.isReported = true;
+  }
+
+  /** For a task that has failed anyway. After a refusal, it returns only what needs no consent. */
+  async reportIfAccepted(signal: AbortSignal): Promise<void> {
+    await this.report(signal).catch((error: unknown) => {
+      if (!(error instanceof ChangesRefusedError)) throw error;
+      this.#refusal = error.failure.message;
+    });
+  }
+
+  /** Throws on disk errors. */
+  async addTo(scanned: ChangeSet): Promise<ChangeSet> {
+    const { originals, created, onlyAppended, pipes } = this.#journal;
+    const unsent = originals.filter(({ isSent }) => !isSent);
+    // The scan takes these for new files, and leaves out those that are ignored.
+    const editedNames = new Set(
+      unsent.flatMap(({ name, to, content }) =>
+        content !== 'kept' && to !== null ? to : created.has(name) ? name : [],
+      ),
+    );
+    const movedOut = originals.flatMap(({ isSent, to }) => (isSent && to !== null && isOutsideName(to) ? to : []));
+    const newOutside = [...created.keys(), ...movedOut].filter((name) => isOutsideName(name) && !editedNames.has(name));
+    const vacated = unsent.flatMap(({ name, to }) => (to === name ? [] : name));
+
+    const travels = (name: string): boolean => !this.#stays(name);
+    const isLeftToScan = ({ path }: { readonly path: string }): boolean => travels(path) && !editedNames.has(path);
+    const outside = await this.#entriesAt(newOutside.filter(travels));
+    const isAppend = (name: string): boolean => this.#options.isList && onlyAppended.has(name);
+    const { remarks, unreturnable } = this.#describeStaying();
+    return {
+      ...scanned,
+      created: [...scanned.created.filter(isLeftToScan), ...outside],
+      edited: [...scanned.edited.filter(isLeftToScan), ...(await this.#entriesAt([...editedNames].filter(travels)))],
+      deleted: [...new Set([...scanned.deleted, ...vacated])].filter(travels),
+      staying: scanned.staying.filter(isLeftToScan),
+      detailsOf: (file) => ({
+        modifiedMs: file.modifiedMs,
+        ...scanned.detailsOf?.(file),
+        ...(isAppend(file.path) && { isAppended: true }),
+      }),
+      unreturnable: [
+        ...scanned.unreturnable,
+        ...unreturnable,
+        ...pipes.map((name) => msg('files.specialFile', { path: this.#shown(name) })),
+      ],
+      remarks: [
+        ...scanned.remarks,
+        ...remarks,
+        ...this.#describeUnselected(outside),
+        ...(this.#refusal === null ? [] : [this.#refusal]),
+      ],
+    };
+  }
+
+  /** Without an answer of the submitter's, as for a task that has failed, nothing in a tool's folder is returned. */
+  #stays(name: string): boolean {
+    if (this.isReported) return topAmong(this.#staying, name) !== undefined;
+    if (this.#refusal !== null && isOutsideName(name)) return true;
+    return this.#journal.isInToolFolder(`${name}/`) && this.#options.alsoReturns === 'everything';
+  }
+
+  /** Reading commands refresh git's index, and tools keep their caches among the dependencies, under hidden names. */
+  #describeStaying(): Pick<ChangeSet, 'remarks' | 'unreturnable'> {
+    const { originals, created } = this.#journal;
+    const lost = new Set<string>();
+    let hasChangedRepository = false;
+    for (const name of [...originals.map((original) => original.name), ...created.keys()]) {
+      const top = topAmong(this.#staying, name);
+      if (top === undefined) continue;
+      const kind = this.#staying.get(top);
+      hasChangedRepository ||= kind === 'repository' && isRepositoryState(name);
+      if (kind === 'dependencies' && !name.startsWith(`${top}/.`) && !isBytecode(name)) lost.add(top);
+      if (kind === 'setting' && originals.some((original) => original.name === name)) lost.add(top);
+    }
+    const names = formatNameList([...lost].map((name) => this.#shown(name)));
+    return {
+      remarks: lost.size === 0 ? [] : [msg('results.changesStayed', { names })],
+      unreturnable: hasChangedRepository ? [msg('results.gitChangesStay')] : [],
+    };
+  }
+
+  /** Output patterns select nothing outside the job's folder. */
+  #describeUnselected(outside: readonly SelectedEntry[]): readonly Text[] {
+    if (this.#options.alsoReturns === 'everything' || outside.length === 0) return [];
+    return [msg('results.writtenAbove', { names: formatNameList(outside.map(({ path }) => this.#shown(path))) })];
+  }
+
+  async #entriesAt(names: readonly string[]): Promise<SelectedEntry[]> {
+    const paths = names.map((name) => this.#localPathOf(name));
+    const stats = await this.#options.statReader.stat(paths);
+    const entries: SelectedEntry[] = [];
+    for (const [index, name] of names.entries()) {
+      const stat = stats[index];
+      const path = paths[index] ?? '';
+      const found = stat ? await toEntries(dirname(path), [[basename(path), stat]]) : [];
+      entries.push(...found.map((entry) => ({ ...entry, path: name })));
+    }
+    return entries;
+  }
+
+  #localPathOf(name: string): string {
+    return this.#view.localPathOf(this.#journal.pathOf(name));
+  }
+
+  #shown(name: string): string {
+    return readableName(isOutsideName(name) ? `/${this.#journal.pathOf(name)}` : name);
+  }
+}

@@ -104,7 +104,11 @@ export class TaskViews {
     });
   }
 
-  async #sourceOf(work: AttemptWork, known: Known, onWaiting: ViewedAttempt['onWaiting']): Promise<ViewSource & ChangeReceiver> {
+  async #sourceOf(
+    work: AttemptWork,
+    known: Known,
+    onWaiting: ViewedAttempt['onWaiting'],
+  ): Promise<ViewSource & ChangeReceiver> {
     const { self, replica, rpc, jobViews, nameOf } = this.#options;
     const { key, submitter } = work;
     if (submitter !== self) {

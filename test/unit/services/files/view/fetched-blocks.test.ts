@@ -21,12 +21,12 @@ async function worker() {
   });
   const submitter = { reads: 0, failures: 0 };
   const source = {
-    async read(_file, start, length) {
+    async read(_file: unknown, start: number, length: number) {
       submitter.reads++;
       if (submitter.failures-- > 0) throw new Error('cancelled');
       return content.subarray(start, start + length);
     },
-  } as Required<ViewSource>;
+  } as unknown as Required<ViewSource>;
   const isRight = async (start: number, length: number, version = '1', from = 'ada') => {
     const read = await fetched.share(from as NodeId, source).read({ path: 'model', version }, start, length, signal);
     return content.subarray(start, start + length).equals(read);

@@ -121,7 +121,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     memoryReports: { publishIfDue: () => undefined },
     machineViews: {
       isAvailable: async () => false,
-      driverFor: () => ({ open: () => Promise.reject(new Error('this machine has no views')) }),
+      driverFor: () => ({ mountPoint: "", open: () => Promise.reject(new Error('this machine has no views')) }),
     },
     sandboxPolicy: {
       appliesTo: () => false,
@@ -130,6 +130,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       mayProbeVersion: () => true,
       refusal: () => null,
       freePaths: async () => [],
+mountPoints: async () => new Map(),
       wrapRunner: () => programs,
     },
     hasProgram: async () => owner().hasProgram,

@@ -26,7 +26,7 @@ async function start(): Promise<void> {
   const system = {
     flaw: async () => flaw,
     freePaths: async () => [],
-mountPoints: async () => new Map(),
+    mountPoints: async () => new Map(),
     confine: () => expect.unreachable('no process starts'),
   };
   sandbox = await SandboxPolicy.open(home, system, { self, policy: () => policy.current });

@@ -119,9 +119,11 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       onMemorySample: () => () => undefined,
     },
     memoryReports: { publishIfDue: () => undefined },
+    jobViews: { sourceOf: async () => null },
+    nameOf: String,
     machineViews: {
       isAvailable: async () => false,
-      driverFor: () => ({ mountPoint: "", open: () => Promise.reject(new Error('this machine has no views')) }),
+      driverFor: () => ({ mountPoint: '', open: () => Promise.reject(new Error('this machine has no views')) }),
     },
     sandboxPolicy: {
       appliesTo: () => false,
@@ -130,7 +132,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       mayProbeVersion: () => true,
       refusal: () => null,
       freePaths: async () => [],
-mountPoints: async () => new Map(),
+      mountPoints: async () => new Map(),
       wrapRunner: () => programs,
     },
     hasProgram: async () => owner().hasProgram,

@@ -26,14 +26,16 @@ export function addHandoverCommand(program: Command, run: ActionFactory): void {
 /** Names the jobs whose tasks may still wait for this machine, with the commands that send their folders ahead. */
 async function noteFilesOnDemand(context: CliContext): Promise<void> {
   const { client } = await context.node();
-  for (const { id, handover } of (await client.tasks.list()).view.jobs) {
-    if (handover?.sentAhead === undefined) continue;
-    context.note(`A task of job ${id} that needs a file or folder that was not sent ahead waits until you are back.`);
-    if (handover.sentAhead === 'named')
-      context.note(
-        `To start its unfinished tasks again with the whole folder: skein cancel ${id} && skein again ${id} --failed --project && skein handover`,
-      );
-  }
+  const jobs = (await client.tasks.list()).view.jobs.filter(({ handover }) => handover?.sentAhead !== undefined);
+  if (jobs.length === 0) return;
+  const ids = new Intl.ListFormat('en', { type: 'disjunction' }).format(jobs.map(({ id }) => String(id)));
+  context.note(`If a task of job ${ids} needs a file or folder that was not sent ahead, it waits until you are back.`);
+  const [first, second] = jobs.filter(({ handover }) => handover?.sentAhead === 'named');
+  if (first === undefined) return;
+  const job = second === undefined ? first.id : 'JOB';
+  context.note(
+    `To send the folder ahead, start the unfinished tasks again: skein cancel ${job} && skein again ${job} --failed --project`,
+  );
 }
 
 /** Shows the progress of a handover, and then prints and returns what still needs this machine. */

@@ -105,6 +105,8 @@ export interface WorkspacePlan {
   readonly emptying?: ProjectToEmpty;
   /** The topmost paths of a project that are not sent. */
   readonly unsent?: readonly string[] | undefined;
+  /** Those of which each machine has its own, whatever the command names. */
+  readonly kept?: readonly string[];
   /** The installed dependencies that stay here although the job has no set-up, as the user would type them. */
   readonly dependencies?: readonly string[];
   /** The shared files that `newOnly` does not compare, because they are the tasks' own files or results. */

@@ -5,10 +5,12 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { wordsOfTasks } from '../../../common/command-words/task-words.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
+import { topAmong } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { findTypedPaths, type TypedPaths } from '../guess/typed-paths.ts';
 import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { folderAnswerFor } from '../questions/folder-answer.ts';
+import { pathInRoots } from '../resolve/job-folder.ts';
 import type { PossibleWorker } from './possible-workers.ts';
 import { valuesOfItem, type ResolvedJob, type SubmissionPlan, type Tasks, type ViewPlan } from './submission-plan.ts';
 import { hasView } from './view-choice.ts';
@@ -42,7 +44,7 @@ export async function typedPathsOf(
 
 export async function planView(
   peer: AnswerDependencies,
-  { job: { submission, folder, selecting }, spec }: Pick<Tasks, 'job' | 'spec'>,
+  { job: { submission, folder, selecting }, spec, workspace }: Pick<Tasks, 'job' | 'spec' | 'workspace'>,
   typed: TypedPaths,
 ): Promise<ViewPlan> {
   const { exclude = [], project, setup, eachResult, isFollowed, isAwaited, canAsk } = submission;
@@ -54,10 +56,15 @@ export async function planView(
       subject.type === 'secret' && !travels ? resolve(answers.folder, subject.path) : [],
     ),
   );
+  // `cmake --build build` means the worker's own folder, if that stays on each side.
+  const keptTops = new Map(workspace?.kept?.map((path) => [path, true]));
+  const root = await realFolder(folder.root);
+  const isKept = (path: string): boolean =>
+    keptSecrets.has(path) || topAmong(keptTops, pathInRoots([root, folder.root], path) ?? '') !== undefined;
   const scope = {
     folder: answers.workdir,
     root: answers.folder,
-    typed: typed.paths.filter((path) => !keptSecrets.has(path)),
+    typed: typed.paths.filter((path) => !isKept(path)),
     exclude: { base: folder.root, patterns: exclude },
     isOnlyNamed:
       project === undefined && hasKeptFolder && (await folderAnswerFor(answers, submission)).travels === false,

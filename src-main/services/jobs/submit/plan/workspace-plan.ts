@@ -89,7 +89,13 @@ async function planMirror(
   const emptying = await emptyingFor(submission, submission.project?.isFresh === true);
   const unsent = project.ignored.filter((path) => !addedPaths.has(path)).slice(0, unsentMax);
   return {
-    workspace: { details, emptying, unsent, dependencies: project.dependencies.slice(0, unsentMax) },
+    workspace: {
+      details,
+      emptying,
+      unsent,
+      kept: project.kept,
+      dependencies: project.dependencies.slice(0, unsentMax),
+    },
     shared: linked.entries,
     addedOutputs: ignoredAppendTargets(job, requested, project.ignored),
     lacksGit: !isOnDemand && project.lacksGit && job.rules.isStrict,

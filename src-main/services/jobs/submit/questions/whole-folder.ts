@@ -56,6 +56,8 @@ export interface WholeFolder {
   readonly ignore: IgnorePatterns;
   /** The topmost paths that stay here. */
   readonly ignored: readonly string[];
+  /** Those of which each machine has its own: dependencies, and the files of the patterns that stay. */
+  readonly kept: readonly string[];
   /** The `.git` paths that travel. */
   readonly gitFolders: readonly string[];
   /** The folder is a repository whose `.git` stays, and the user has not answered for it. */
@@ -116,6 +118,7 @@ export async function selectWholeFolder(
     entries,
     ignore: { ...outer, ...(nested.length > 0 && { nested }), ...(staying && { staying }) },
     ignored,
+    kept: keptPaths(scan, staying ?? []),
     // The topmost `.git` includes those of the submodules.
     gitFolders: ignored.filter((path) => isInGitFolder(path) && (requestedGit.has('.git') || requestedGit.has(path))),
     lacksGit: lacksGit && staying !== undefined,
@@ -189,6 +192,15 @@ async function scanTravelling(
   const staying = isOnDemand && submission.gitignore !== true ? unsent.filter(isDeclined) : unsent;
   return { scan, staying, links: await outwardLinks(answers, files, travelling) };
 }
+
+const keptPaths = ({ verdicts }: TreeScan, staying: readonly IgnorePattern[]): readonly string[] =>
+  [...verdicts]
+    .filter(
+      ([, { excludedBy, pattern }]) =>
+        excludedBy === 'dependencies' ||
+        (pattern !== undefined && staying.some((other) => isSamePattern(other, pattern))),
+    )
+    .map(([path]) => path);
 
 const nestedRepositories = (root: string, { ignored }: TreeScan, git: GitRules | undefined) =>
   [...ignored.keys()]

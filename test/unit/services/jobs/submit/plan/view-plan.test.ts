@@ -119,7 +119,8 @@ describe('where every machine has a view', () => {
   it('a project goes ahead without its secrets and ignored files, which stay for good only by an answer', async () => {
     const logs = { folder: '.', line: 'logs/' };
     const answers = [{ subject: { type: 'pattern', ...logs }, travels: false } as const];
-    const planned = await plan(['make'], { cwd: join(home, 'project'), project: true }, { answers });
+    const planned = await plan(['tool', 'data', 'logs'], { cwd: join(home, 'project'), project: true }, { answers });
+    expect(planned.view?.scope.typed).toEqual([join(home, 'project/data')]);
     expect(sentBy(planned).sort()).toEqual(['.gitignore', 'main.c']);
     expect(planned.workspace?.details.ignore.staying).toEqual([logs]);
   });

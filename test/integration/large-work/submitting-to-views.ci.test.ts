@@ -15,7 +15,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a job for machi
       'first.sh': 'cat n.txt > made.txt',
       'second.sh': 'cat made.txt n.txt > out.txt',
       'flow.yaml':
-        'steps:\n  first:\n    run: sh first.sh\n    on: bob\n  second:\n    run: sh second.sh\n    on: cy\n    after: first\n',
+        'steps:\n  first:\n    command: sh first.sh\n    on: bob\n  second:\n    command: sh second.sh\n    on: cy\n    after: first\n',
     });
     expect(await sh('skein submit -f flow.yaml --wait > /dev/null; cat out.txt')).toBe('1\n1');
   });
@@ -26,7 +26,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a job for machi
     const script = `until [ -e ${cwd}-go ]; do sleep 0.05; done
       test ! -e lib/none && echo * lib/* $(cat lib/*) > out.txt && : > ${cwd}-go.passed`;
     await writeFile(join(cwd, 'job.sh'), script);
-    const job = await sh('skein submit -q --on cy --project -- sh job.sh');
+    const job = await sh('skein submit --on cy --project -- sh job.sh');
     await workerOf(job);
     expect(await sh('skein handover 2>&1')).toContain(`If a task of job ${job} needs a file`);
     await machine('ada').kill();

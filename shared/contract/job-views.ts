@@ -222,6 +222,12 @@ export const jobDetailSchema = z.object({
   succeededOn: z.optional(z.array(nodeRefSchema)),
   /** Sentences about hooks that have failed, files left in a workspace and, only from `show`, about checkpoints. */
   notices: z.optional(z.array(textSchema)),
+  /** On the submitter: the first few files that tasks have fetched on demand, and the number and size of all. */
+  fetched: z.optional(z.object({ paths: z.array(z.string()), count: z.number(), bytes: z.number() })),
+  /** On the submitter: the first few files that exist and were kept from tasks which wanted them, and their number. */
+  withheld: z.optional(
+    z.object({ files: z.array(z.object({ path: z.string(), reason: textSchema })), count: z.number() }),
+  ),
   /** Present if this machine may not read the job's results and output: a sentence that says who can. */
   unreadable: z.optional(textSchema),
   argv: z.array(z.string()),

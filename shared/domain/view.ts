@@ -30,3 +30,7 @@ export interface UnsentEntry {
 export const systemFolderNames: ReadonlySet<string> = new Set(
   'bin boot dev etc gnu lib lib32 lib64 libx32 nix opt proc run sbin snap sys usr var'.split(' '),
 );
+
+/** The reasons for hiding a file from a task that its user is told about. */
+export const withheldReasons = ['key', 'excluded', 'declined', 'dependencies', 'setting'] as const;
+export type WithheldReason = (typeof withheldReasons)[number];

@@ -63,6 +63,8 @@ import { JobVariables } from '../services/jobs/variables/job-variables.ts';
 import { JobViews } from '../services/jobs/inputs/job-views.ts';
 import { JobConsent } from '../services/files/view/job-consent.ts';
 import { jobScopeOf, machineFoldersOf } from '../services/files/view/job-scope.ts';
+import { ReadReceiver } from '../services/jobs/inputs/read-receiver.ts';
+import { ReadReporter } from '../services/files/view/read-reporter.ts';
 import { LockTurns } from '../services/jobs/inputs/lock-turns.ts';
 import { refreshInputs } from '../services/jobs/submit/refresh-inputs.ts';
 
@@ -76,6 +78,7 @@ export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly unsentFiles: UnsentFiles;
   readonly lockTurns: LockTurns;
   readonly jobViews: JobViews;
+  readonly readReporter: ReadReporter;
 }
 
 export async function openFileParts(
@@ -277,6 +280,7 @@ export async function openFileParts(
     taskQuestions,
     jobViews: new JobViews({
       ...common,
+      served: submissions.served,
       consentOf: async (job, view) =>
         JobConsent.of(
           await jobScopeOf(job, view, { runTool }),
@@ -306,8 +310,21 @@ export async function openFileParts(
     }),
     unsentFiles: new UnsentFiles({ ...common, isAway: (job) => jobs.keepsResults(job) }),
   };
+  const readReceiver = new ReadReceiver({
+    ...common,
+    jobViews: files.jobViews,
+    served: submissions.served,
+    received: (job) => recorder.changed(job),
+  });
+  const readReporter = new ReadReporter({
+    ...common,
+    home: home.root,
+    connected,
+    isMember: reporting.isMember,
+    receive: (report) => readReceiver.receive(report, self),
+  });
   await removeStaleWorkFolders(home.attempts, logger);
   await Promise.all([linkRates.load(), taskActivities.load()]);
   await files.packages.load();
-  return files;
+  return { ...files, readReporter };
 }

@@ -14,6 +14,7 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
     membership.onChange(() => fillInventory(machine, stack)),
     replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
     replica.onJobEvent(() => parts.jobViews.forgetEnded()),
+    replica.onJobEvent(() => parts.readReporter.retryNow()),
     cleanUpDeletedJobs({ replica, delivery, home, logger: machine.logger }),
     membership.onChange(() => {
       const before = role;

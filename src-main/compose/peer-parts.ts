@@ -20,6 +20,7 @@ export type PeerParts = AllSchedulingParts &
 export async function startParts(stack: StackWithJobs, parts: PeerParts): Promise<void> {
   await parts.jobs.logs.start();
   unwrapResult(await stack.start());
+  await parts.readReporter.start();
   for (const part of [
     parts.connector,
     parts.ownInstances,
@@ -53,6 +54,7 @@ export async function startParts(stack: StackWithJobs, parts: PeerParts): Promis
 export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscribe: () => void): Promise<void> {
   await parts.plans.stop();
   parts.jobs.stop();
+  await parts.readReporter.stop();
   await parts.executor.stop();
   await Promise.all([parts.sessionManager.stop(), parts.jobs.logs.leave()]);
   unsubscribe();

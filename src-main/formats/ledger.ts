@@ -57,6 +57,16 @@ export const ledgerFileSchema = z.object({
 export const appendedTextsSchema = z.array(z.extend(addedTextSchema, { path: z.string() }));
 export type AppendedTexts = z.infer<typeof appendedTextsSchema>;
 
+/** Facts about this machine's disk on which the result of a task in a view depends. Paths are real paths. */
+export const observationsSchema = z.array(
+  z.discriminatedUnion('type', [
+    z.object({ type: z.literal('read'), path: z.string(), version: z.string() }),
+    z.object({ type: z.literal('listed'), path: z.string(), names: z.array(z.string()) }),
+    z.object({ type: z.enum(['missed', 'created', 'ran-in']), path: z.string() }),
+  ]),
+);
+export type Observation = z.infer<typeof observationsSchema>[number];
+
 /** The latest success of a command for one element. */
 export const ledgerTaskSchema = z.object({
   run: z.string(),
@@ -64,6 +74,8 @@ export const ledgerTaskSchema = z.object({
   /** The key of the list of shared inputs. */
   shared: z.optional(z.string()),
   inputs: z.optional(ledgerInputsSchema),
+  /** For a task that ran in a view: the keys of its sets of observations, or `unknown` if its worker has not reported them. */
+  observed: z.optional(z.union([z.literal('unknown'), z.array(z.string())])),
   /** The file that the task's piece was cut from. */
   source: z.optional(
     z.object({ bytes: count, modifiedMs: z.number(), changedMs: z.optional(z.number()), hash: z.optional(hashField) }),

@@ -440,6 +440,8 @@ export const records = { ...machineRecords, ...swarmRecords };
 export const lineLogs = {
   submission: { file: 'submissions/*', about: 'where a job’s results go, and which have arrived' },
   manifestParts: { file: 'submissions/*.parts', about: 'the signed parts of a manifest' },
+  served: { file: 'submissions/*.served', about: 'which files a job’s tasks have fetched, listed and missed' },
+  unsentReads: { file: '.skein-reads', about: 'which files tasks here have used, until their submitter is back' },
   ledger: {
     file: '.skein-ledger/*',
     about: 'which tasks have succeeded and which files are their results, for `--new-only`',

@@ -2,7 +2,7 @@
 import * as z from 'zod/mini';
 import { hasRawBytes, nameFromBytes, nameToBytes } from '../../shared/domain/file-name-encoding.ts';
 import { readAheadFilesMax, sourceReadBytesMax, type SourceEntry } from '../ports/view-source.ts';
-import { attemptKeyField, count, failureField, KiB, MiB, text } from './fields.ts';
+import { attemptKeyField, count, failureField, hashField, KiB, MiB, text } from './fields.ts';
 import { anyMember, defineRequest, explained, message } from './request-type.ts';
 import { outputListBytesMax } from './staged-entries.ts';
 import { reportedChangesSchema, stayingSchema } from './view-changes.ts';
@@ -91,7 +91,37 @@ const viewRequest = <const Ask extends string, Asked extends z.core.$ZodShape, S
 /** That many entries follow in `messages.viewEntries`. Null if the listing is denied. */
 const listing = { entries: z.nullable(count.check(z.lte(listedEntriesMax))) };
 
+const paths = z.array(pathField);
+/** From a view's journal. `created` has only what lies outside the job's folder. */
+const taskReadsSchema = z.object({
+  read: z.array(fileField),
+  listed: paths,
+  missed: paths,
+  denied: paths,
+  created: paths,
+});
+export type TaskReads = z.infer<typeof taskReadsSchema>;
+
+/** `reads` is null if they do not fit. */
+export const readReportSchema = z.object({
+  key: attemptKeyField,
+  manifest: hashField,
+  reads: z.nullable(taskReadsSchema),
+});
+export type ReadReport = z.infer<typeof readReportSchema>;
+export const readReportsBytesMax = 16 * MiB;
+
 export const viewRequests = {
+  /** `again` has the indexes of the reports whose attempts the submitter's log lacks so far. */
+  viewReads: defineRequest({
+    service: 'view-reads',
+    who: anyMember,
+    request: message(readReportsBytesMax, z.object({ reports: z.array(readReportSchema) })),
+    response: message(MiB, z.object({ again: z.array(count) })),
+    timeoutMs: 60_000,
+    perPeerMax: 1,
+    retry: { firstMs: 100, longestMs: 2_000, triesMax: Infinity },
+  }),
   viewLookUp: viewRequest('look-up', { path: pathField }, { entry: z.nullable(entryField) }),
   /** Without a `program`, the listing is wanted ahead, and the user is not asked. */
   viewList: viewRequest('list', { path: pathField, program: z.nullable(programField) }, listing),

@@ -79,7 +79,7 @@ const swarmFolders = {
   tails: [
     folder(/\d+/, [file(/stdin/), ...record(/(from-\d+|\d+\.\d+)\.json/), folder(/\d+\.\d+\.\d+(\.part)?/, 'all')]),
   ],
-  submissions: record(/[0-9a-f]{64}(\.(asked|sources|parts))?/),
+  submissions: record(/[0-9a-f]{64}(\.(asked|sources|parts|served))?/),
   'shared-books': [folder(/12D3KooW\w{44}(\.damaged)?/, journal)],
   book: journal,
   'book.damaged': journal,

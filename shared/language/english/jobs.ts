@@ -66,6 +66,9 @@ export const jobs = {
   'jobs.took': 'took {duration}',
   'jobs.retryTook': 'the retry took {duration}',
   'jobs.soFar': '{duration} so far',
+  'jobs.fetchedFiles': '{count, plural, one {# further file was} other {# further files were}} fetched ({size})',
+  'jobs.withheldFiles': '{count, plural, one {# file was} other {# files were}} not sent',
+  'jobs.furtherFiles': 'and {count, number} more',
   'jobs.tookAndEnded': 'took {duration}, ended {time}',
   'jobs.retryUnfinished': 'Retry {count, plural, one {# task} other {# tasks}}',
   'jobs.retryChangedFiles':

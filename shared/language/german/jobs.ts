@@ -69,6 +69,9 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.took': 'dauerte {duration}',
   'jobs.retryTook': 'die Wiederholung dauerte {duration}',
   'jobs.soFar': 'bisher {duration}',
+  'jobs.fetchedFiles': '{count, plural, one {# weitere Datei wurde} other {# weitere Dateien wurden}} geholt ({size})',
+  'jobs.withheldFiles': '{count, plural, one {# Datei wurde} other {# Dateien wurden}} nicht gesendet',
+  'jobs.furtherFiles': 'und {count, number} weitere',
   'jobs.tookAndEnded': 'dauerte {duration}, endete {time}',
   'jobs.retryUnfinished': '{count} nicht fertige wiederholen',
   'jobs.retryChangedFiles':

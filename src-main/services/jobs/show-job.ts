@@ -8,6 +8,7 @@ import { nodeRef } from '../common/name-resolution.ts';
 import { lineOf } from '../common/placeholders.ts';
 import { taskItemAt } from '../files/manifests/long-list.ts';
 import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts';
+import { fetchedFilesOf } from './views/fetched-files.ts';
 import {
   checkpointNotices,
   memoryNotices,
@@ -47,7 +48,14 @@ export async function showJob(
   const manifest = takesPart ? await peer.manifests.read(job.manifest) : null;
   const ownValues = job.submitter === peer.self && manifest ? peer.jobVariables.read(peer.self, manifest) : null;
   const variables = visibleVariables({ ...job.spec.env, ...ownValues?.env });
-  const detail = { ...jobDetail(peer, job, page, manifest), unreadable, hiddenVariables: undefined, ...variables };
+  const files = job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer.submissions, job.manifest) : {};
+  const detail = {
+    ...jobDetail(peer, job, page, manifest),
+    unreadable,
+    hiddenVariables: undefined,
+    ...variables,
+    ...files,
+  };
 
   const checkpoints = asksPeers && takesPart ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
   const record = peer.replica.state().tasks.record(job.id);

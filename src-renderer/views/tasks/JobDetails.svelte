@@ -6,6 +6,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import DeliveredResults from './DeliveredResults.svelte';
   import ExplainPanel from './ExplainPanel.svelte';
+  import FetchedFiles from './FetchedFiles.svelte';
   import { detailSections } from './job-tabs.ts';
   import JobCounts from './JobCounts.svelte';
   import JobDefinition from './JobDefinition.svelte';
@@ -51,6 +52,7 @@
         })}
       </p>{/if}
     <DeliveredResults {job} />
+    <FetchedFiles {detail} />
     {#if detail.bottleneck !== undefined}<p class="hint">{detail.bottleneck} {detail.raceHint ?? ''}</p>{/if}
     <TimeSaved {detail} />
   </div>

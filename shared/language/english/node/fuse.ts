@@ -12,6 +12,11 @@ export const fuse = {
   'fuse.works': 'Tasks on this machine can fetch files on demand.',
   'fuse.onlyOwnTasks':
     'Only your own tasks fetch files on demand here, because you allow others only certain commands.',
+  'fuse.withheldKey': 'a private key',
+  'fuse.withheldExcluded': 'excluded',
+  'fuse.withheldDeclined': 'you chose not to send it',
+  'fuse.withheldDependencies': 'installed dependencies that do not fit the job or the machine',
+  'fuse.withheldSetting': 'a settings file, and nobody was there to ask',
   'fuse.turnedOff': 'Fetching files on demand is turned off by SKEIN_VIEW=off.',
   'fuse.turnOn': 'Start Skein without that variable.',
   'fuse.folderNotOwn': 'Fetching files on demand needs the folder {path}, but other users can use it.',

@@ -14,6 +14,11 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.works': 'Aufgaben auf diesem Rechner können Dateien bei Bedarf holen.',
   'fuse.onlyOwnTasks':
     'Nur deine eigenen Aufgaben holen hier Dateien bei Bedarf, weil du anderen nur bestimmte Befehle erlaubst.',
+  'fuse.withheldKey': 'ein privater Schlüssel',
+  'fuse.withheldExcluded': 'ausgeschlossen',
+  'fuse.withheldDeclined': 'du wolltest das nicht senden',
+  'fuse.withheldDependencies': 'installierte Abhängigkeiten, die nicht zum Auftrag oder zum Rechner passen',
+  'fuse.withheldSetting': 'eine Datei mit Einstellungen, und niemand war da, den Skein fragen konnte',
   'fuse.turnedOff': 'Das Holen von Dateien bei Bedarf ist durch SKEIN_VIEW=off ausgeschaltet.',
   'fuse.turnOn': 'Starte Skein ohne diese Variable.',
   'fuse.folderNotOwn':

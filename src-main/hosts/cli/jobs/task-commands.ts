@@ -13,6 +13,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone } from '../../../os/local-time-zone.ts';
 import { usage, warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
+import { fetchedFileFields } from './fetched-files.ts';
 import { describeFailures } from './describe-failures.ts';
 import { dryRun } from '../submit/dry-run.ts';
 import { addEachFlags } from '../submit/each-flags.ts';
@@ -298,6 +299,7 @@ async function printDetail(context: CliContext, detail: JobDetail, failures: rea
   if (detail.bottleneck !== undefined) fields.push(['speed', detail.bottleneck]);
   if (detail.raceHint !== undefined) fields.push(['', detail.raceHint]);
   for (const notice of detail.notices ?? []) fields.push(['note', notice]);
+  fields.push(...fetchedFileFields(detail));
   if (detail.needs !== undefined) fields.push(['needs', detail.needs]);
   const { memoryBytes, cores } = detail;
   const takes = [

@@ -1,5 +1,11 @@
 import type { JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
-import { ledgerInputsSchema, type LedgerTask, type Run } from '../../../formats/ledger.ts';
+import {
+  ledgerInputsSchema,
+  observationsSchema,
+  type LedgerTask,
+  type Observation,
+  type Run,
+} from '../../../formats/ledger.ts';
 import { readVerifyMark } from '../../../formats/verify-mark.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import type { Ordinals } from '../../../store/ordinals.ts';
@@ -16,9 +22,16 @@ export interface SharedInputs {
   read(): Promise<readonly StagedEntry[] | null>;
 }
 
-export interface DoneTask extends Omit<LedgerTask, 'run' | 'shared'> {
+/** Observations that tasks may share. Like `SharedInputs`, they are stored once. */
+export interface ObservationSet {
+  readonly hash: string;
+  read(): Promise<readonly Observation[] | null>;
+}
+
+export interface DoneTask extends Omit<LedgerTask, 'run' | 'shared' | 'observed'> {
   readonly run: Run;
   readonly shared?: SharedInputs | undefined;
+  readonly observed?: readonly ObservationSet[] | 'unknown' | undefined;
   /** Whether the task may be forgotten if it has no results, because its command has never run with `newOnly`. */
   readonly mayExpire: boolean;
 }
@@ -132,7 +145,7 @@ export class DoneTasks {
         const recorded = await this.#read(id, table, taskKeys);
         const entries = newRunEntries(table, keyed);
         const latestOrder = await this.#ordinals.latest();
-        for (const { key, run, shared, mayExpire: _, ...task } of keyed) {
+        for (const { key, run, shared, observed, mayExpire: _, ...task } of keyed) {
           const recordedRun = recorded.get(key)?.run;
           const recordedOrder = recordedRun === undefined ? 0 : orderOf(recordedRun);
           // An order that has not been given out yet is a time from a wrong clock, and must not block newer entries.
@@ -144,7 +157,8 @@ export class DoneTasks {
             if (inputs === null) continue;
             entries.set(inputsKey, inputs);
           }
-          entries.set(key, { ...task, run: run.id, shared: shared?.hash });
+          const hashes = typeof observed === 'object' ? await addSets(observed, table, entries) : observed;
+          entries.set(key, { ...task, run: run.id, shared: shared?.hash, observed: hashes });
         }
         return entries;
       });
@@ -160,12 +174,34 @@ export class DoneTasks {
     const runs = await readRuns(table, stored.values());
     const readList = async (key: string): ReturnType<SharedInputs['read']> =>
       (await this.#tables.read(id, (current) => current.get([key], ledgerInputsSchema)))?.get(key) ?? null;
+    const setOf = (hash: string): ObservationSet => {
+      const key = keys.observations(hash);
+      const find = (current: KeyedLog) => current.get([key], observationsSchema);
+      return { hash, read: async () => (await this.#tables.read(id, find))?.get(key) ?? null };
+    };
     const tasks = new Map<string, DoneTask>();
-    for (const [key, { shared: hash, ...task }] of stored) {
+    for (const [key, { shared: hash, observed: hashes, ...task }] of stored) {
       const run = runs.get(task.run);
       const shared = hash === undefined ? undefined : { hash, read: () => readList(keys.inputs(hash)) };
-      if (run !== undefined) tasks.set(key, { ...task, run, shared, mayExpire: id.kind === 'recent' });
+      const observed = typeof hashes === 'object' ? hashes.map(setOf) : hashes;
+      if (run !== undefined) tasks.set(key, { ...task, run, shared, observed, mayExpire: id.kind === 'recent' });
     }
     return tasks;
   }
+}
+
+/** Adds the sets that the table lacks to `entries`, and returns the value for the task's entry. */
+async function addSets(
+  sets: readonly ObservationSet[],
+  table: KeyedLog,
+  entries: Map<string, unknown>,
+): Promise<LedgerTask['observed']> {
+  for (const set of sets) {
+    const key = keys.observations(set.hash);
+    if (table.has(key) || entries.has(key)) continue;
+    const observations = await set.read();
+    if (observations === null) return 'unknown';
+    entries.set(key, observations);
+  }
+  return sets.map(({ hash }) => hash);
 }

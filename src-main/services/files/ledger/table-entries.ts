@@ -22,6 +22,7 @@ export const keys = {
   folder: 'd',
   run: (id: string): string => `r${id}`,
   inputs: (hash: string): string => `i${hash}`,
+  observations: (hash: string): string => `o${hash}`,
   filePrefix: 'f',
   file: (path: string): string => keys.filePrefix + shortHash(pathKey(path)),
   taskPrefix: 't',
@@ -67,7 +68,7 @@ export async function stateOfFolder({ folder, mount }: LedgerFolder): Promise<'t
 
 /**
  * The keys that compaction keeps. A file's entry is kept while the file may exist. A task's entry is kept while one of its results is
- * still recorded for its command. Runs and input lists are kept while such an entry refers to them.
+ * still recorded for its command. Runs, input lists and observations are kept while such an entry refers to them.
  */
 export async function liveKeys(
   table: KeyedLog,
@@ -107,9 +108,11 @@ export async function liveKeys(
     signal.throwIfAborted();
     const tasks = await readTasks(table, batch);
     const runs = await readRuns(table, tasks.values());
-    for (const [key, { results, shared = '', run: id }] of tasks) {
+    for (const [key, { results, shared = '', observed = [], run: id }] of tasks) {
       const run = runs.get(id);
-      if (run !== undefined && isTaskLive(results, run)) live.add(key).add(keys.run(id)).add(keys.inputs(shared));
+      if (run === undefined || !isTaskLive(results, run)) continue;
+      live.add(key).add(keys.run(id)).add(keys.inputs(shared));
+      if (observed !== 'unknown') for (const hash of observed) live.add(keys.observations(hash));
     }
   }
   return live;

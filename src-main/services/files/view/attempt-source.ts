@@ -36,7 +36,7 @@ import type { Found, Location } from './disk-entries.ts';
 import { filterInTurns } from './filter-in-turns.ts';
 import type { JobConsent, WorkerTraits } from './job-consent.ts';
 import type { OwnChanges } from './own-changes.ts';
-import { ServedFiles } from './served-files.ts';
+import { ServedFiles, type ServedListener } from './served-files.ts';
 import { SubmittedFiles } from './submitted-files.ts';
 import { nameOf, parentOf, toViewPath } from './view-paths.ts';
 
@@ -54,6 +54,7 @@ export interface AttemptSourceOptions {
   readonly accept?: (source: AttemptSource, changes: ReportedChanges, signal: AbortSignal) => Promise<Staying>;
   /** Withdraws the attempt's question. The signal of a call only ends the wait for it, so that a lost link does not ask twice. */
   readonly ended: AbortSignal;
+  readonly listener?: ServedListener;
 }
 
 /** Who asks, and how long they wait for an answer. Null for a request that must not lead to a question. */
@@ -62,7 +63,7 @@ type Asker = { readonly program: string; readonly signal: AbortSignal } | null;
 const concurrentReads = 8;
 
 export class AttemptSource implements ViewSource, ChangeReceiver {
-  readonly served = new ServedFiles();
+  readonly served: ServedFiles;
   readonly #options: AttemptSourceOptions;
   readonly #files: SubmittedFiles;
   /** The folders that exist for the task. */
@@ -76,6 +77,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   constructor(options: AttemptSourceOptions) {
     const { consent, ownChanges, asOf, clock } = options;
     this.#options = options;
+    this.served = new ServedFiles(options.listener);
     this.#files = new SubmittedFiles({ job: consent.scope.job, disk: consent.disk, ownChanges, asOf, clock });
   }
 
@@ -210,8 +212,9 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     if (folder === null) return [];
     // The drives of Windows are not listed: one that is disconnected would take minutes.
     if (folder.local === '' || !(await this.#isAllowed(folder, 'list', { isFolder: true }, asker))) return null;
-    const entries = await filterInTurns(await this.#files.entriesOf(folder), (found) => this.#exists(found));
-    this.served.addListed(folder.local, entries);
+    const all = await this.#files.entriesOf(folder);
+    const entries = await filterInTurns(all, (found) => this.#exists(found));
+    this.served.addListed(folder, entries, all);
     return entries.map(({ path: entryPath, entry }) => ({ name: nameOf(entryPath), entry }));
   }
 

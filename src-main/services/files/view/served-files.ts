@@ -1,7 +1,6 @@
-import { hash } from 'node:crypto';
 import type { FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { AbsentReason } from './consent-rules.ts';
-import type { Found } from './disk-entries.ts';
+import type { Found, Location } from './disk-entries.ts';
 import { nameOf } from './view-paths.ts';
 
 export interface ServedEntry {
@@ -15,8 +14,12 @@ export interface ServedEntry {
 /** The paths are a worker's choice, so their total length has a limit. */
 const pathCharsMax = 16_000_000;
 
-/** Equal for folders with the same names, in any order. */
-export const digestOfNames = (names: readonly string[]): string => hash('sha256', JSON.stringify(names.toSorted()));
+/** Keeps what must outlast the attempt. */
+export interface ServedListener {
+  fetched(file: Found): void;
+  /** `names` include those that were hidden from the task. */
+  listed(folder: Location, names: string[]): void;
+}
 
 /** What one attempt was given and refused, by the real paths on this machine. */
 export class ServedFiles {
@@ -24,15 +27,20 @@ export class ServedFiles {
   readonly seen = new Map<string, ServedEntry>();
   /** The files whose content may have travelled. Those that were sent `ahead` may never have been opened. */
   readonly fetched = new Map<string, ServedEntry & { readonly how: 'opened' | 'ahead' }>();
-  /** The folders that were listed, each with the `digestOfNames` of its listing. */
-  readonly listed = new Map<string, string>();
+  /** The folders that were listed, also ahead of need. */
+  readonly listed = new Set<string>();
   /** The names that do not exist. A worker that can tell so by `NameHashes` does not ask, so its journal has more. */
   readonly missed = new Set<string>();
   /** What exists and was hidden, and the changes that were refused. The user may have to be told. */
   readonly withheld = new Map<string, AbsentReason>();
   /** The databases that were sent although another program had them open. */
   readonly openDatabases = new Set<string>();
+  readonly #listener: ServedListener | undefined;
   #pathChars = 0;
+
+  constructor(listener?: ServedListener) {
+    this.#listener = listener;
+  }
 
   /** False once entries have been dropped. The task then counts as having read anything. */
   get isComplete(): boolean {
@@ -44,12 +52,18 @@ export class ServedFiles {
   }
 
   /** Never dropped, so that a worker cannot hide what it reads. The disk limits their number. */
-  addFetched({ local, stamp }: Found, version: string, how: 'opened' | 'ahead'): void {
+  addFetched(file: Found, version: string, how: 'opened' | 'ahead'): void {
+    const { local, stamp } = file;
+    if (!this.fetched.has(local)) this.#listener?.fetched(file);
     if (how === 'opened' || !this.fetched.has(local)) this.fetched.set(local, { type: 'file', version, stamp, how });
   }
 
-  addListed(folder: string, entries: readonly Found[]): void {
-    this.listed.getOrInsertComputed(folder, () => digestOfNames(entries.map(({ path }) => nameOf(path))));
+  addListed(folder: Location, entries: readonly Found[], withHidden: readonly Found[]): void {
+    this.listed.add(folder.local);
+    this.#listener?.listed(
+      folder,
+      withHidden.map(({ path }) => nameOf(path)),
+    );
     for (const found of entries) this.addSeen(found);
   }
 

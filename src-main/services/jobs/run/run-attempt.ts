@@ -5,6 +5,7 @@ import { broken } from './attempt/attempt-outcomes.ts';
 import { runProcess, type ExecuteContext } from './execute/run-process.ts';
 import { endAfterError, endSurplusTask, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
+import { reportReads } from './finish/report-reads.ts';
 import type { TaskFolder } from './prepare/folder/task-folder.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
 import { prepareTask, refreshTask } from './prepare/prepare-task.ts';
@@ -53,7 +54,9 @@ export async function runAttempt(
         });
       }),
     );
+    const reporting = reportReads(work, task, finish);
     const end = await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
+    await reporting;
     return held.lock === null ? end : keepingLock(resources, held.lock, end);
   } catch (error) {
     if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);

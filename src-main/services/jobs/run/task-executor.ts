@@ -92,6 +92,7 @@ export interface TaskExecutorOptions
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;
   readonly uploader: ResultUploader;
+  readonly readReporter: FinishContext['readReporter'];
   readonly outsideResults: FinishContext['outsideResults'];
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
@@ -460,6 +461,7 @@ export class TaskExecutor {
       uploader,
       outsideResults,
       unsentFiles,
+      readReporter: this.#options.readReporter,
       taskFiles,
       runTool,
       isConfined,

@@ -28,6 +28,7 @@ import { downloadsFolder } from '../../paths/downloads-folder.ts';
 import { splitFileOf } from '../../pieces/file-format.ts';
 import { outputsCollide } from '../placing/per-task-folders.ts';
 import { ResultNotices } from './result-notices.ts';
+import { ServedRecords } from './served-records.ts';
 import { submissionVersion, upgradeRequest } from '../../../../formats/stored-submission.ts';
 import {
   addReceived,
@@ -66,6 +67,7 @@ interface WriteOptions {
  */
 export class SubmissionRecords {
   readonly parts: PartStore;
+  readonly served: ServedRecords;
   readonly #home: string;
   readonly #recovering = new KeyedMutex();
   /** The submissions written or read since this process started. */
@@ -76,6 +78,7 @@ export class SubmissionRecords {
   constructor(home: string) {
     this.#home = home;
     this.parts = new PartStore(home);
+    this.served = new ServedRecords(home);
   }
 
   /** Throws a FailureError on disk errors. */
@@ -319,6 +322,7 @@ export class SubmissionRecords {
     this.#files.delete(manifest);
     await log.remove();
     await this.parts.forget(manifest);
+    await this.served.forget(manifest);
     await this.#recordOf(records.submissionRequest, manifest).remove();
     await this.#recordOf(records.jobSources, manifest).remove();
   }

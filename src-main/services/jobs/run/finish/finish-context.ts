@@ -1,6 +1,7 @@
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { TaskFiles } from '../../../files/copies/task-files.ts';
 import type { ResultUploader } from '../../../files/results/transport/result-uploader.ts';
+import type { ReadReporter } from '../../../files/view/read-reporter.ts';
 import type { UnsentFiles } from '../../inputs/unsent-files.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
@@ -14,6 +15,7 @@ export interface FinishContext extends AttemptContext {
   readonly isConfined: boolean;
   readonly uploader: Pick<ResultUploader, 'deliver'>;
   readonly unsentFiles: Pick<UnsentFiles, 'check'>;
+  readonly readReporter: Pick<ReadReporter, 'report'>;
   readonly taskFiles: Pick<TaskFiles, 'put'>;
   readonly outsideResults: Pick<OutsideResults, 'check'>;
   readonly runTool: RunTool;

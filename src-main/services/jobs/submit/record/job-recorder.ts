@@ -157,14 +157,17 @@ export class JobRecorder {
       if (job === undefined || record === null) return;
 
       // A summary of the job's progress. If it equals the stored one, the ledger is up to date.
-      const progressOf = (): string =>
-        [
+      const progressOf = async (): Promise<string> => {
+        const reports = record.view === undefined ? 0 : (await submissions.served.summaryOf(job.manifest)).attempts;
+        return [
           job.counts.succeeded,
           record.delivered.size,
           job.extraAttempts,
           ...(record.settlement?.isUndone === true ? ['undone'] : []),
+          ...(reports > 0 ? [reports] : []),
         ].join();
-      const progress = progressOf();
+      };
+      const progress = await progressOf();
       if (progress !== (record.inLedger ?? noProgress)) {
         // A single command that left no files is not recorded, unless `newOnly` asks for it while it is in the log. But
         // if the ledger already knows the command, it must be kept current, or `newOnly` would compare with an earlier
@@ -176,7 +179,8 @@ export class JobRecorder {
         if (recorded !== null) await recordJob(this.#options, recorded, signal);
         await submissions.recordInLedger(job.manifest, progress);
       }
-      if (job.endedAt !== null && this.#jobs.get(id) === job && progress === progressOf()) this.#unrecorded.delete(id);
+      const isCurrent = progress === (await progressOf());
+      if (job.endedAt !== null && this.#jobs.get(id) === job && isCurrent) this.#unrecorded.delete(id);
     });
   }
 

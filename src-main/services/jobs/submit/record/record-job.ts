@@ -37,15 +37,15 @@ export async function recordJob(
   const describe = isComparable ? await taskDescriber(peer, recorded, manifest, signal) : null;
   for (const batch of recorded.tasks()) {
     signal.throwIfAborted();
+    // Each task is copied, because it may end while its results are read.
+    const copies = batch.map((task) => ({ ...task }));
+    const observedBy = isComparable ? await observationsOf(peer, recorded, copies) : () => undefined;
     const outcomes = await Promise.all(
-      // Each task is copied, because it may end while its results are read.
-      batch.map(async ({ ...task }) => {
+      copies.map(async (task) => {
         const found = await recorded.ofTask(task);
         const files = typeof found === 'string' ? [] : await withOwnHashes(store, found);
-        return {
-          files,
-          done: await describe?.(task, typeof found === 'string' ? found : files.map(({ entry }) => entry)),
-        };
+        const done = await describe?.(task, typeof found === 'string' ? found : files.map(({ entry }) => entry));
+        return { files, done: done && ([done[0], { ...done[1], observed: observedBy(task) }] as const) };
       }),
     );
     await ledger.files.add(
@@ -120,6 +120,24 @@ async function taskDescriber(
         ...(appended.length > 0 && { appended }),
       },
     ];
+  };
+}
+
+/** Returns a function that gives what one of these tasks has used in its view. */
+async function observationsOf(
+  { submissions: { served }, replica }: ResultLookupDependencies,
+  { job, record }: RecordedResults,
+  tasks: readonly Task[],
+): Promise<(task: Task) => DoneTask['observed']> {
+  if (record.view === undefined) return () => undefined;
+  const reported = await served.setsOfAttempts(job.manifest, tasks.map(decidingAttemptName));
+  return (task) => {
+    const hashes = reported.get(decidingAttemptName(task));
+    if (hashes !== undefined)
+      return hashes?.map((hash) => ({ hash, read: () => served.readSet(job.manifest, hash) })) ?? 'unknown';
+    // A machine with views reports on every task, so its report is lost or still on its way.
+    const worker = task.attempts.at(-1)?.node;
+    return worker && replica.state().inventory.attributesOf(worker)?.hasView === true ? 'unknown' : undefined;
   };
 }
 

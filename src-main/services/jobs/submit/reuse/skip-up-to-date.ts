@@ -56,6 +56,7 @@ import { locateResult, type ResultLookupDependencies } from '../record/recorded-
 import { ResultIndex } from '../record/result-index.ts';
 import { isSameSource } from '../record/split-source.ts';
 import { composed, decomposed } from '../../../../os/composed-names.ts';
+import { ObservedFiles } from './observed-files.ts';
 import { comesWithFolder } from './project-list.ts';
 
 /** How many tasks are checked concurrently. */
@@ -93,7 +94,7 @@ export class AllUpToDateError extends FailureError {
 
 /**
  * Leaves out the tasks that are up to date, like make. A task is up to date if the same command last succeeded for its
- * element, with the same input files, and its results still exist. Throws `AllUpToDateError`
+ * element, with the same input files, its results still exist, and what it used in its view has not changed. Throws `AllUpToDateError`
  * if no task is left. A preview has no `mayWrite`, and leaves the ledger as it is.
  */
 export async function skipUpToDateTasks(
@@ -151,6 +152,7 @@ class UpToDateCheck {
   readonly #dependencies: UpToDateDependencies;
   readonly #plan: Tasks;
   readonly #work: Work;
+  readonly #observedFiles: ObservedFiles;
   #plannedArgvHashes: ReadonlySet<string> | undefined;
   readonly #lineDigests = new Map<string, Promise<ReadonlySet<string> | null>>();
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
@@ -161,6 +163,7 @@ class UpToDateCheck {
     this.#dependencies = dependencies;
     this.#plan = plan;
     this.#work = work;
+    this.#observedFiles = new ObservedFiles(dependencies, plan, work);
   }
 
   /** The earlier tasks that have been found to be up to date, newest run first. */
@@ -255,7 +258,7 @@ class UpToDateCheck {
       // Pass over a task whose results are wanted now, but were thrown away or will never arrive.
       if (task.results === 'discarded' && returnsFiles(this.#plan.spec)) continue;
       if (task.results === 'pending' && !this.#mayStillDeliver(task.run)) continue;
-      if (await this.#isUpToDate(task, planned)) return task;
+      if ((await this.#isUpToDate(task, planned)) && (await this.#observedFiles.areUnchanged(task))) return task;
       // An older success does not count once a newer one has replaced its results.
       if (task.run.folder === this.#work.folder) break;
     }

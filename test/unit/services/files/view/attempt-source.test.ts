@@ -3,7 +3,6 @@ import { chmod, link, lstat, opendir, rename, rm, utimes } from 'node:fs/promise
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, it } from 'vitest';
 import { stampOfStats } from '../../../../../shared/domain/file-stamp.ts';
-import { digestOfNames } from '../../../../../src-main/services/files/view/served-files.ts';
 import { failingInEnglish } from '../../../failing-in-english.ts';
 import { never, submitterDisk } from './submitter-disk.ts';
 
@@ -146,7 +145,7 @@ it('an attempt records what it was given, in which version, and what it missed',
   ]);
   expect(fetched.get(disk.local('project/a'))?.stamp).toEqual(stampOfStats(await lstat(disk.local('project/a'))));
   expect([...seen.keys()].map(disk.nameOf)).toEqual(['project/a', 'project/b', 'project/src/c', 'Data/d']);
-  expect([...listed]).toEqual([[disk.local('project/src'), digestOfNames(['c'])]]);
+  expect([...listed]).toEqual([disk.local('project/src')]);
   expect([[...missed], [...withheld], isComplete]).toEqual([
     [disk.local('project/none')],
     [[disk.local('Data/d'), 'declined']],

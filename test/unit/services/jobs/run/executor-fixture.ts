@@ -78,6 +78,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
   });
   const executor: TaskExecutor = new TaskExecutor({
     programs: testPrograms,
+    readReporter: { report: async () => undefined },
     outsideResults: { check: async () => ({}) },
     jobVariables: { forAttempt: async ({ spec }) => ({ env: { ...spec.env }, inherited: [], optionalEnv: {} }) },
     ...jobsOver(replica, { clock, sessionManager, connected: () => [nodeId('other')] }),

@@ -24,7 +24,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',
   'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',
   'run.leftOnWorker':
-    'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder instead, or let the command delete it if it is not needed. For a job about that machine, use --real-home',
+    'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed. For a job about that machine, use --real-home',
   'run.listedFolder':
     'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Enter what it needs under --input',
   'run.listedSubfolder':

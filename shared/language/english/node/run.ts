@@ -27,9 +27,9 @@ export const run = {
   'run.scriptNamesRoot':
     'line {line} of {script} names the job’s folder by its absolute path, which a task does not have on this machine. Use a relative path',
   'run.leftInTemporary':
-    'the command wrote {path}, but in the sandbox that folder is deleted when the task ends, so the file was discarded. Write it into the job’s folder instead, or let the command delete it if it is not needed',
+    'the command wrote {path}, but in the sandbox that folder is deleted when the task ends, so the file was discarded. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed',
   'run.leftOnWorker':
-    'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder instead, or let the command delete it if it is not needed. For a job about that machine, add --real-home',
+    'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed. For a job about that machine, add --real-home',
   'run.noRealHome': 'it runs your tasks in a sandbox, which hides the home folder that --real-home asks for',
   'run.listedFolder':
     'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Send the whole folder with --project, or add --only-named if these files are enough',

@@ -30,9 +30,9 @@ export const run: Record<keyof typeof english, string> = {
   'run.scriptNamesRoot':
     'Zeile {line} von {script} nennt den Ordner des Auftrags mit seinem absoluten Pfad, den eine Aufgabe auf diesem Rechner nicht hat. Nutze einen relativen Pfad',
   'run.leftInTemporary':
-    'der Befehl hat {path} geschrieben, aber in der Sandbox wird dieser Ordner am Ende der Aufgabe gelöscht; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird',
+    'der Befehl hat {path} geschrieben, aber in der Sandbox wird dieser Ordner am Ende der Aufgabe gelöscht; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird',
   'run.leftOnWorker':
-    'der Befehl hat {path} geschrieben; die Datei liegt außerhalb des Ordners des Auftrags und bleibt auf dem Rechner, der die Aufgabe ausgeführt hat. Schreibe sie in den Ordner des Auftrags, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird. Geht es im Auftrag um diesen Rechner, füge --real-home hinzu',
+    'der Befehl hat {path} geschrieben; die Datei liegt außerhalb des Ordners des Auftrags und bleibt auf dem Rechner, der die Aufgabe ausgeführt hat. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird. Geht es im Auftrag um diesen Rechner, füge --real-home hinzu',
   'run.noRealHome':
     'er führt deine Aufgaben in einer Sandbox aus, die den persönlichen Ordner verbirgt, den --real-home verlangt',
   'run.listedFolder':

@@ -24,7 +24,6 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
 
   it.skipIf(!canOpenTerminal)('asks on the terminal despite pipes, and remembers file, no and folder', async () => {
     const { sh, terminal } = await office('cat - ../one/a; cat ../one/b 2> /dev/null || echo no; cat ../two*/? 2>&1');
-    await sh('skein answers --send .. > /dev/null; skein answers --forget .. > /dev/null');
     const { type, shows } = terminal();
     type('echo in | skein run --on bob -- sh job.sh | tr -d "\\n" > ../out; echo "code $?"\n');
     await shows(/cat on bob wants to read \S+\/one\/a\s.*\[y\/a\/n\]/s);
@@ -67,8 +66,9 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
     await expect.poll(asked).toEqual(['a']);
     for (const command of ['ps', `show ${job}`, 'status', 'answers'])
       expect(await sh(`skein ${command} 2>&1`)).toMatch(/waits for your answer: cat on cy.*answers --send \S+\/one/s);
-    await sh('skein answers --send ../one/a');
+    await sh('skein answers --send ../one/a; skein answers --keep ../one/b');
     await expect.poll(asked).toEqual(['c']);
+    expect(await sh('skein answers --forget ../one/a | grep /one/')).toMatch(/^\S+\/one\/b .* keep here$/);
     expect(await sh(`skein wait ${job} 2>&1 || echo "code $?"`)).toMatch(/answers --send '.*two \(old\)'.*code 2/s);
   });
 });

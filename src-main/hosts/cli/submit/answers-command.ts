@@ -93,7 +93,9 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
 
   const { answers: given, paths = [] } = await storedAnswers(context, folder);
   const { questions } = await client.files.questions();
-  const open = await openItems(context, folder);
+  const hasPathAnswer = (subject: Subject): boolean =>
+    subject.type === 'secret' && paths.some(({ path }) => path === resolve(folder, subject.path));
+  const open = (await openItems(context, folder)).filter(({ subject }) => !hasPathAnswer(subject));
   if (context.outJson('Answers', { folder, answers: given, paths, open, questions })) return exitCodes.done;
   const hasFolderAnswer = given.some(({ subject }) => subject.type === 'folder' && subject.program === undefined);
   const rowOf = (subject: Subject, state: string) => [subjectLabel(subject), kindOf(subject), state];

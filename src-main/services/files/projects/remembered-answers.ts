@@ -27,7 +27,9 @@ export class RememberedAnswers {
   }
 
   async all(): Promise<readonly FolderAnswers[]> {
-    const entries = await Promise.all((await this.#stored()).map(withoutWideFolder));
+    // An answer to a task's question may still be on its way to the disk.
+    const stored = await this.#mutex.run('', () => this.#stored());
+    const entries = await Promise.all(stored.map(withoutWideFolder));
     return entries.filter(hasAnswers);
   }
 

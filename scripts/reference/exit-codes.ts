@@ -35,7 +35,7 @@ const meanings: Readonly<Record<FailureCode, string>> = {
   internal: 'an unexpected error',
   'task-failed': 'a program has asked for the result of a task or job that has not succeeded',
   'results-pending': 'a job of `after` may still change the files; wait for it, or use `plans.follow`',
-  'needs-answer': 'the user has to say which files travel; the hint names the flags that answer',
+  'needs-answer': 'the user has to say which files travel; the hint names the flags or the command that answer',
 };
 
 /** Matches one code in `skein help exit-codes`, with any continuation lines. */

@@ -1,4 +1,4 @@
-/** The questions that tasks raise while they run, as a person at a terminal and as a script meet them. */
+/** The questions that tasks raise while they run, as a person at a terminal and a script meet them. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { canOpenTerminal, openTerminal } from '../../e2e/cluster/terminal.ts';

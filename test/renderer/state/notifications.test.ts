@@ -80,6 +80,7 @@ describe('jobs that have ended', () => {
 it.each<Partial<Summary>>([
   { requests: [request] },
   { questions: [{ from: 'ben', program: 'make', command: 'make all' }] },
+  { taskQuestions: [{ id: 'q', job: 1, text: 'cat on ben wants to read /data/a' }] },
   { arrivals: [{ id: 1, from: 'ben', content: 'a.jpg', text: '' }] },
   { blockedWatches: [{ id: 1, name: 'photos', reason: 'The folder is gone.' }] },
   { lostLocks: [40_000, 60_000].map((at) => ({ name: 'printer', at, remark: 'by ben' })) },

@@ -32,6 +32,8 @@ export const swarmEntries: readonly HomeEntry[] = [
   ...Object.values(swarmRecords),
   lineLogs.submission,
   lineLogs.manifestParts,
+  lineLogs.served,
+  lineLogs.unsentReads,
   lineLogs.ownPosts,
   lineLogs.heldDhtRecords,
   { file: 'journal/', about: 'the consensus log, its snapshots and this machine’s votes' },

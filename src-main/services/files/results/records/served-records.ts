@@ -87,8 +87,11 @@ export class ServedRecords {
   /** `name` is an `attemptName`. Null if the attempt has used too many files to tell. */
   addAttempt(manifest: ContentHash, name: string, observed: AttemptObservations | null): Promise<void> {
     return this.#use(manifest, async (record) => {
+      // A worker may send a report twice, and must not be able to fill the disk with more.
+      if (record.table.has(keys.attempt(name))) return;
       const hashes = observed && (await putObservations(record, observed));
-      if (await putIfNew(record.table, keys.attempt(name), hashes)) record.summary.attempts++;
+      await record.table.put(new Map([[keys.attempt(name), hashes]]));
+      record.summary.attempts++;
     });
   }
 

@@ -114,7 +114,7 @@ export class TaskViews {
     if (submitter !== self) {
       const submitterName = nameOf(submitter);
       const remote = new RemoteSource({ ...known, work, rpc, onWaiting, submitterName, limiter: this.#limiter });
-      return this.#fetched.share(submitter, remote);
+      return { ...this.#fetched.share(submitter, remote), report: (...changes) => remote.report(...changes) };
     }
     const job = replica.state().tasks.job(key.job);
     const source = job && (await jobViews.sourceOf(job, key, self));

@@ -50,6 +50,8 @@ export interface ProcessRequest {
   readonly folders?: readonly string[];
   /** More folders or paths for a sandboxed process. It starts in the first of them that contains `cwd`. */
   readonly mounts?: readonly FolderMount[];
+  /** A file that a sandboxed process leaves at the top of `/tmp` may be meant for its user, so `TMPDIR` is another folder. */
+  readonly mayLeaveResultInTmp?: boolean;
   /** A folder that a sandboxed process has as its root, below the system and the mounts. It must have the `mountPoints` of the sandbox. */
   readonly root?: string | undefined;
   /** The real path of a folder, as the process sees it. When the process has exited, those that it left are waited for while they write there or to its output. */

@@ -1,7 +1,7 @@
 import type { FixedEntry } from './file-view.ts';
 import type { ProcessRequest } from './process-runner.ts';
 
-/** Where a process finds its folder for temporary files. With a `root`, `/tmp` is part of that. */
+/** Where a process finds the folder `temporary`. With a `root`, `/tmp` is part of that. */
 export const temporaryPathIn = ({ root }: Pick<ProcessRequest, 'root'>): string =>
   root === undefined ? '/tmp' : '/var/tmp';
 
@@ -9,6 +9,8 @@ export const temporaryPathIn = ({ root }: Pick<ProcessRequest, 'root'>): string 
 export interface SandboxPaths {
   /** The folder for temporary files. */
   readonly temporary: string;
+  /** Its subfolder for `TMPDIR`, if that is not the folder itself. */
+  readonly scratchName?: string | undefined;
   /** The folder for `/dev/shm`. */
   readonly sharedMemory: string;
   readonly files: readonly string[];

@@ -76,7 +76,7 @@ type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'entersFolder' | 'env' | 'f
 
 async function wrapCommand(
   { argv, cwd, entersFolder, env, folders = [cwd], mounts = [], root }: Command,
-  { temporary, sharedMemory, files, hidden }: SandboxPaths,
+  { temporary, scratchName = '', sharedMemory, files, hidden }: SandboxPaths,
   network: boolean,
 ): Promise<Command> {
   const tools = await homeTools();
@@ -124,7 +124,7 @@ async function wrapCommand(
     ...(root === undefined ? ['--remount-ro', '/'] : []),
     ...['--chdir', entersFolder ?? (start === undefined ? cwd : join(start.path, relative(start.folder, cwd)))],
   ];
-  const { carriers, envArguments } = carryVariables({ ...env, TMPDIR: temporaryPath });
+  const { carriers, envArguments } = carryVariables({ ...env, TMPDIR: join(temporaryPath, scratchName) });
   return {
     argv: [...ignoreSigterm, 'bwrap', ...options, '--', ...restoreSigterm, ...envArguments, ...commandForEnv(argv)],
     cwd: '/',

@@ -45,13 +45,13 @@ describe.skipIf(!hasSandbox)('machines whose owners have only said yes', () => {
       a: 'a',
       b: 'b',
       c: 'c',
-      'move.sh': 'mv a /tmp; echo log > a.log',
+      'move.sh': 'mv a $TMPDIR; echo log > a.log',
       'memory.sh': 'mv b /dev/shm',
       'pack.sh': 'mkdir ~/.backup; tar czf ~/.backup/x.tgz c; rm c',
       'clean.sh': 'echo x > ~/.cache/x; gzip a; rm b',
     });
     const failureOf = (script: string) => sh(`! skein here --on nas -- sh ${script} 2>&1`);
-    expect(await failureOf('move.sh')).toContain('may have moved them to /tmp/a');
+    expect(await failureOf('move.sh')).toContain('may have moved them to /tmp/.tmp/a');
     expect(await failureOf('memory.sh')).toContain('may have moved them to /dev/shm/b');
     expect(await failureOf('pack.sh')).toContain('may have moved them to ~/.backup/x.tgz');
     expect(await sh('cat a b c')).toBe('abc');
@@ -61,7 +61,11 @@ describe.skipIf(!hasSandbox)('machines whose owners have only said yes', () => {
   it('fail a task whose result stays in /tmp, but not one that leaves scratch files there', async () => {
     const { sh } = await folder({ a: 'a' });
     expect(await sh('! skein run --on nas -- cp a /tmp/result 2>&1')).toContain('the command wrote /tmp/result');
-    expect(await sh(`skein run --on nas -- sh -c 'cp a $(mktemp); cat a > /tmp/x; cat < /tmp/x'`)).toBe('a');
+    await sh('echo "sort a > /tmp/report" > report.sh');
+    expect(await sh('! skein here --on nas -- sh report.sh 2>&1')).toContain('the command wrote /tmp/report');
+    expect(await sh(`skein run --only-named --on nas -- sh -c 'cp a $(mktemp); cat a > /tmp/x; cat < /tmp/x'`)).toBe(
+      'a',
+    );
   });
 
   it('do not run a job that needs the real home, and give --each-machine a home of its own', async () => {

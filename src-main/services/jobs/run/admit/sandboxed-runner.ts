@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { appendFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { ok } from '../../../../../shared/domain/failure.ts';
 import { quoteShellArgument } from '../../../../../shared/domain/shell-quote.ts';
 import { english } from '../../../../../shared/language/message.ts';
@@ -12,8 +12,9 @@ import { succeeds } from '../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
 import { isShellLine } from '../attempt/executable-name.ts';
-import { namedResultsOf } from '../attempt/named-results.ts';
+import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
+import { scratchInTmp } from '../attempt/tool-paths.ts';
 
 /**
  * The longest standard error that gets a note about the sandbox. Longer output may be split into several files, of
@@ -37,12 +38,13 @@ export function sandboxedRunner(
   return {
     start: async (request) => {
       const temporary = join(folder.root, 'tmp');
+      const scratchName = request.mayLeaveResultInTmp === true && request.root === undefined ? scratchInTmp : undefined;
       // Synchronous, because the task keeps its slot meanwhile.
-      mkdirSync(temporary, { recursive: true, mode: 0o700 });
+      mkdirSync(join(temporary, scratchName ?? ''), { recursive: true, mode: 0o700 });
       writeFileSync(folder.progress, '', { flag: 'a' });
       // In memory where possible, as programs expect.
       const sharedMemory = await makeTemporaryFolder('task', '/dev/shm').catch(() => temporary);
-      const paths = { temporary, sharedMemory, files: [folder.progress], hidden };
+      const paths = { temporary, scratchName, sharedMemory, files: [folder.progress], hidden };
       const folders = [
         { path: temporary, place: temporaryPathIn(request) },
         ...(sharedMemory === temporary ? [] : [{ path: sharedMemory, place: '/dev/shm' }]),
@@ -50,7 +52,7 @@ export function sandboxedRunner(
       const started = await startWithTemporaryFolders(
         folders,
         async () => runner.start(await sandbox.confine(request, paths, network)),
-        namedResultsOf(request.argv),
+        scratchName === undefined ? namedResultsOf(request.argv) : resultsInTmpOf(request.argv),
       );
       if (!started.ok) return started;
       const exit = started.value.exit.then(async (processExit) => {
@@ -60,6 +62,12 @@ export function sandboxedRunner(
       return ok({ ...started.value, exit });
     },
   };
+}
+
+/** Also counts the files at the top of `/tmp` of which the command does not show whether they are scratch files. */
+function resultsInTmpOf(argv: readonly string[]): (file: string) => boolean {
+  const isNamedResult = namedResultsOf(argv);
+  return (file) => isNamedResult(file) || (posix.dirname(file) === '/tmp' && !namedPathsOf(argv).includes(file));
 }
 
 /**

@@ -37,5 +37,9 @@ const inTemporary = /^((node|v8)-compile-cache[^/]*|(hsperfdata_|pytest-of-|MSBu
 /** `path` is relative to the home. Only the entry itself counts, not the folders above it. */
 export const isToolPathInHome = (path: string): boolean => homePaths.has(path);
 
+/** Where a sandbox has `TMPDIR` in its `/tmp`, if it keeps the two apart. */
+export const scratchInTmp = '.tmp';
+
 /** The same for a temporary folder. */
-export const isToolPathInTemporary = (path: string): boolean => inTemporary.test(path);
+export const isToolPathInTemporary = (path: string): boolean =>
+  inTemporary.test(path.startsWith(`${scratchInTmp}/`) ? path.slice(scratchInTmp.length + 1) : path);

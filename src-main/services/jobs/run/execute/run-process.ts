@@ -116,6 +116,7 @@ export async function runProcess(
     cores: spec.cores,
     outlivesLease: !context.isLeased,
     yields: hasIdlePriority,
+    mayLeaveResultInTmp: work.taskCount === 1 && spec.createdFiles === true && spec.eachMachine !== true,
   };
   const prepared = await folder.prepare(baseRequest, blobPin, stoppedOrLockLost);
   const asLocal = await withLocalBehaviour(spec, task, prepared, {

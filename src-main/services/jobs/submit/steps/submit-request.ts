@@ -10,6 +10,7 @@ import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import type { Signer } from '../../../../swarm/signature.ts';
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
+import type { RememberedAnswers } from '../../../files/projects/remembered-answers.ts';
 import type { Destination } from '../../../files/results/placing/destination.ts';
 import type { BlobExchange } from '../../../files/transfer/blob-exchange.ts';
 import type { ProposeOptions } from '../../../replica/replica.ts';
@@ -46,6 +47,7 @@ export interface SubmitOptions extends ProposeOptions {
 export interface SubmitDependencies
   extends SubmissionPlanDependencies, ClaimedMessagesDependencies, EnvironmentParts, LastErrorsDependencies {
   readonly nodeHome: string;
+  readonly answers: Pick<RememberedAnswers, 'of' | 'pathsOf'>;
   readonly signer: Signer;
   readonly jobVariables: JobVariables;
   readonly pieces: Pieces;

@@ -7,6 +7,7 @@ import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import { realFolder, resolveExisting } from '../../../files/paths/real-path.ts';
+import type { RememberedAnswers } from '../../../files/projects/remembered-answers.ts';
 import type { Questioner } from '../../../files/view/file-questions.ts';
 import { JobConsent } from '../../../files/view/job-consent.ts';
 import { jobScopeOf, machineFoldersOf } from '../../../files/view/job-scope.ts';
@@ -20,14 +21,14 @@ import type { ViewPlan } from '../plan/submission-plan.ts';
 export interface ViewDetailsDependencies {
   readonly runTool: RunTool;
   readonly nodeHome: string;
+  readonly answers: Pick<RememberedAnswers, 'pathsOf'>;
 }
 
 /** A longer list of paths is replaced by their folders. */
 const listedMax = 100;
 
 /** A name is hashed if it may exist for a task, as a settings file does while somebody is there. */
-const attentiveUser: Questioner = {
-  remembered: [],
+const attentiveUser: Omit<Questioner, 'remembered'> = {
   remember: async () => undefined,
   isSomebodyThere: () => true,
   ask: async () => 'no',
@@ -42,7 +43,9 @@ export async function viewDetailsOf(
   const machine = machineFoldersOf(peer.nodeHome);
   // The job has no number yet, and neither that nor its size decides whether a name exists.
   const jobScope = await jobScopeOf({ id: jobId(0), taskCount: 1 }, scope, peer);
-  const consent = await JobConsent.of(jobScope, machine, attentiveUser);
+  // A no may be taken back while the job runs.
+  const remembered = (await peer.answers.pathsOf(scope.root)).filter(({ travels }) => travels);
+  const consent = await JobConsent.of(jobScope, machine, { ...attentiveUser, remembered });
   const { places } = consent;
   const folder = await realFolder(scope.exclude.base);
   const always = [scope.exclude.base, folder, machine.home, await realFolder(machine.home)];

@@ -81,6 +81,7 @@ function plan(argv: readonly string[], options: Partial<Submission> = {}, swarm:
 }
 
 const sentBy = (planned: SubmissionPlan): string[] => filesOfPlan(planned).map(({ path }) => path);
+const node = () => ({ runTool, nodeHome: join(home, '.skein'), answers: { pathsOf: async () => [] } });
 const sh = (script: string): string[] => ['sh', '-c', script];
 
 describe('which jobs use a view', () => {
@@ -221,7 +222,7 @@ describe.skipIf(process.platform === 'win32')('the typed paths outside the folde
 describe.skipIf(process.platform === 'win32')('the details for a worker', () => {
   it('name the folders, and tell which names are missing around them', async () => {
     const { view } = await plan(['tool', 'a.txt', join(home, 'work/b.txt')]);
-    const details = await viewDetailsOf({ runTool, nodeHome: join(home, '.skein') }, view!);
+    const details = await viewDetailsOf(node(), view!);
     const inHome = (path: string): string => toViewPath(join(home, path));
     expect(details).toMatchObject({ folder: inHome('work'), home: inHome(''), fonts: [inHome('.fonts')] });
     expect(details.typed.map(({ spelling }) => relative(home, spelling))).toEqual(['work', '']);
@@ -234,7 +235,7 @@ describe.skipIf(process.platform === 'win32')('the details for a worker', () => 
 
   it('tell what else lies in the folders of a project, but not inside what stays here', async () => {
     const { view, shared } = await plan(['make'], { cwd: join(home, 'project'), project: true, exclude: ['logs'] });
-    const { folder, unsent } = await viewDetailsOf({ runTool, nodeHome: join(home, '.skein') }, view!, shared);
+    const { folder, unsent } = await viewDetailsOf(node(), view!, shared);
     const project = new SentProject(folder, unsent!);
     const names = project.entriesOf(folder)?.map(({ name }) => name);
     expect(names?.sort()).toEqual(['.env', 'data']);
@@ -247,7 +248,7 @@ describe.skipIf(process.platform === 'win32')('the details for a worker', () => 
     await symlink('/bin/sh', join(home, 'other/shell'));
     const { view } = await plan(['tool', 'a.txt']);
     const scope = { ...view!.scope, typed: [join(home, 'other/shell')] };
-    const { reached } = await viewDetailsOf({ runTool, nodeHome: join(home, '.skein') }, { scope, spellings: [] });
+    const { reached } = await viewDetailsOf(node(), { scope, spellings: [] });
     expect(reached.filter((path) => !path.startsWith(toViewPath(home)))).toEqual([]);
   });
 });

@@ -33,4 +33,33 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     const undone = await sh('cd job/work; skein undo last --yes 2>&1 || true');
     expect(await listing('job'), `${about}\n${undone}`).toBe(await listing('start'));
   });
+
+  it('add up when many tasks append to files that the command does not name', slow, async () => {
+    const task = 'for file in old new ../out/new; do echo $1 >> $file.log; done';
+    const { sh } = await folder({ 'work/task.sh': task, 'work/old.log': '0\n', 'out/kept': '' });
+    const logs = 'for file in old new ../out/new; do sort $file.log | paste -sd,; done';
+    const job = 'skein submit -k --not-on ada --each n=1-4 -- sh task.sh {n} ../out > /dev/null';
+    expect(await sh(`cd work; ${job}; ${logs}`)).toBe('0,1,2,3,4\n1,2,3,4\n1,2,3,4');
+    expect(await sh('cd work; skein undo last --yes > /dev/null; cat *.log; ls ../out')).toBe('0\nkept');
+  });
+
+  it('are all left undone if one needs an answer that nobody can give', slow, async () => {
+    const task = 'echo new > new; rm old; echo new > ../elsewhere';
+    const { sh } = await folder({ 'work/task.sh': task, 'work/old': '' });
+    const said = await sh('cd work; ! skein run --on bob -- sh task.sh 2>&1');
+    expect(said).toMatch(/wants to write to .*elsewhere/);
+    expect(await sh('find . -type f | sort')).toBe('./work/old\n./work/task.sh');
+  });
+
+  it('stay on the worker in .git and in dependencies, and are named unless they are caches', slow, async () => {
+    const git = 'git -c user.name=a -c user.email=a@example.com';
+    const { sh } = await folder({ a: '', 'node_modules/.cache/a': '', 'node_modules/x/a': '' });
+    await sh(`git init -q; git add a; ${git} commit -qm first; touch -d '1 hour ago' a`);
+    const before = await sh(tree);
+    const run = (script: string) => sh(`echo '${script}' | skein run --on bob -- sh 2>&1 > /dev/null || echo failed`);
+    expect(await run('git status; echo 1 | tee node_modules/.cache/a node_modules/.cache/b')).toBe('');
+    expect(await run('echo 1 > node_modules/x/b')).toMatch(/do not come back.*: node_modules$/);
+    expect(await run(`${git} commit --allow-empty -m second`)).toMatch(/changed the git repository.*failed$/s);
+    expect(await sh(tree)).toBe(before);
+  });
 });

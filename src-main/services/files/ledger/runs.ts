@@ -18,6 +18,7 @@ import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { commandHashIn } from '../../../../shared/domain/job-variables.ts';
 import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
+import { isOutsideName } from '../../../formats/view-changes.ts';
 
 /** A file that a task returned. The entry's path is within the run's folder. */
 export interface TaskResult {
@@ -128,7 +129,8 @@ export function placedResults(
   const getsDestinations = manifest?.roots !== undefined && fileModeOf(spec).findsFilesInCommand;
   const ownFiles = [item, ...(item?.more ?? [])].map((element) => element?.file);
   return filesOf(entries).map((entry) => {
-    const path = posix.join(subfolder ?? '', sanitizePath(entry.path, process.platform));
+    const folder = isOutsideName(entry.path) ? '' : (subfolder ?? '');
+    const path = posix.join(folder, sanitizePath(entry.path, process.platform));
     const wasInput = sharedInputs.has(path) || taskInputs.has(path);
     const mayBeNew = wasInput && getsDestinations && !ownFiles.includes(path);
     return { run, task, entry: { ...entry, path }, wasInput, ...(mayBeNew && { mayBeNew }), argv, hasElement };

@@ -138,16 +138,10 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   }
 
   /**
-   * The real path at which a change from the journal may be made; null if it stays on the worker. May ask, and throws a FailureError.
-   * Both paths of a rename need it.
+   * The real path at which a change from the journal may be made, or why it stays on the worker. May ask, and throws a
+   * FailureError. Both paths of a rename need it.
    */
-  async destinationOf(path: string, isFolder: boolean, signal: AbortSignal): Promise<string | null> {
-    const destination = await this.judgeChange(path, isFolder, signal);
-    return typeof destination === 'string' ? null : destination.local;
-  }
-
-  /** The same, with the reason why a change stays. */
-  async judgeChange(path: string, isFolder: boolean, signal: AbortSignal): Promise<Location | AbsentReason> {
+  async destinationOf(path: string, isFolder: boolean, signal: AbortSignal): Promise<Location | AbsentReason> {
     const { consent, program } = this.#options;
     const given = consent.disk.localPathOf(sanitizePath(checked(path), process.platform));
     if (given === null) return 'excluded';
@@ -170,6 +164,15 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   /** The disk as it was at the submission, with the entries that are hidden from the task. */
   get files(): SubmittedFiles {
     return this.#files;
+  }
+
+  /** Judges a file by its name and content. It is one that `SubmittedFiles.unchanged` has returned for this version. */
+  secretKindOf(file: Found, version: string): ReturnType<typeof secretKindOf> {
+    return secretKindOf(
+      { ...file.stamp, type: 'file', path: file.path, absolute: file.local, mode: file.entry.mode },
+      this.#options.consent.scope.jobFileNames,
+      async () => Buffer.from(await this.#files.read(file, version, 0, file.entry.bytes)).toString('latin1'),
+    );
   }
 
   /** What the task has at a path before it changes anything. */
@@ -230,11 +233,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
       throw this.#files.deleted(consent.disk.localPathOf(path) ?? path);
     }
     const file = await this.#files.unchanged(found, version);
-    const kind = await secretKindOf(
-      { ...file.stamp, type: 'file', path, absolute: file.local, mode: file.entry.mode },
-      consent.scope.jobFileNames,
-      async () => Buffer.from(await this.#files.read(file, version, 0, file.entry.bytes)).toString('latin1'),
-    );
+    const kind = await this.secretKindOf(file, version);
     const facts = { isFolder: false, isSecret: kind !== null, isKey: kind === 'key' };
     if (!(await this.#isAllowed(file, 'open', facts, asker))) return null;
     await this.#checkDatabase(file);

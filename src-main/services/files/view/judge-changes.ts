@@ -95,8 +95,17 @@ class ChangeJudge {
     // Only this disk has the content.
     if (found === null && to !== null && original.content === 'kept' && !isSent)
       throw this.#options.source.files.changed(this.#localOf(name));
+    if (found !== null) await this.#checkNewNames(original, found);
     this.#examined.push({ ...original, found });
     if (found !== null && isFolder && isMoved) await this.#addEntriesOf(found, name, to);
+  }
+
+  /** A key that is recognised by its content would be sent to later tasks if it had a name with an extension. */
+  async #checkNewNames({ name, type, version, to, links = [], content }: ChangedOriginal, found: Found): Promise<void> {
+    const hasNewName = [to ?? name, ...links].some((other) => nameOf(other) !== nameOf(name));
+    if (type !== 'file' || content !== 'kept' || !hasNewName) return;
+    if ((await this.#options.source.secretKindOf(found, version ?? '')) === 'key')
+      throw this.#refusal('results.changeRefused', name);
   }
 
   /** A renamed folder takes all its entries along, also those that the task could not see. Each must be allowed to move. */
@@ -119,7 +128,7 @@ class ChangeJudge {
   async #accept(name: string, isFolder: boolean): Promise<boolean> {
     const { source, resultsFolder, signal } = this.#options;
     const path = this.#pathOf(name);
-    const destination = await source.judgeChange(path, isFolder, signal);
+    const destination = await source.destinationOf(path, isFolder, signal);
     if (destination === 'workers-own') {
       this.#staying.addSetting(name);
       return false;

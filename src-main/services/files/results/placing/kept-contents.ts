@@ -23,11 +23,12 @@ export async function withKeptContents(
   { store, keptFrom }: KeptContents,
   { hold, remarks }: { readonly hold: BlobPin; readonly remarks: Text[] },
 ): Promise<readonly LocatedResult[]> {
-  const isAvailable = async (target: string, file: StagedFile, path: string): Promise<boolean> => {
+  const isAvailable = async (result: LocatedResult, file: StagedFile, path: string): Promise<boolean> => {
     const [stat] = await store.userFiles.inspect([path]);
     // The writer only sets the mode and time of the user's own file, but writes that of another user anew.
     const isOwn = [0, stat?.owner.uid].includes(process.getuid?.() ?? 0);
-    if (target === path && stat && isOwn && isAsWritten(stat, file)) return true;
+    const isInPlace = result.path === path && !result.isHomeSetting && !result.isNameTaken;
+    if (isInPlace && stat && isOwn && isAsWritten(stat, file)) return true;
     hold.keep([file.hash]);
     if (await store.has(file.hash)) return true;
     if (stat?.type !== 'file') return false;
@@ -39,8 +40,7 @@ export async function withKeptContents(
   const available: LocatedResult[] = [];
   for (const result of results) {
     const original = keptFrom?.(result.entry);
-    if (original === undefined || (await isAvailable(result.path, original.file, original.path)))
-      available.push(result);
+    if (original === undefined || (await isAvailable(result, original.file, original.path))) available.push(result);
     else remarks.push(msg('files.sourceChanged', { path: readableName(original.path) }));
   }
   return available;

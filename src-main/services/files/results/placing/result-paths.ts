@@ -217,6 +217,8 @@ export class ResultPaths {
   #mayCreate(name: string): boolean {
     const { resultFolders, interimNames } = this.#rules;
     if (posix.basename(name) === '..') return false;
+    // A repository's own folder is protected there as it is in the results folder.
+    if (name.split('/').some((part) => repositoryFolderName.test(part))) return true;
     const ownNames = new Map([...(interimNames ?? [])].map(([own, interim]) => [interim, own]));
     return resultFolders?.has(renamedPath(ownNames, name)) === true;
   }

@@ -8,7 +8,7 @@ import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { parseAttemptName } from '../../../../core/delivery/attempt-map.ts';
 import { decidingNumber, type Job } from '../../../../core/tasks/job.ts';
-import { filesOf } from '../../../../formats/staged-entries.ts';
+import { filesOf, presentEntries } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { nullIfNotFound, readFailure } from '../../../common/file-failure.ts';
@@ -18,7 +18,8 @@ import { readOutputList } from '../../manifests/manifest-codec.ts';
 import { sanitizePath } from '../../manifests/portable-paths.ts';
 import { conflictName } from '../../paths/name-suffix.ts';
 import { type FileHandle, lstat, openForReading, type Stats } from '../../paths/read-only-fs.ts';
-import { realPath } from '../../paths/real-path.ts';
+import { realFolder, realPath } from '../../paths/real-path.ts';
+import { leadsOutside, ViewResults } from '../placing/accepted-changes.ts';
 import type { ResultDelivery } from '../result-delivery.ts';
 import type { SubmissionHistory } from './submission-history.ts';
 import type { SubmissionRecords } from './submission-records.ts';
@@ -32,6 +33,8 @@ interface AttemptResults {
   readonly name: string;
   readonly index: number;
   readonly folder: string;
+  /** The task has failed, and all its files are in a subfolder. */
+  readonly isSetApart: boolean;
 }
 
 /** The current path (`place`), size and state of an entry that a task returned. */
@@ -97,11 +100,12 @@ export class JobResults {
     }));
   }
 
-  /** Yields every entry that the job returned, including symlinks and folders. */
+  /** Yields every entry that the job returned into its folder, including symlinks and folders. */
   async *allEntries(): AsyncGenerator<LocatedEntry> {
     for (const name of this.#history.delivered.names()) {
       const attempt = await this.#attemptResults(name);
-      for (const entry of await this.#entriesOf(attempt)) yield this.#locate(attempt, entry);
+      for (const entry of await this.#entriesOf(attempt))
+        if (!leadsOutside(entry.path)) yield this.#locate(attempt, entry);
     }
   }
 
@@ -146,13 +150,19 @@ export class JobResults {
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
     const job = { ...this.#job, record: this.#history };
     const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed });
-    return { name, index, folder: join(this.folder, subfolder ?? '') };
+    return { name, index, folder: join(this.folder, subfolder ?? ''), isSetApart: failed && subfolder !== null };
   }
 
   /** Returns no entries if the result list was evicted to free disk space. */
-  async #entriesOf({ name }: AttemptResults): Promise<readonly StagedEntry[]> {
-    const list = await this.#dependencies.submissions.listOf(this.#job.manifest, name);
-    return list === null ? [] : readOutputList(this.#dependencies.store, list).catch(fallbackOnFailure([]));
+  async #entriesOf({ name, isSetApart }: AttemptResults): Promise<readonly StagedEntry[]> {
+    const { submissions, store } = this.#dependencies;
+    const list = await submissions.listOf(this.#job.manifest, name);
+    const listed = list === null ? [] : await readOutputList(store, list).catch(fallbackOnFailure([]));
+    const accepted = isSetApart ? null : await submissions.acceptedOf(this.#job.manifest, name);
+    if (accepted === null) return listed;
+    const view = new ViewResults(accepted, await realFolder(this.folder));
+    const written = presentEntries(view.withDeletions(listed));
+    return [...written, ...view.keptBeside(written).keys()];
   }
 
   /**
@@ -165,7 +175,8 @@ export class JobResults {
     entry: StagedEntry,
     { throwsOnReadError = false } = {},
   ): Promise<LocatedEntry> {
-    const wanted = join(folder, sanitizePath(entry.path, process.platform));
+    const from = leadsOutside(entry.path) ? await realFolder(this.folder) : folder;
+    const wanted = join(from, sanitizePath(entry.path, process.platform));
     const { id, taskCount } = this.#job;
     const places = [conflictName(wanted, formatProducer({ job: id, taskCount }, index)), wanted];
     const undone = (await this.#isAnyUndone(places)) && { isUndone: true };

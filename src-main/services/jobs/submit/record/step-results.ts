@@ -3,6 +3,7 @@ import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { Run } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import { isOutsideName } from '../../../../formats/view-changes.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { DoneTask } from '../../../files/ledger/done-tasks.ts';
 import { runIdOf, type TaskResult } from '../../../files/ledger/runs.ts';
@@ -61,7 +62,9 @@ export async function readStepResults(peer: ResultLookupDependencies, sets: Reus
   }
 
   const files: StepResults['files'][number][] = [];
-  for (const result of results) files.push({ result, file: await locateResult(peer, result) });
+  // A result outside the job's folder has no name in a later step's folder. That step finds it in its view.
+  for (const result of results.filter(({ entry }) => !isOutsideName(entry.path)))
+    files.push({ result, file: await locateResult(peer, result) });
   return { files, producers, forgotten: [...forgotten] };
 }
 

@@ -22,6 +22,9 @@ import { isDeleted } from '../../../../core/tasks/job.ts';
 import type { AppendedFiles } from '../../../../formats/job-records.ts';
 import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import { isOutsideName, outsidePrefix } from '../../../../formats/view-changes.ts';
+import { statIfPresent } from '../../../files/paths/existence.ts';
+import { toLocalPath } from '../../../files/view/view-paths.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { digestsOfLines } from '../../../files/changes/superseded-lines.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -406,6 +409,7 @@ class UpToDateCheck {
    * replaced, or if a later job with another command has replaced it with its own result.
    */
   async #isStillThere(result: TaskResult, input: StagedFile | undefined): Promise<boolean> {
+    if (isOutsideName(result.entry.path)) return existsOutside(result);
     const file = await locateResult(this.#dependencies, result);
     if (file === null) return false;
     if (file.absolute === targetOf(result) && isUnmodifiedResult(result, file)) return true;
@@ -464,3 +468,9 @@ const isReadByCommand = (appendedFiles: AppendedFiles | undefined, path: string)
 
 const resultPathsOf = (results: DoneTask['results']): ReadonlySet<string> =>
   new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
+
+/** Whether a result that was delivered outside its job's folder still has a file. */
+async function existsOutside({ run, entry }: TaskResult): Promise<boolean> {
+  const local = toLocalPath(entry.path.slice(outsidePrefix.length), [run.folder]);
+  return local !== null && (await statIfPresent(local).catch(() => null))?.isFile() === true;
+}

@@ -129,7 +129,7 @@ describe('a task is never offered', () => {
     const disk = await submitterDisk({});
     const task = await disk.run({ typed: ['/proc/self/environ', '/dev/stdout', '/'] });
     expect([await task.exists('/proc'), await task.exists(`/proc/${process.pid}/environ`)]).toEqual([false, false]);
-    expect(await task.source.destinationOf(disk.path('bin/ls'), false, never)).toBeNull();
+    expect(await task.source.destinationOf(disk.path('bin/ls'), false, never)).toBe('declined');
     expect(disk.questions()).toEqual(['change elsewhere bin/ls']);
   });
 
@@ -372,7 +372,7 @@ describe('a change', () => {
     });
     const { source } = await disk.run({ typed: ['Exports/2027/typed.pdf'] });
     const destination = await source.destinationOf(toViewPath(disk.local(name)), false, never);
-    expect([destination, disk.questions()]).toEqual([
+    expect([typeof destination === 'string' ? null : destination.local, disk.questions()]).toEqual([
       isDelivered ? disk.local(name) : null,
       question ? [question] : [],
     ]);

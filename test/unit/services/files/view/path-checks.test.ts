@@ -137,8 +137,9 @@ it('no path gets a worker a private file or name, or a change to one, when every
       const listed = await source.list(path, 'ls', never).catch(fallbackOnFailure('denied' as const));
       if (listed !== 'denied' && listed.length > 0) expect(['project', 'project/sub']).toContain(name);
 
-      const destination = await source.destinationOf(path, false, never).catch(fallbackOnFailure(null));
-      if (destination !== null) expect(disk.nameOf(destination)).toMatch(/^project(?!\/(\.env$|ä$|hidden))/);
+      const destination = await source.destinationOf(path, false, never).catch(fallbackOnFailure('failed'));
+      if (typeof destination !== 'string')
+        expect(disk.nameOf(destination.local)).toMatch(/^project(?!\/(\.env$|ä$|hidden))/);
     }),
     { numRuns: 200 + targets.length, examples: targets.map((target): [string] => [target]) },
   );

@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
 import { submissionSchema, type Submission } from '../../../../../shared/contract/submission.ts';
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
 import { manifestSchema } from '../../../../../src-main/formats/manifest.ts';
@@ -13,7 +16,10 @@ const parseLongList = (value: unknown) => manifestSchema.shape.long.safeParse(va
 
 type Job = Omit<Submission, 'cwd'>;
 
-const plan = (job: Job) => planOnDisk({ cwd: '/', namedFiles: false, noOutput: job.outputs === undefined, ...job });
+const cwd = await mkdtemp(join(tmpdir(), 'literal-values-'));
+afterAll(() => rm(cwd, { recursive: true }));
+
+const plan = (job: Job) => planOnDisk({ cwd, namedFiles: false, noOutput: job.outputs === undefined, ...job });
 
 /** The arguments of each task, joined by `|`. */
 async function commands(job: Job): Promise<string[]> {
@@ -24,7 +30,7 @@ async function commands(job: Job): Promise<string[]> {
 }
 
 const lines = (...all: string[]): Job['each'] => ({ type: 'lines', lines: all });
-const fromText = async (text: string) => (await parseJobFile({ text, folder: '/' })).steps[0]?.submission;
+const fromText = async (text: string) => (await parseJobFile({ text, folder: cwd })).steps[0]?.submission;
 
 it('keeps numbers in JSON rows as they are written, at any depth', async () => {
   const text = '{"a":1.10,"b":{"id":9007199254740993,"c":[1e3,-0,2.50]},"toString":1}\n{"a":1E400}';
@@ -41,7 +47,7 @@ describe('leading zeros', () => {
     ['0-1', '0 1'],
     ['07,8,009-010', '07 8 009 010'],
   ])('are preserved in %s, also in the generated job file', async (array, expected) => {
-    const job = submissionSchema.parse({ argv: ['x', '{}'], cwd: '/', each: parseArrayOption(array, '--array') });
+    const job = submissionSchema.parse({ argv: ['x', '{}'], cwd, each: parseArrayOption(array, '--array') });
     expect((await commands(job)).join(' ')).toBe(expected);
     expect((await fromText(formatJobFile(job, undefined)))?.each).toEqual(job.each);
   });
@@ -81,7 +87,7 @@ describe('a table without a header', () => {
   });
 
   it('has a task for every row with no-header', async () => {
-    const job = submissionSchema.parse({ argv: ['x', '{2}', '{1}'], cwd: '/', each: { ...each, header: false } });
+    const job = submissionSchema.parse({ argv: ['x', '{2}', '{1}'], cwd, each: { ...each, header: false } });
     expect(await commands(job)).toEqual(['640|lake.png', '800|hill.png']);
     expect((await fromText(formatJobFile(job, undefined)))?.each).toEqual(job.each);
     expect((await fromText('steps: {a: {command: x, each-row: t.csv, no-header: true}}'))?.list?.header).toBe(false);

@@ -54,6 +54,15 @@ describe.skipIf(!hasFuse())('--new-only in a view', () => {
     expect(await sh('cat a.out b.out')).toBe('1\n0');
   });
 
+  it('repeats a task whose result outside its folder is gone', async () => {
+    const { sh } = await folder({ 'a.mkv': 'a\n', 'b.mkv': 'b\n' });
+    const exports = await sh('mktemp -d ~/Exports-XXXX');
+    const run = jobIn(sh, `--on bob --each-file '*.mkv' -- cp {file} ${exports}`);
+    expect(await run()).toEqual(['a.mkv', 'b.mkv']);
+    await sh(`rm ${exports}/b.mkv`);
+    expect(await run()).toEqual(['b.mkv']);
+  });
+
   it('is not upset by a file that was kept from the task, which show names', async () => {
     const { sh } = await folder({ 'a.mkv': 'a\n', id_rsa: 'key\n' });
     const run = jobIn(sh, `--on bob --each-file '*.mkv' -- sh -c 'cat id_$(echo rsa) > "$0.out" || true' {file}`);

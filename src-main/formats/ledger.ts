@@ -62,7 +62,7 @@ export const observationsSchema = z.array(
   z.discriminatedUnion('type', [
     z.object({ type: z.literal('read'), path: z.string(), version: z.string() }),
     z.object({ type: z.literal('listed'), path: z.string(), names: z.array(z.string()) }),
-    z.object({ type: z.enum(['missed', 'created', 'ran-in']), path: z.string() }),
+    z.object({ type: z.enum(['missed', 'ran-in']), path: z.string() }),
   ]),
 );
 export type Observation = z.infer<typeof observationsSchema>[number];

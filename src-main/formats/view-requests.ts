@@ -92,13 +92,12 @@ const viewRequest = <const Ask extends string, Asked extends z.core.$ZodShape, S
 const listing = { entries: z.nullable(count.check(z.lte(listedEntriesMax))) };
 
 const paths = z.array(pathField);
-/** From a view's journal. `created` has only what lies outside the job's folder. */
+/** From a view's journal. */
 const taskReadsSchema = z.object({
   read: z.array(fileField),
   listed: paths,
   missed: paths,
   denied: paths,
-  created: paths,
 });
 export type TaskReads = z.infer<typeof taskReadsSchema>;
 

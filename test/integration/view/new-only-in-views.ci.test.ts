@@ -54,10 +54,10 @@ describe.skipIf(!hasFuse())('--new-only in a view', () => {
     expect(await sh('cat a.out b.out')).toBe('1\n0');
   });
 
-  it('repeats a task whose result outside its folder is gone', async () => {
+  it('repeats a task whose result is gone from another folder that it listed', async () => {
     const { sh } = await folder({ 'a.mkv': 'a\n', 'b.mkv': 'b\n' });
     const exports = await sh('mktemp -d ~/Exports-XXXX');
-    const run = jobIn(sh, `--on bob --each-file '*.mkv' -- cp {file} ${exports}`);
+    const run = jobIn(sh, `--on bob --each-file '*.mkv' -- sh -c 'ls $1; cp $0 $1' {file} ${exports}`);
     expect(await run()).toEqual(['a.mkv', 'b.mkv']);
     await sh(`rm ${exports}/b.mkv`);
     expect(await run()).toEqual(['b.mkv']);

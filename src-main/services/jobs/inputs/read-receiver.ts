@@ -68,7 +68,7 @@ export class ReadReceiver {
     };
     const whyHidden = (
       location: Location,
-      facts: Pick<ConsentFacts, 'access' | 'isNew' | 'isFolder'>,
+      facts: Pick<ConsentFacts, 'access' | 'isFolder'>,
     ): AbsentReason | undefined =>
       (facts.isFolder === true ? [true] : [false, true])
         .map((isFolder) => verdictOf({ ...consent.factsOf(location, isFolder, worker), ...facts }))
@@ -77,9 +77,6 @@ export class ReadReceiver {
     const observations: Observation[] = [];
     for (const { path, version } of reads.read)
       for (const { local } of locate(path)) observations.push({ type: 'read', path: local, version });
-    for (const location of reads.created.flatMap(locate))
-      if (whyHidden(location, { access: 'change', isNew: true }) === undefined)
-        observations.push({ type: 'created', path: location.local });
     for (const location of reads.missed.flatMap(locate)) {
       const reason = whyHidden(location, { access: 'exists' });
       if (reason === undefined) observations.push({ type: 'missed', path: location.local });

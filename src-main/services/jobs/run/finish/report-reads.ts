@@ -41,7 +41,5 @@ function readsOf({ journal, details }: ClosedView, manifest: JobManifest, item: 
     // A file that the task has used up is news to it only when it is back.
     missed: [...journal.missed.filter((path) => !created.has(path)), ...fetched.map(({ path }) => path).filter(isGone)],
     denied: [...journal.denied],
-    // Results in the job's folder are checked by their own entries in the ledger.
-    created: [...created].filter((path) => inFolder(path).startsWith('../')),
   };
 }

@@ -13,6 +13,7 @@ import { isTemporaryName } from '../../../files/writer/folder-writer.ts';
 import { listedEntriesMax } from '../../../../formats/view-requests.ts';
 import { filesOfItem, type Tasks } from '../plan/submission-plan.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
+import { outsidePathOf } from '../record/outside-path.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 
 /**
@@ -76,8 +77,6 @@ export class ObservedFiles {
         const { root, workdir } = this.#plan.job.folder;
         return sameIf(path === (await realFolder(join(root, workdir))));
       }
-      case 'created':
-        return sameIf((await entryAt(path)) !== null);
       case 'missed':
         return sameIf(!(await this.#exists(path)) || (await this.#isOwnResult(path)));
       case 'listed':
@@ -146,7 +145,7 @@ export class ObservedFiles {
       if (run.command !== this.#work.command || run.folder !== this.#work.folder) return;
       if (hasItemFiles) for (const { path } of inputs) addWithFolders(own.items, join(root, path));
       if (typeof results !== 'string')
-        for (const { path } of results) addWithFolders(own.results, join(run.folder, path));
+        for (const { path } of results) addWithFolders(own.results, outsidePathOf(run, path) ?? join(run.folder, path));
     });
     return own;
   }

@@ -22,9 +22,8 @@ import { isDeleted } from '../../../../core/tasks/job.ts';
 import type { AppendedFiles } from '../../../../formats/job-records.ts';
 import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
-import { isOutsideName, outsidePrefix } from '../../../../formats/view-changes.ts';
+import { isOutsideName } from '../../../../formats/view-changes.ts';
 import { statIfPresent } from '../../../files/paths/existence.ts';
-import { toLocalPath } from '../../../files/view/view-paths.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { digestsOfLines } from '../../../files/changes/superseded-lines.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -55,6 +54,7 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import { inputDifferences } from '../plan/planned-files.ts';
 import { filesOfItem, taskCountOf, valuesOfItem, type Tasks } from '../plan/submission-plan.ts';
 import type { JobRecorder } from '../record/job-recorder.ts';
+import { outsidePathOf } from '../record/outside-path.ts';
 import { locateResult, type ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
 import { isSameSource } from '../record/split-source.ts';
@@ -471,6 +471,6 @@ const resultPathsOf = (results: DoneTask['results']): ReadonlySet<string> =>
 
 /** Whether a result that was delivered outside its job's folder still has a file. */
 async function existsOutside({ run, entry }: TaskResult): Promise<boolean> {
-  const local = toLocalPath(entry.path.slice(outsidePrefix.length), [run.folder]);
+  const local = outsidePathOf(run, entry.path);
   return local !== null && (await statIfPresent(local).catch(() => null))?.isFile() === true;
 }

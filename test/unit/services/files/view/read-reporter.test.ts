@@ -14,7 +14,7 @@ const self = nodeId('worker');
 const reportOf = (index: number): ReadReport => ({
   key: { job: 1, index, attempt: 1, token: 5 } as ReadReport['key'],
   manifest: contentHash('0'.repeat(64)),
-  reads: { read: [], listed: [], missed: [`films/${index}.srt`], denied: [], created: [] },
+  reads: { read: [], listed: [], missed: [`films/${index}.srt`], denied: [] },
 });
 
 async function twoMachines() {

@@ -52,6 +52,15 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     },
   );
 
+  it('changes the home through the view on the user’s own machine too, and has the real caches there', async () => {
+    const { sh } = await folder({
+      'job.sh': 'cat ~/.own/a; echo b > ~/.own/b; mkdir ~/.new; echo c > ~/.new/c; echo d > ~/d.txt',
+    });
+    await sh('mkdir ~/.own; echo a > ~/.own/a');
+    expect(await sh('skein run --on ada -- sh job.sh; cat ~/.own/b ~/.new/c ~/d.txt')).toBe('a\nb\nc\nd');
+    expect(await sh('skein undo last --yes > /dev/null; test -e ~/d.txt || echo undone')).toBe('undone');
+  });
+
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });
     const run = `skein submit -k --on bob --slots 2 --each n=a,b,c -- sh job.sh {n}`;

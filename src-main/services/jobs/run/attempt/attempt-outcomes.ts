@@ -3,6 +3,7 @@ import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
+import { codeOf } from '../../../../../shared/language/message-codes.ts';
 import { english, phrase, sentences, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessExit } from '../../../../ports/process-runner.ts';
@@ -70,6 +71,7 @@ export const broken = (
 /** Ends a task whose view has failed. Another attempt helps only if the cause lay on this machine. */
 export function viewFailed(failure: Failure): AttemptEnd {
   const { code, message, hint } = failure;
+  if (codeOf(message) === 'fuse.asleep') return { outcome: { type: 'lost' }, outputs: null };
   const isOwnFault = ['peer-unreachable', 'cancelled', 'internal', 'disk-full', 'disk-failed'].includes(code);
   const end = broken(hint === undefined ? message : sentences(message, hint), isOwnFault);
   return code === 'disk-full' ? { ...end, failure } : end;

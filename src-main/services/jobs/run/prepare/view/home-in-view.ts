@@ -1,7 +1,9 @@
 /**
- * In a view, `~` is the submitter's home, with links to the caches that this machine keeps for that member. A cache that holds one of
+ * In a view, `~` is the submitter's home, with links to the caches that this machine keeps for that member, or on the submitter
+ * itself to the real ones. A cache that holds one of
  * the submitter's paths or a mount point, as `.local` holds the fonts, is a folder of links instead.
  */
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
 import { toFsPath } from '../../../../../os/fs-path.ts';
@@ -15,16 +17,19 @@ import { succeeds } from '../../../../common/succeeds.ts';
 import { childOf, lineageOf, parentOf } from '../../../../files/view/view-paths.ts';
 import type { OwnPlaces } from './own-places.ts';
 
+/** The real home has its caches in itself, and no `HomeFolder`. */
+export type Caches = Pick<HomeUse, 'caches'> & Partial<Pick<HomeUse, 'path'>>;
+
 export class HomeInView {
   /** What the view needs, by path. */
   readonly entries = new Map<string, FixedEntry>();
   readonly #home: string;
-  readonly #use: HomeUse;
+  readonly #use: Caches;
   readonly #places: OwnPlaces;
   readonly #mountPoints: ReadonlySet<string>;
   readonly #aboveMounts: ReadonlySet<string>;
 
-  constructor({ home, fonts }: ViewDetails, use: HomeUse, places: OwnPlaces, mountPoints: readonly string[]) {
+  constructor({ home, fonts }: ViewDetails, use: Caches, places: OwnPlaces, mountPoints: readonly string[]) {
     this.#home = home;
     this.#use = use;
     this.#places = places;
@@ -43,10 +48,16 @@ export class HomeInView {
    * `HomeFolder`, which then shares them.
    */
   async keep(changes: readonly ViewChange[], localPathOf: (path: string) => string): Promise<void> {
+    const { path: homeFolder } = this.#use;
     for (const change of changes) {
       const isGone = change.type === 'deleted' || change.type === 'renamed';
-      if (isGone && parentOf(change.given.path) === this.#home && this.entries.has(change.given.path))
-        await succeeds(removeFile(toFsPath(join(this.#use.path, this.#inHome(change.given.path)))));
+      if (
+        homeFolder !== undefined &&
+        isGone &&
+        parentOf(change.given.path) === this.#home &&
+        this.entries.has(change.given.path)
+      )
+        await succeeds(removeFile(toFsPath(join(homeFolder, this.#inHome(change.given.path)))));
       if (change.type !== 'created' || !this.#isLinkedFolder(parentOf(change.path))) continue;
       await succeeds(this.#share(localPathOf(change.path), this.#inHome(change.path)));
       await succeeds(removeTree(localPathOf(change.path)));
@@ -78,8 +89,11 @@ export class HomeInView {
   }
 
   async #share(local: string, inHome: string): Promise<void> {
-    if (inHome.includes('/')) moveIntoSharedFolder(local, this.#use.caches, inHome);
-    else await moveTree(local, join(this.#use.path, inHome));
+    const { caches, path: homeFolder } = this.#use;
+    if (homeFolder === undefined)
+      await cp(local, join(caches, inHome), { recursive: true, verbatimSymlinks: true, preserveTimestamps: true });
+    else if (inHome.includes('/')) moveIntoSharedFolder(local, caches, inHome);
+    else await moveTree(local, join(homeFolder, inHome));
   }
 
   #inHome(path: string): string {

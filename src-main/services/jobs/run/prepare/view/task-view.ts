@@ -1,5 +1,5 @@
 /** One attempt's view. It lies over the task's folder while the command runs, and is closed when the command has ended. */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { ok, unwrapResult, type Failure, type Result } from '../../../../../../shared/domain/failure.ts';
 import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
@@ -12,10 +12,11 @@ import { succeeds } from '../../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
 import { lineageOf } from '../../../../files/view/view-paths.ts';
 import type { ClosedView } from '../folder/closed-view.ts';
-import { accountsFile, type HomeRunner } from '../home/task-home.ts';
-import { HomeInView } from './home-in-view.ts';
+import type { HomeRunner } from '../home/task-home.ts';
+import { HomeInView, type Caches } from './home-in-view.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
 import { sortOutChanges } from './sort-out-changes.ts';
+import { withHome } from './with-home.ts';
 import { emptySource } from './worker-source.ts';
 
 export interface TaskViewOptions {
@@ -117,8 +118,9 @@ export class TaskView implements AsyncDisposable {
     const folders = request.folders?.filter((folder) => folder !== taskFolder) ?? [];
     const mounts = request.mounts?.filter(({ folder }) => folder !== taskFolder) ?? [];
     // A set-up keeps the home that it has without a view, since what it installs may lead there.
-    const homeInView = this.#isSetUp ? homeUse : undefined;
-    const open = await this.#open(taskFolder, files, [...folders, ...mounts.map(({ path }) => path)], homeInView);
+    const { details } = this.#options;
+    const caches = this.#isSetUp ? (homeUse ?? { caches: `/${details.home}` }) : undefined;
+    const open = await this.#open(taskFolder, files, [...folders, ...mounts.map(({ path }) => path)], caches);
     const { view } = open;
     const inView = {
       ...request,
@@ -128,9 +130,9 @@ export class TaskView implements AsyncDisposable {
       env: { ...request.env, ...view.env },
       ...(this.isRoot ? { mounts, root: view.path } : { mounts: [...mounts, { folder: view.path, path: view.path }] }),
     };
-    const home = join(this.prefixFor(taskFolder), '/', this.details.home);
+    const home = join(this.prefixFor(taskFolder), '/', details.home);
     const started = await runner
-      .start(homeInView === undefined ? inView : withHome(inView, homeInView, home, files))
+      .start(caches === undefined ? inView : withHome(inView, home, homeUse, files))
       .catch(async (error: unknown) => {
         await view.discard();
         throw error;
@@ -153,13 +155,13 @@ export class TaskView implements AsyncDisposable {
     return folder;
   }
 
-  async #open(taskFolder: string, files: string, mounted: readonly string[], homeUse?: HomeUse): Promise<OpenView> {
+  async #open(taskFolder: string, files: string, mounted: readonly string[], caches?: Caches): Promise<OpenView> {
     const { details, places, driver, mountPoints, nameFor, source } = this.#options;
     const folders = (paths: readonly string[]) => paths.map((path) => [path, { type: 'folder' }] as const);
     const requested = mountPoints === null ? [] : mounted.map((path) => path.slice(1));
     const uncovered = requested.filter((path) => !lineageOf(path).some((above) => mountPoints?.has(above)));
     const points = new Map<string, FixedEntry>([...(mountPoints ?? []), ...folders(uncovered)]);
-    const home = homeUse === undefined ? null : new HomeInView(details, homeUse, places, [...points.keys()]);
+    const home = caches === undefined ? null : new HomeInView(details, caches, places, [...points.keys()]);
     const fixed = new Map([...folders([details.home, temporaryFolder]), ...(home?.entries ?? []), ...points]);
 
     const backing = join(files, 'root');
@@ -219,19 +221,4 @@ export class TaskView implements AsyncDisposable {
       clearTimeout(timer);
     }
   }
-}
-
-/** Makes `home` the process's home, unless the job has set its own. */
-function withHome(request: ProcessRequest, { shownAt }: HomeUse, home: string, files: string): ProcessRequest {
-  if (request.env['HOME'] !== shownAt) return request;
-  const mounts = (request.mounts ?? []).map((mount) => {
-    if (mount.path !== accountsFile || /[:\n]/.test(home)) return mount;
-    const accounts = join(files, 'passwd');
-    writeFileSync(
-      accounts,
-      readFileSync(mount.folder, 'utf8').replace(`:${shownAt}:`, () => `:${home}:`),
-    );
-    return { ...mount, folder: accounts };
-  });
-  return { ...request, mounts, env: { ...request.env, HOME: home } };
 }

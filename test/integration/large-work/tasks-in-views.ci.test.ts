@@ -61,6 +61,13 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('skein undo last --yes > /dev/null; test -e ~/d.txt || echo undone')).toBe('undone');
   });
 
+  it('does not see a commit that an earlier command made on the worker', async () => {
+    const { sh } = await folder({ a: '1\n' });
+    const commit = 'git -c user.name=ada -c user.email=ada@example.invalid commit -qam';
+    await sh(`git init -q .; git add a; ${commit} first; echo 2 > a; ! skein here --on bob -- ${commit} second`);
+    expect(await sh('skein here --on bob -- git log --format=%s')).toBe('first');
+  });
+
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });
     const run = `skein submit -k --on bob --slots 2 --each n=a,b,c -- sh job.sh {n}`;

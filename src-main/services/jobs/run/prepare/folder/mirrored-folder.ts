@@ -1,15 +1,18 @@
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { assert } from '../../../../../../shared/assert.ts';
 import { returnsFiles } from '../../../../../../shared/domain/created-files.ts';
 import type { FileMode } from '../../../../../../shared/domain/file-modes.ts';
 import { formatNameList } from '../../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../../shared/language/msg.ts';
+import { isSafeRelativePath } from '../../../../../formats/staged-entries.ts';
+import { removeTree } from '../../../../../os/own-folders.ts';
 import type { BlobPin } from '../../../../../ports/content-store.ts';
 import type { ProcessRequest } from '../../../../../ports/process-runner.ts';
 import type { ChangeSet } from '../../../../files/task-changes/change-set.ts';
 import { leftoverSampleTasks } from '../../../../files/task-folders/leftover-files.ts';
 import type { OutputRequest } from '../../../../files/task-changes/output-patterns.ts';
 import type { TaskInputs } from '../../../../files/task-folders/work-folders.ts';
+import { isInstalled } from '../../../../files/workspaces/installed-files.ts';
 import type { Mirrored } from '../../../../files/workspaces/mirrored.ts';
 import { UnreturnedFiles } from '../../../../files/workspaces/unreturned-files.ts';
 import { WorkspaceChanges } from '../../../../files/task-changes/workspace-changes.ts';
@@ -79,6 +82,7 @@ export class MirroredFolder implements TaskFolder {
     await prepare(async () => {
       await unreturned.rescue(key.job, this.#inputs);
       mirrored = await this.#use.update(this.#inputs, hold, signal);
+      if (this.#task.view !== null) await this.#removeUnsentRepositories(mirrored);
       this.#task.view?.beginSetup(this.path);
       await this.#use.setUp(request, signal);
     });
@@ -140,5 +144,15 @@ export class MirroredFolder implements TaskFolder {
 
   release(): void {
     this.#use.release();
+  }
+
+  /** What an earlier command has written to a `.git` that came on demand would hide the submitter's, as a commit that never arrived. */
+  async #removeUnsentRepositories(mirrored: Mirrored): Promise<void> {
+    const { nested = [] } = this.#use.details.ignore;
+    const { installedPaths } = this.#use.lease.workspace;
+    for (const path of ['.git', ...nested.map((repository) => `${repository.path}/.git`)]) {
+      const isKept = !isSafeRelativePath(path) || mirrored.has(path) || isInstalled(installedPaths, path);
+      if (!isKept) await removeTree(join(this.path, path));
+    }
   }
 }

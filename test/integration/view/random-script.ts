@@ -2,10 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { lutimesSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { pieceBytes } from '../../../src-main/core/machine/limits.ts';
 import { Dice } from './dice.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'g h', 'über'];
 const roots = ['.', '../out'];
+/** Small files share a blob, and large ones are stored in pieces. */
+const sizes = [30, 30, 30, 30, 70_000, pieceBytes + 1];
 
 function fill(folder: string, dice: Dice, depth = 0): void {
   mkdirSync(folder, { recursive: true });
@@ -15,7 +18,7 @@ function fill(folder: string, dice: Dice, depth = 0): void {
     else if (dice.oneIn(8)) symlinkSync(dice.pick(names), path);
     else {
       // Empty files and twins are those whose renames cannot be told by their content.
-      const content = dice.oneIn(5) ? dice.pick(['', 'twin\n']) : dice.bytes(dice.pick([30, 30, 30, 70_000]));
+      const content = dice.oneIn(5) ? dice.pick(['', 'twin\n']) : dice.bytes(dice.pick(sizes));
       writeFileSync(path, content, { mode: dice.pick([0o644, 0o644, 0o755, 0o600]) });
     }
     const time = dice.pastTime();

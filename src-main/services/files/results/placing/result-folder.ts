@@ -116,7 +116,7 @@ export class ResultFolder {
       located.map(({ path }) => path),
     );
     using hold = this.#source.store.hold();
-    await this.#placeFiles(await withKeptContents(located, this.#source, { hold, remarks: this.remarks }), steps);
+    await this.#placeFiles(await withKeptContents(located, this.#source, hold), steps);
     await this.#finishFolders(folders, paths);
     await this.#logDivertedFolders(folders, entries, paths);
   }

@@ -19,6 +19,7 @@ import {
 } from '../../../formats/view-changes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
+import { forEachConcurrently } from '../../common/concurrency.ts';
 import { foldName, sanitizePath } from '../manifests/portable-paths.ts';
 import { access, constants } from '../paths/read-only-fs.ts';
 import type { AttemptSource } from './attempt-source.ts';
@@ -39,6 +40,14 @@ export interface JudgeOptions {
 /** An original, and its entry on this disk if that is still as the task saw it. */
 interface Examined extends ChangedOriginal {
   readonly found: Found | null;
+}
+
+const concurrentChecks = 16;
+
+/** Folders come before their entries, so that one answer can cover them. */
+function byDepth<Entry extends { readonly name: string }>(entries: readonly Entry[]): readonly Entry[][] {
+  const levels = Map.groupBy(entries, ({ name }) => name.split('/').length);
+  return [...levels].sort(([one], [other]) => one - other).map(([, level]) => level);
 }
 
 /** Throws a FailureError if any change is refused. */
@@ -63,12 +72,13 @@ class ChangeJudge {
   }
 
   async judge(): Promise<AcceptedChanges> {
-    // Folders come first, so that one answer can cover their entries.
-    const byName = (one: { readonly name: string }, other: { readonly name: string }): number =>
-      one.name.length - other.name.length;
-    for (const { name, isFolder } of this.#changes.created.toSorted(byName))
+    const { created, originals } = this.#changes;
+    const judgeCreated = async ({ name, isFolder }: ReportedChanges['created'][number]): Promise<void> => {
       if (!(await this.#staying.has(name)) && isOutsideName(name)) await this.#accept(name, isFolder);
-    for (const original of this.#changes.originals.toSorted(byName)) await this.#judgeOriginal(original);
+    };
+    for (const level of byDepth(created)) await forEachConcurrently(level, concurrentChecks, judgeCreated);
+    for (const level of byDepth(originals))
+      await forEachConcurrently(level, concurrentChecks, (original) => this.#judgeOriginal(original));
     return this.#describe();
   }
 
@@ -110,18 +120,20 @@ class ChangeJudge {
 
   /** A renamed folder takes all its entries along, also those that the task could not see. Each must be allowed to move. */
   async #addEntriesOf(folder: Found, from: string, to: string): Promise<void> {
-    for (const found of await this.#options.source.files.entriesOf(folder)) {
-      const name = childOf(from, nameOf(found.path));
-      if (this.#reported.has(name)) continue;
-      const newName = childOf(to, nameOf(found.path));
-      const { type } = found.entry;
-      for (const end of [name, newName])
+    const entries = await this.#options.source.files.entriesOf(folder);
+    const moved = entries
+      .map((found) => ({ found, name: childOf(from, nameOf(found.path)), to: childOf(to, nameOf(found.path)) }))
+      .filter(({ name }) => !this.#reported.has(name));
+    const count = this.#examined.length + moved.length;
+    if (count > resultEntriesMax) throw failureError('limit-reached', msg('files.tooManyResults', { count }));
+    await forEachConcurrently(moved, concurrentChecks, async (entry) => {
+      const { type } = entry.found.entry;
+      for (const end of [entry.name, entry.to])
         if (!(await this.#accept(end, type === 'folder'))) throw this.#refusal('results.moveStays', end);
-      this.#examined.push({ name, type, version: null, isSent: false, to: newName, content: 'kept', found });
-      if (this.#examined.length > resultEntriesMax)
-        throw failureError('limit-reached', msg('files.tooManyResults', { count: this.#examined.length }));
-      if (type === 'folder') await this.#addEntriesOf(found, name, newName);
-    }
+      this.#examined.push({ ...entry, type, version: null, isSent: false, content: 'kept' });
+    });
+    for (const entry of moved)
+      if (entry.found.entry.type === 'folder') await this.#addEntriesOf(entry.found, entry.name, entry.to);
   }
 
   /** False if the change stays on the worker without being missed. May ask, and throws if the change is refused. */
@@ -193,7 +205,7 @@ class ChangeJudge {
     const computed = await userFiles.hash(onDisk.map(({ local, entry }) => ({ path: local, bytes: entry.bytes })));
     const hashes = new Map<Found, ContentHash>();
     for (const found of entries) if (typeof found.original === 'object') hashes.set(found, found.original.hash);
-    for (const [index, found] of onDisk.entries()) {
+    await forEachConcurrently([...onDisk.entries()], concurrentChecks, async ([index, found]) => {
       // The job itself may have replaced the file meanwhile, and then knows its hash.
       const now = await source.files.entryIn(
         { path: parentOf(found.path), local: dirname(found.local) },
@@ -205,7 +217,7 @@ class ChangeJudge {
       if (!known)
         throw failureError('precondition-failed', msg('results.cannotChange', { path: readableName(found.local) }));
       hashes.set(found, known);
-    }
+    });
     return hashes;
   }
 

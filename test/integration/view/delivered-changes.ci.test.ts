@@ -34,11 +34,11 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     expect(await listing('job'), `${about}\n${undone}`).toBe(await listing('start'));
   });
 
-  it('add up when many tasks append to files that the command does not name', slow, async () => {
+  it.each(['submit -k', 'here'])('add up when the tasks of %s append to the same files', slow, async (form) => {
     const task = 'for file in old new ../out/new; do echo $1 >> $file.log; done';
     const { sh } = await folder({ 'work/task.sh': task, 'work/old.log': '0\n', 'out/kept': '' });
     const logs = 'for file in old new ../out/new; do sort $file.log | paste -sd,; done';
-    const job = 'skein submit -k --not-on ada --each n=1-4 -- sh task.sh {n} ../out > /dev/null';
+    const job = `skein ${form} --on bob --each n=1-4 -- sh task.sh {n} ../out > /dev/null`;
     expect(await sh(`cd work; ${job}; ${logs}`)).toBe('0,1,2,3,4\n1,2,3,4\n1,2,3,4');
     expect(await sh('cd work; skein undo last --yes > /dev/null; cat *.log; ls ../out')).toBe('0\nkept');
   });

@@ -27,7 +27,7 @@ import type { Found } from './disk-entries.ts';
 import { StayingChanges } from './staying-changes.ts';
 import { childOf, nameOf, parentOf, toViewPath } from './view-paths.ts';
 
-export interface JudgeOptions {
+interface JudgeOptions {
   readonly source: AttemptSource;
   readonly userFiles: Pick<UserFiles, 'hash'>;
   /** The real paths of the folder that the task's folder stands for, and of the job's results folder. */

@@ -146,4 +146,5 @@ export class TaskViews {
   }
 }
 
-const workspaceNameOf = (taskFolder: string): string => basename(dirname(taskFolder));
+/** A project is in `WORKSPACE/copy/NAME`, and two views that are open together need different names. */
+const workspaceNameOf = (taskFolder: string): string => basename(dirname(dirname(taskFolder)));

@@ -258,7 +258,7 @@ const subfolderOrders = {
     'store',
     'steps',
   ],
-  'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'evidence', 'execute', 'finish'],
+  'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'execute', 'finish'],
 };
 
 function subfolderRules([service, order]) {

@@ -295,17 +295,13 @@ export interface JobManifest {
   /** The submitter's home, if a command on every machine names it. The user's shell has put it in the place of `~`. */
   readonly submitterHome?: string | undefined;
   /**
-   * The folders of a task, `.` for the top one, that have more entries on the submitter. A task that lists one of them fails.
-   * Absent if the user has declared the inputs, or was asked.
+   * Only release 0.9 writes these five. They told a worker to watch for signs that a task needed more than was sent, which
+   * none does any more: see `services/jobs/run/admit/outdated-jobs.ts`.
    */
   readonly partialFolders?: readonly string[] | undefined;
-  /** The user has answered that the named files are enough, so a machine that cannot watch `partialFolders` may run the tasks. */
   readonly mayRunUnwatched?: boolean | undefined;
-  /** The folders with files on the submitter of which `--input` sends nothing, parents first. A task that lists one of them fails. */
   readonly unsentFolders?: readonly string[] | undefined;
-  /** The folder is in a git repository that is not sent, and the user has not answered for it. A task that asks git for it fails. */
   readonly lacksGit?: boolean | undefined;
-  /** Where a script has one of `roots`. Another machine runs the task only if it can show the task's folder at that path. */
   readonly rootNamedIn?: { readonly script: string; readonly line: number } | undefined;
   /** A worker that has views runs the tasks in one. */
   readonly view?: ViewDetails | undefined;

@@ -38,7 +38,6 @@ import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
 import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
 import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
 import { StdinStreams } from '../services/jobs/inputs/stdin-streams.ts';
-import { UnsentFiles } from '../services/jobs/inputs/unsent-files.ts';
 import { OutputHandover } from '../services/jobs/output/output-handover.ts';
 import { OutputReader } from '../services/jobs/output/output-reader.ts';
 import { TaskActivities } from '../services/jobs/output/task-activities.ts';
@@ -75,7 +74,6 @@ export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly parts: ManifestParts;
   readonly inputCopies: InputCopies;
   readonly uploader: ResultUploader;
-  readonly unsentFiles: UnsentFiles;
   readonly lockTurns: LockTurns;
   readonly jobViews: JobViews;
   readonly readReporter: ReadReporter;
@@ -308,7 +306,6 @@ export async function openFileParts(
       isConnected: (node) => jobs.view.isConnected(node),
       refresh: (...task) => refreshInputs(peer(), ...task),
     }),
-    unsentFiles: new UnsentFiles({ ...common, isAway: (job) => jobs.keepsResults(job) }),
   };
   const readReceiver = new ReadReceiver({
     ...common,

@@ -29,8 +29,6 @@ export const rangeBytesMax = MiB;
 export const outputsPerRequestMax = 256;
 export const concurrentResultUploadsMax = 6;
 export const outsideFilesMax = 8;
-export const missedPathsMax = 200;
-export const missedPathCharsMax = 250;
 export const sourcesPerRequestMax = 200;
 const rangeBytes = count.check(z.lte(rangeBytesMax));
 const again = z.object({ again: z.literal(true) });
@@ -116,21 +114,6 @@ export const jobRequests = {
     response: message(4 * KiB, z.object({ bytes: rangeBytes, ended: flag, gone: flag })),
     // The submitter may be asleep.
     retry: { firstMs: 500, longestMs: 500, triesMax: Infinity },
-  }),
-  /** Whether the job's folder on the submitter has a file at one of these paths, which a task has missed. */
-  checkUnsent: defineRequest({
-    service: 'unsent',
-    who: anyMember,
-    request: message(
-      512 * KiB,
-      z.object({
-        key: attemptKeyField,
-        paths: z.array(z.string().check(z.maxLength(missedPathCharsMax))).check(z.maxLength(missedPathsMax)),
-      }),
-    ),
-    response: message(KiB, z.object({ hasSome: z.boolean() })),
-    timeoutMs: 15_000,
-    retry: { firstMs: 100, longestMs: 5_000, triesMax: 30 },
   }),
   /** For an attempt that has its job's lock: the manifest of its files as they are now. Null if it keeps those that it has. */
   refreshInputs: defineRequest({

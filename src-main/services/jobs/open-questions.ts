@@ -7,11 +7,10 @@ import { gitRulesFor } from '../files/inputs/git-rules.ts';
 import { planOnly } from './preview-submission.ts';
 import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
-import { filesOfPlan } from './submit/plan/planned-files.ts';
-import { blindMachineAmong, possibleWorkersFor, possibleWorkersForLater } from './submit/plan/possible-workers.ts';
+import { possibleWorkersForLater } from './submit/plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from './submit/plan/view-choice.ts';
 import { answersForPlan } from './submit/questions/folder-answer.ts';
-import { scopeIfUnwatched, scopeOf } from './submit/questions/folder-question.ts';
+import { scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
 import { selectInputs } from './submit/select/input-files.ts';
@@ -56,7 +55,7 @@ async function findOpenQuestion(
   peer: TasksDependencies,
   submission: CheckedSubmission,
 ): Promise<OpenQuestionError | null> {
-  for (const ask of [askWithTasks, askWithoutTasks]) {
+  for (const ask of [planOnly, askWithoutTasks]) {
     try {
       await ask(peer, submission);
       return null;
@@ -68,22 +67,12 @@ async function findOpenQuestion(
   return null;
 }
 
-/** Asks even if the tasks get all that the folder has now, since it may have more when a plan runs. Throws a FailureError. */
-async function askWithTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
-  const plan = await planOnly(peer, given);
-  if (!plan.watchFor.listings || fallsBackOnViews(peer, plan.job.submission)) return;
-  await scopeIfUnwatched(peer, plan.job.submission, {
-    blindMachine: blindMachineAmong(possibleWorkersFor(peer, plan.spec)),
-    sendsFiles: filesOfPlan(plan).length > 0,
-  });
-}
-
 /** For a job whose tasks or inputs do not exist yet, such as a later step of a workflow. Throws an OpenQuestionError. */
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   requireAbsolute(given.cwd);
   const located = expandOnAll(peer, await locateSubmission(given));
   if (fallsBackOnViews(peer, located)) return;
-  const project = located.project ?? (await sendsWholeFolder(peer, located));
+  const project = located.project ?? (await sendsProject(peer, located));
   const submission = await locateSubmission({ ...located, project });
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
     statReader: peer.store.statReader,
@@ -97,9 +86,6 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
   await stayingSecrets(peer, submission, files, new Set());
 }
 
-async function sendsWholeFolder(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
-  const scope = await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] });
-  if (scope !== 'assumed' && scope !== 'complete') return scope === 'folder';
-  const blindMachine = blindMachineAmong(possibleWorkersForLater(peer, submission));
-  return (await scopeIfUnwatched(peer, submission, { blindMachine, sendsFiles: true })) === 'folder';
+async function sendsProject(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
+  return (await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] })) === 'project';
 }

@@ -9,8 +9,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
   'submit.sendOrExcludeLinks':
     'To send those files, enter the links under --input. To leave them here, enter them under --exclude.',
-  'submit.scriptNamesHomeHint':
-    'Keep those files in the job’s folder and use a relative path, or run the job on this machine. If the job does not need that path, end the line with the comment “{mark}”. For homes on a shared drive, add --real-home.',
   'stored.nobodyGivesRealHome':
     'refused by {machines}: --real-home needs full rights, which an owner gives in Settings',
   'input.cancelledByCaller': 'The request was cancelled.',
@@ -25,20 +23,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',
   'run.leftOnWorker':
     'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed. For a job about that machine, use --real-home',
-  'run.listedFolder':
-    'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Enter what it needs under --input',
-  'run.listedSubfolder':
-    'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Enter that folder under --input',
-  'run.cannotWatchListings':
-    'the command did not start, because only the files that it names were sent, and this machine cannot notice whether it looks for others. Enter what it needs under --input',
-  'run.missedUnsentFile':
-    'the command missed a file that is in your folder, but only the files that it names were sent, so nothing was changed here. Enter all that it needs under --input',
-  'run.usedUnsentFolder':
-    'the command used the folder {path}, but none of its files were sent, so nothing was changed here. Enter that folder under --input',
-  'run.askedForGit':
-    'the command asked git for the repository, which was not sent, so nothing was changed here. Enter .git under --input',
-  'run.askedForGitWithoutFolder':
-    'the command asked git for the repository, which was not sent, so nothing was changed here. Send the whole folder, and enter .git under --input',
   'swarm.noMajority': 'No majority for {seconds} s.',
   'node.onlyJobsContinue': 'Jobs go on; locks, queues and values wait.',
   'disk.fullButRunning': 'Disk full in {folder}: <t>{space}</t>. This machine takes no new work.',

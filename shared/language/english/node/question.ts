@@ -2,8 +2,6 @@ export const question = {
   'question.runsScript': '{word} may read other files in this folder, such as {names}.',
   'question.namesFolder': 'The command names the folder “{word}”, so it may read files such as {names}.',
   'question.hasWildcard': 'The command has the wildcard {word}, so it may read files such as {names}.',
-  'question.cannotWatch':
-    'The command may run on {machine}, where Skein cannot notice whether it looks for other files in this folder.',
   'question.folderSize': 'The whole folder is {folder} ({size}).',
   'question.folderIsHome': '{folder} is never sent whole, since it is a home folder or a whole disk.',
   'question.folderFlags':

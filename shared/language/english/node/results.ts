@@ -22,9 +22,6 @@ export const results = {
   'results.attemptEnded': 'the attempt has ended',
   'results.outsideUnchecked':
     'The command wrote {path}, which is outside the job’s folder. Unless that is on a shared drive, the file is only on the machine that ran the task.',
-  'results.unsentFile': 'The command could not open {path}, which was not sent.',
-  'results.unsentUnchecked':
-    'The command may have missed a file that was not sent. That could not be checked while this machine was unreachable, so read the warnings in its output.',
   'results.unrequestedFiles':
     'Task {job}.{index} returned files that the job did not ask for, which were left out: {names}{more}.',
   'results.needSpace': 'Task {job}.{index} has {size} of results: free some space on this disk for them.',

@@ -24,29 +24,15 @@ export const run = {
   'run.changesNotReturned': 'not all changes could be returned. {reason}',
   'run.leftInHome':
     'the command wrote {path}, but on another machine ~ is not your home folder, so that file was discarded. Write it into the job’s folder and say with --into where results go, or run the command on your own machine',
-  'run.scriptNamesRoot':
-    'line {line} of {script} names the job’s folder by its absolute path, which a task does not have on this machine. Use a relative path',
   'run.leftInTemporary':
     'the command wrote {path}, but in the sandbox that folder is deleted when the task ends, so the file was discarded. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed',
   'run.leftOnWorker':
     'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed. For a job about that machine, add --real-home',
   'run.noRealHome': 'it runs your tasks in a sandbox, which hides the home folder that --real-home asks for',
-  'run.listedFolder':
-    'the command listed its folder, but only the files that it names were sent, so nothing was changed here. Send the whole folder with --project, or add --only-named if these files are enough',
-  'run.listedSubfolder':
-    'the command listed the folder {path}, but only the files that it names were sent, so nothing was changed here. Send that folder with --input or everything with --project, or add --only-named if these files are enough',
-  'run.cannotWatchListings':
-    'the command did not start, because only the files that it names were sent, and this machine cannot notice whether it looks for others. Send the whole folder with --project, or add --only-named if these files are enough',
-  'run.missedUnsentFile':
-    'the command missed a file that is in your folder, but only the files that it names were sent, so nothing was changed here. Send the whole folder with --project or all that it needs with --input, or add --only-named if these files are enough',
-  'run.usedUnsentFolder':
-    'the command used the folder {path}, but none of its files were sent, so nothing was changed here. Send it with --input {path} or everything with --project, or add --only-named if it is not needed',
-  'run.askedForGit':
-    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --input .git, or answer once for this folder: skein answers --send .git, or --keep .git',
-  'run.askedForGitWithoutFolder':
-    'the command asked git for the repository, which was not sent, so nothing was changed here. Send it with --project --input .git, or add --only-named to run without it',
   'run.writerKilled':
     'a process that the command left running was still writing and had to be stopped, so its files may be incomplete. Let the command wait for it, or end it',
+  'run.submitterOutdated':
+    'the job may need files that were not sent. Update Skein on the machine that has submitted it',
   'run.rootPathNotAllowed':
     'it runs only certain commands, and those must name the files of your folder by relative paths',
   'run.diskFilledUp': 'the disk filled up while the task ran, so its files may be incomplete',

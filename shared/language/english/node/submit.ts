@@ -42,21 +42,9 @@ export const submit = {
   'submit.pathInHome': 'The command names {path}, which is in your home folder. Other machines do not have it.',
   'submit.pathInHomeHint':
     'Run the command in a folder that contains it, with a relative path, or send it with --input and use its bare name. To have results arrive there, give them a bare name and name the folder with --into. For homes on a shared drive, add --real-home.',
-  'submit.scriptNamesHome':
-    'Line {line} of {script} names {path}, which is in your home folder. Other machines do not have it.',
-  'submit.scriptNamesHomeHint':
-    'Keep those files in the job’s folder and use a relative path, or run the job on this machine with --on. If the job does not need that path, end the line with the comment “{mark}”. For homes on a shared drive, add --real-home.',
-  'submit.scriptNamesFolderByHome':
-    'Line {line} of {script} names {path}. On other machines, ~ does not lead to the job’s folder.',
-  'submit.scriptNamesFolderByHomeHint':
-    'Use a relative path. If the job does not need that path, end the line with the comment “{mark}”.',
   'submit.pathAbove': 'The command names {path}, which is outside the folder that travels. A task does not have it.',
   'submit.pathAboveHint':
     'Run the command from {folder}, with paths that start there. To have results arrive in another folder, add --into.',
-  'submit.scriptNamesPathAbove':
-    'Line {line} of {script} names {path}, which is outside the folder that travels. A task does not have it.',
-  'submit.scriptNamesPathAboveHint':
-    'Run the command from {folder}, and let it change into “{workdir}” first. If the job does not need that path, end the line with the comment “{mark}”.',
   'submit.notSentAbsolute':
     'Not sent, because its path is absolute: {names}. To send it, use a path relative to this folder.',
   'submit.sendingNamedFiles': 'Sending {total} that the command names: {sizes}.',

@@ -4,8 +4,6 @@ export const question: Record<keyof typeof english, string> = {
   'question.runsScript': '{word} liest womöglich weitere Dateien in diesem Ordner, etwa {names}.',
   'question.namesFolder': 'Der Befehl nennt den Ordner „{word}“ und liest daher womöglich Dateien wie {names}.',
   'question.hasWildcard': 'Der Befehl enthält das Muster {word} und liest daher womöglich Dateien wie {names}.',
-  'question.cannotWatch':
-    'Der Befehl läuft womöglich auf {machine}. Dort kann Skein nicht erkennen, ob er weitere Dateien in diesem Ordner sucht.',
   'question.folderSize': 'Der ganze Ordner ist {folder} (<t>{size}</t>).',
   'question.folderIsHome': '{folder} wird nie ganz gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
   'question.folderFlags': 'Wähle, ob der ganze Ordner gesendet wird oder nur die Dateien, die der Befehl nennt.',

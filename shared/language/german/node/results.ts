@@ -25,9 +25,6 @@ export const results: Record<keyof typeof english, string> = {
   'results.attemptEnded': 'der Versuch ist vorbei',
   'results.outsideUnchecked':
     'Der Befehl hat {path} geschrieben, außerhalb des Ordners des Auftrags. Wenn das kein gemeinsames Laufwerk ist, liegt die Datei nur auf dem Rechner, der die Aufgabe ausgeführt hat.',
-  'results.unsentFile': 'Der Befehl konnte {path} nicht öffnen; die Datei wurde nicht gesendet.',
-  'results.unsentUnchecked':
-    'Dem Befehl hat vielleicht eine Datei gefehlt, die nicht gesendet wurde. Das ließ sich nicht prüfen, solange dieser Rechner nicht erreichbar war; lies deshalb die Warnungen in seiner Ausgabe.',
   'results.unrequestedFiles':
     'Aufgabe {job}.{index} hat etwas mitgebracht, das der Auftrag nicht verlangt hat; es wurde weggelassen: {names}<t>{more}</t>.',
   'results.needSpace': 'Aufgabe {job}.{index} bringt {size} mit: Schaff dafür etwas Platz auf dieser Platte.',

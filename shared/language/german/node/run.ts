@@ -27,30 +27,16 @@ export const run: Record<keyof typeof english, string> = {
   'run.changesNotReturned': 'nicht alle Änderungen konnten zurückgegeben werden. {reason}',
   'run.leftInHome':
     'der Befehl hat {path} geschrieben, aber auf einem anderen Rechner ist ~ nicht dein persönlicher Ordner; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder führe den Befehl auf deinem eigenen Rechner aus',
-  'run.scriptNamesRoot':
-    'Zeile {line} von {script} nennt den Ordner des Auftrags mit seinem absoluten Pfad, den eine Aufgabe auf diesem Rechner nicht hat. Nutze einen relativen Pfad',
   'run.leftInTemporary':
     'der Befehl hat {path} geschrieben, aber in der Sandbox wird dieser Ordner am Ende der Aufgabe gelöscht; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird',
   'run.leftOnWorker':
     'der Befehl hat {path} geschrieben; die Datei liegt außerhalb des Ordners des Auftrags und bleibt auf dem Rechner, der die Aufgabe ausgeführt hat. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird. Geht es im Auftrag um diesen Rechner, füge --real-home hinzu',
   'run.noRealHome':
     'er führt deine Aufgaben in einer Sandbox aus, die den persönlichen Ordner verbirgt, den --real-home verlangt',
-  'run.listedFolder':
-    'der Befehl hat seinen Ordner aufgelistet, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage unter --input ein, was er braucht',
-  'run.listedSubfolder':
-    'der Befehl hat den Ordner {path} aufgelistet, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage diesen Ordner unter --input ein',
-  'run.cannotWatchListings':
-    'der Befehl wurde nicht gestartet, weil nur die Dateien gesendet wurden, die er nennt, und dieser Rechner nicht erkennen kann, ob er weitere sucht. Trage unter --input ein, was er braucht',
-  'run.missedUnsentFile':
-    'dem Befehl hat eine Datei aus deinem Ordner gefehlt, gesendet wurden aber nur die Dateien, die er nennt; hier wurde nichts geändert. Trage unter --input alles ein, was er braucht',
-  'run.usedUnsentFolder':
-    'der Befehl hat den Ordner {path} verwendet, von dem aber keine Datei gesendet wurde; hier wurde nichts geändert. Trage diesen Ordner unter --input ein',
-  'run.askedForGit':
-    'der Befehl hat git nach dem Repository gefragt, das nicht gesendet wurde; hier wurde nichts geändert. Trage .git unter --input ein',
-  'run.askedForGitWithoutFolder':
-    'der Befehl hat git nach dem Repository gefragt, das nicht gesendet wurde; hier wurde nichts geändert. Sende den ganzen Ordner, und trage .git unter --input ein',
   'run.writerKilled':
     'ein Prozess, den der Befehl zurückgelassen hat, schrieb noch und musste beendet werden; seine Dateien sind vielleicht unvollständig. Lass den Befehl auf ihn warten oder ihn beenden',
+  'run.submitterOutdated':
+    'der Auftrag braucht vielleicht Dateien, die nicht gesendet wurden. Aktualisiere Skein auf dem Rechner, von dem er stammt',
   'run.rootPathNotAllowed':
     'er führt nur bestimmte Befehle aus, und die müssen die Dateien deines Ordners mit relativen Pfaden nennen',
   'run.diskFilledUp': 'die Platte lief während der Aufgabe voll, ihre Dateien sind vielleicht unvollständig',

@@ -52,21 +52,9 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.pathInHome': 'Der Befehl nennt {path} in deinem Benutzerordner. Andere Rechner haben das nicht.',
   'submit.pathInHomeHint':
     'Führe den Befehl mit einem relativen Pfad in einem Ordner aus, der es enthält, oder trag es unter --input ein und nenne nur den Namen. Sollen Ergebnisse dort ankommen, nenne nur ihren Namen und trag den Ordner unter --into ein. Für Benutzerordner auf einem gemeinsamen Laufwerk wähle --real-home.',
-  'submit.scriptNamesHome':
-    'Zeile {line} von {script} nennt {path} in deinem Benutzerordner. Andere Rechner haben das nicht.',
-  'submit.scriptNamesHomeHint':
-    'Leg diese Dateien in den Ordner des Auftrags und nutze einen relativen Pfad, oder führe den Auftrag auf diesem Rechner aus. Braucht der Auftrag den Pfad nicht, beende die Zeile mit dem Kommentar „{mark}“. Für Benutzerordner auf einem gemeinsamen Laufwerk wähle --real-home.',
-  'submit.scriptNamesFolderByHome':
-    'Zeile {line} von {script} nennt {path}. Auf anderen Rechnern führt ~ nicht zum Ordner des Auftrags.',
-  'submit.scriptNamesFolderByHomeHint':
-    'Nutze einen relativen Pfad. Braucht der Auftrag den Pfad nicht, beende die Zeile mit dem Kommentar „{mark}“.',
   'submit.pathAbove': 'Der Befehl nennt {path} außerhalb des Ordners, der gesendet wird. Eine Aufgabe hat das nicht.',
   'submit.pathAboveHint':
     'Führe den Befehl in {folder} aus, mit Pfaden, die dort beginnen. Sollen Ergebnisse in einem anderen Ordner ankommen, trag ihn unter --into ein.',
-  'submit.scriptNamesPathAbove':
-    'Zeile {line} von {script} nennt {path} außerhalb des Ordners, der gesendet wird. Eine Aufgabe hat das nicht.',
-  'submit.scriptNamesPathAboveHint':
-    'Führe den Befehl in {folder} aus, und lass ihn zuerst nach „{workdir}“ wechseln. Braucht der Auftrag den Pfad nicht, beende die Zeile mit dem Kommentar „{mark}“.',
   'submit.notSentAbsolute':
     'Nicht mitgeschickt, weil der Pfad absolut ist: {names}. Zum Mitschicken gib den Pfad relativ zu diesem Ordner an.',
   'submit.sendingNamedFiles': 'Es gehen {total} mit, die der Befehl nennt: {sizes}.',

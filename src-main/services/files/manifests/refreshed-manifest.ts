@@ -1,7 +1,6 @@
 /** A task whose inputs were read again when it got its lock has a second manifest, which lists only those. */
 import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { stdinStagingPath } from '../../../formats/staged-entries.ts';
-import { parentsOf } from '../paths/relative-paths.ts';
 
 /** A job's manifest, and the item of one of its tasks. */
 export interface TaskManifest {
@@ -18,14 +17,12 @@ export function withRefreshedInputs({ manifest, item }: TaskManifest, refreshed:
   const shared = stdin.length === 0 ? refreshed.shared : [...refreshed.shared, ...stdin];
   // Each element of a batch has an item.
   const own = new Map(refreshed.items.flatMap(({ inputs }) => inputs).map((entry) => [entry.path, entry]));
-  const sentFolders = manifest.unsentFolders && parentsOf([...shared, ...own.values()].map(({ path }) => `${path}/`));
   const { unread: _unread, ...element } = item;
   return {
     manifest: {
       ...manifest,
       shared,
       workspace: refreshed.workspace && { ...refreshed.workspace, followed: manifest.workspace?.followed },
-      unsentFolders: manifest.unsentFolders?.filter((folder) => sentFolders?.has(folder) !== true),
       refreshesInputs: false,
     },
     item: { ...element, inputs: [...own.values(), ...stdinAmong(item.inputs)] },

@@ -31,7 +31,6 @@ import type { CatchUpGuard } from '../assign/catch-up-guard.ts';
 import type { SchedulingView } from '../assign/scheduling-view.ts';
 import type { AttachedTasks } from '../attach/attached-tasks.ts';
 import type { StdinStreams } from '../inputs/stdin-streams.ts';
-import type { UnsentFiles } from '../inputs/unsent-files.ts';
 import type { JobStores } from '../log/job-store.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
@@ -97,7 +96,6 @@ export interface TaskExecutorOptions
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
   readonly lockTurns: PrepareContext['lockTurns'] & ResourceContext['lockTurns'];
-  readonly unsentFiles: Pick<UnsentFiles, 'check'>;
   readonly logger: Logger;
   /** How long a process gets to exit after it is asked to, before it is killed. */
   readonly killGraceMs: number;
@@ -454,13 +452,12 @@ export class TaskExecutor {
   }
 
   #finishContext(common: AttemptContext, work: AttemptWork, isConfined: boolean): FinishContext {
-    const { replica, disk, uploader, outsideResults, unsentFiles, taskFiles, runTool } = this.#options;
+    const { replica, disk, uploader, outsideResults, taskFiles, runTool } = this.#options;
     return {
       ...common,
       disk,
       uploader,
       outsideResults,
-      unsentFiles,
       readReporter: this.#options.readReporter,
       taskFiles,
       runTool,

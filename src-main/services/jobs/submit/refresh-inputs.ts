@@ -57,12 +57,14 @@ export async function refreshInputs(
     isOnDemand: spec.needsView === true,
     sentBefore: parentsOf(paths.map((path) => `${path}/`)),
   };
+  // Release 0.9 had a scope of its own for `--input`.
+  const scope = selection.scope === 'declared' ? 'named' : selection.scope;
   using hold = store.hold();
   for (let tries = 1; ; tries++) {
     try {
       const readAt = clock.wall();
       const items = await elementsNow(peer, job, item, sentFrom);
-      const inputs = await selectInputsAgain(peer, job, items, selection.scope);
+      const inputs = await selectInputsAgain(peer, job, items, scope);
       await checkOpenDatabases(inputs, store.userFiles);
       // The hash of this manifest is not in the log, so it is as private as those of its files.
       const { hash } = await storePlan(withoutExtras(inputs), peer, { submitter: null, hold, signal });
@@ -115,4 +117,4 @@ async function elementsNow(
 }
 
 /** The job's own manifest has everything but the files. */
-const withoutExtras = (inputs: InputSet) => ({ ...inputs, stdin: undefined, evidence: {} });
+const withoutExtras = (inputs: InputSet) => ({ ...inputs, stdin: undefined });

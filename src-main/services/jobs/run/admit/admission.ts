@@ -32,6 +32,7 @@ import { broken } from '../attempt/attempt-outcomes.ts';
 import { rootPathsOf } from '../attempt/root-paths.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
+import { isOutdatedJob } from './outdated-jobs.ts';
 import type { SandboxPolicy } from './sandbox-policy.ts';
 import type { VariableValues } from '../../../../formats/job-variables.ts';
 
@@ -118,7 +119,10 @@ export class Admission {
     const { self, programs, checkAvailability } = this.#options;
     if (work.submitter === self) return rejected(this.#rejectionReason(work));
     const given = taskParameters(work.spec, manifest, item, programs.placeholders);
-    const reason = this.#rejectionReason(work, given) ?? this.#whyNoRootPaths(work.spec, manifest, item);
+    const reason =
+      this.#rejectionReason(work, given) ??
+      this.#whyNoRootPaths(work.spec, manifest, item) ??
+      this.#whyOutdated(work, manifest);
     return rejected(reason) ?? this.#unavailable(work, await checkAvailability()) ?? this.#tightened(work);
   }
 
@@ -138,6 +142,11 @@ export class Admission {
     if (!restrictsCommands(this.#options.policy().limits)) return null;
     const words = argv.flatMap((word) => [word, ...placeholderValuesIn(word, item)]);
     return words.some((word) => rootPathsOf(manifest).occursIn(word)) ? msg('run.rootPathNotAllowed') : null;
+  }
+
+  #whyOutdated({ spec, submitter }: AttemptWork, manifest: JobManifest): Text | null {
+    const version = this.#options.replica.state().levels.versionOf(submitter);
+    return isOutdatedJob(spec, manifest, version) ? msg('run.submitterOutdated') : null;
   }
 
   /** Calls `leave` if the rules change against a running task. Returns a function that stops watching. */

@@ -33,7 +33,7 @@ export async function withLocalBehaviour(
     ...(printsText(spec) && real !== root && { rewrite: { from: real, to: root } }),
     ...request,
     // If Skein's home lies inside a Git repository, Git must not mistake that for the submitter's.
-    env: { ...(manifest.lacksGit === true && { GIT_CEILING_DIRECTORIES: dirname(real) }), ...request.env },
+    env: { GIT_CEILING_DIRECTORIES: dirname(real), ...request.env },
     awaitsWritersIn: real,
   };
   const { submitterHome } = manifest;

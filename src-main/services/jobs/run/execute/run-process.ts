@@ -35,7 +35,6 @@ import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
 import { TakenInputs } from '../attempt/taken-inputs.ts';
 import { taskCommand } from '../attempt/task-command.ts';
 import { fenceVariable, taskEnvironment } from '../attempt/task-environment.ts';
-import { watchForEvidence, type EvidenceWatch } from '../evidence/watch-evidence.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
 import { withLocalBehaviour } from './local-behaviour.ts';
@@ -184,26 +183,18 @@ async function supervise(
 
   const stdin = await resolveProcessStdin(manifest, taskPaths, () => stdinSource.parts());
   const stdinFile = typeof stdin === 'string' ? stdin : null;
-  const evidenceWatch = view === null ? await watchForEvidence(spec, task, request, context) : null;
-  if (evidenceWatch?.forbidsStart === true) {
-    await evidenceWatch.finish();
-    return retryableFailure(msg('run.cannotWatchListings'));
-  }
   const client = manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work) : null;
   const streams =
-    client !== null && interactive !== undefined
-      ? connectedTo(client, stoppedOrLockLost, evidenceWatch)
-      : { input: stdin };
+    client !== null && interactive !== undefined ? connectedTo(client, stoppedOrLockLost) : { input: stdin };
   using takenInputs = watchInputs(work, task, argv, context);
   view?.beginCommand(folder.path);
   const started = await launcher.runner.start({
-    ...(evidenceWatch?.request ?? request),
+    ...request,
     ...streams,
     ...(interactive === 'terminal' && { hasTerminal: true }),
   });
   if (!started.ok) {
     client?.close();
-    await evidenceWatch?.finish();
     return notStarted(started.failure, work, item);
   }
   // The first call reports to the job's log. The second sets the finer status that is only displayed.
@@ -233,10 +224,8 @@ async function supervise(
   const stopListening = onAnyAbort([attemptStopped, lock?.lost, client?.interrupt.signal], kill);
   const checkpointing = checkpoints?.follow(forCheckpoints, stoppedOrLockLost);
   const stopTracking = launcher.trackProcess(forMachineOwner, argv);
-  evidenceWatch?.onEvidence(kill);
   const exit = { ...(await started.value.exit), ...(takenInputs && { takenInputs }) };
   takenInputs?.[Symbol.dispose]();
-  const evidence = (await evidenceWatch?.finish()) ?? null;
 
   // The task's status now shows that its results are being sent back.
   context.setActivity('returning');
@@ -252,10 +241,6 @@ async function supervise(
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   stopListening();
   await checkpointing;
-  if (evidence !== null) {
-    await folder.markReturned();
-    return finalFailure(evidence);
-  }
   if (view !== null && view.failure !== null && !stoppedOrLockLost.aborted) {
     await folder.markReturned();
     return viewFailed(view.failure);
@@ -308,7 +293,6 @@ function onAnyAbort(optionalSignals: readonly (AbortSignal | undefined)[], liste
 function connectedTo(
   { stream, interrupt, close }: Attachment,
   stop: AbortSignal,
-  evidenceWatch: EvidenceWatch | null,
 ): Pick<ProcessRequest, 'input' | 'output'> {
   stop.addEventListener('abort', close, { once: true });
   if (stop.aborted) close();
@@ -316,5 +300,5 @@ function connectedTo(
     yield* stream.chunks;
     interrupt.abort();
   }
-  return { input: evidenceWatch?.watchInput(input()) ?? input(), output: (bytes) => stream.write(bytes) };
+  return { input: input(), output: (bytes) => stream.write(bytes) };
 }

@@ -20,7 +20,6 @@ import { GpusFilledError } from '../resources/gpu-allocator.ts';
 import { NoDiskSpaceError } from '../resources/task-disk-space.ts';
 import type { FinishContext } from './finish-context.ts';
 import { diskFilledUp, ranOutOfSpace } from './full-disk.ts';
-import { checkMissedFiles } from './missed-files.ts';
 import { returnOutputs } from './return-outputs.ts';
 
 interface EndedTask extends PreparedTask {
@@ -47,12 +46,6 @@ export async function finishAttempt(
   const wasDiskFull = !folder.mode.keepsChangesOfFailure && (await ranOutOfSpace(exit, startedAtMonotonic, context));
 
   const hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
-  const unsent = hasSucceeded && exit.isSilent !== true ? await checkMissedFiles(work, task, context, signal) : 'none';
-  if (unsent === 'some') {
-    await folder.markReturned();
-    return broken(msg('run.missedUnsentFile'), false);
-  }
-  const remarks = [...(exit.remarks ?? []), ...(unsent === 'unknown' ? [msg('results.unsentUnchecked')] : [])];
 
   // If a job returns no files, its first tasks record the files that they wrote, so that the user can be told.
   const discardsFiles = !returnsFiles(work.spec) && work.spec.handOn === undefined && !folder.mode.runsInWorkspace;
@@ -64,7 +57,7 @@ export async function finishAttempt(
   // A followed task does not run again, because the user has already seen its output.
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
   const outside = await context.outsideResults.check(work, { ...task, exit }, signal);
-  remarks.push(...(outside.remarks ?? []));
+  const remarks = [...(exit.remarks ?? []), ...(outside.remarks ?? [])];
   const ended = { ...task, exit: { ...exit, ...outside, remarks }, lostOutput, wasDiskFull };
   const end = await returnOutputs(work, ended, context, signal);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;

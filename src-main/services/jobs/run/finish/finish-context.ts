@@ -2,7 +2,6 @@ import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { TaskFiles } from '../../../files/copies/task-files.ts';
 import type { ResultUploader } from '../../../files/results/transport/result-uploader.ts';
 import type { ReadReporter } from '../../../files/view/read-reporter.ts';
-import type { UnsentFiles } from '../../inputs/unsent-files.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
 import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
 import type { OutsideResults } from './outside-results.ts';
@@ -14,7 +13,6 @@ export interface FinishContext extends AttemptContext {
   /** Whether the process ran in the sandbox. */
   readonly isConfined: boolean;
   readonly uploader: Pick<ResultUploader, 'deliver'>;
-  readonly unsentFiles: Pick<UnsentFiles, 'check'>;
   readonly readReporter: Pick<ReadReporter, 'report'>;
   readonly taskFiles: Pick<TaskFiles, 'put'>;
   readonly outsideResults: Pick<OutsideResults, 'check'>;

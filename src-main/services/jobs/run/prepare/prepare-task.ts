@@ -100,10 +100,6 @@ async function prepareWith(
   if (missingOnMachine !== null) return missingOnMachine;
 
   const submitterPaths = view === null ? await context.submitterPathsOf(manifest) : view.mountPaths;
-  if (manifest.rootNamedIn !== undefined && submitterPaths.length === 0 && work.submitter !== context.self) {
-    const { script, line } = manifest.rootNamedIn;
-    return broken(msg('run.scriptNamesRoot', { script, line: String(line) }), false);
-  }
   const folder = openTaskFolder({ work, manifest, own, submitterPaths, view }, context);
   await folder.prefetch(pin, signal);
 

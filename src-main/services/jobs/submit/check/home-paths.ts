@@ -1,57 +1,31 @@
 /**
- * Refuses a command or script that names a path in the user's home folder, outside the folder that travels. Another machine has nothing
+ * Refuses a command that names a path in the user's home folder, outside the folder that travels. Another machine has nothing
  * there, or somebody else's files.
  */
 import { homedir } from 'node:os';
 import { join, parse, sep } from 'node:path';
-import { usageError, type FailureError } from '../../../../../shared/domain/failure.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import { pathKey } from '../../../files/ledger/runs.ts';
 import { statIfPresent } from '../../../files/paths/existence.ts';
-import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { ignoreMark } from '../guess/code-lines.ts';
 import { candidatePaths, homeVariable } from '../../../common/command-words/command-tokenizer.ts';
 import { withoutPrinted, wordsOfTasks } from '../../../common/command-words/task-words.ts';
-import type { PathInScript } from '../plan/path-in-script.ts';
 import { valuesOfItem, type ResolvedJob } from '../plan/submission-plan.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
-import { homePathsInScripts } from './home-paths-in-scripts.ts';
 
-/** Returns the absolute paths by which scripts name the job's own folder, which only some workers can offer. Throws `bad-input`. */
-export async function refuseHomePaths(
-  job: ResolvedJob,
-  items: readonly PlannedItem[],
-  self: NodeId,
-): Promise<readonly PathInScript[]> {
+/** Throws `bad-input`. */
+export async function refuseHomePaths(job: ResolvedJob, items: readonly PlannedItem[], self: NodeId): Promise<void> {
   const { submission, requestedSpec, rules, selecting, template, messages } = job;
   const getsRealHome = submission.realHome === true || submission.each.type === 'machines' || requestedSpec.on === self;
-  if (getsRealHome || !rules.mapsPaths) return [];
+  if (getsRealHome || !rules.mapsPaths) return;
   // Other members write the messages of a queue.
   const tasks = messages === null ? items.map(valuesOfItem) : [];
   const folders = { home: homedir(), roots: selecting.roots ?? [] };
   const path = await findHomePath(template.argv, tasks, folders);
   if (path !== null) throw usageError(msg('submit.pathInHome', { path }), msg('submit.pathInHomeHint'));
-
-  const root = await realFolder(job.folder.root);
-  const cwd = join(root, job.folder.workdir);
-  const inFolder: PathInScript[] = [];
-  for await (const found of homePathsInScripts(wordsOfTasks(template.argv, tasks), { ...folders, root, cwd }))
-    if (found.isInFolder && found.isAbsolute) inFolder.push(found);
-    else throw refusalOf(found);
-  return inFolder;
-}
-
-function refusalOf(found: PathInScript): FailureError {
-  const place = { script: found.script, line: String(found.line), path: found.path };
-  return found.isInFolder
-    ? usageError(
-        msg('submit.scriptNamesFolderByHome', place),
-        msg('submit.scriptNamesFolderByHomeHint', { mark: ignoreMark }),
-      )
-    : usageError(msg('submit.scriptNamesHome', place), msg('submit.scriptNamesHomeHint', { mark: ignoreMark }));
 }
 
 interface Folders {

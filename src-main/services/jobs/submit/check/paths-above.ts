@@ -1,31 +1,24 @@
 /**
- * Refuses a command or script that names something above the folder that travels, as in `../data`. A task finds nothing there,
+ * Refuses a command that names something above the folder that travels, as in `../data`. A task finds nothing there,
  * and most commands carry on all the same.
  */
 import { readdir } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { usageError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
+import { pathKey } from '../../../files/ledger/runs.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { ignoreMark } from '../guess/code-lines.ts';
-import {
-  relativeMentionsInCommand,
-  relativeMentionsInScript,
-  type RelativeMention,
-} from '../guess/relative-mentions.ts';
-import { RunScripts } from '../guess/run-scripts.ts';
+import { relativeMentionsInCommand, type RelativeMention } from '../guess/relative-mentions.ts';
 import { wordsOfTasks } from '../../../common/command-words/task-words.ts';
 import { valuesOfItem, type ResolvedJob } from '../plan/submission-plan.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
-import { startsWithPath } from './home-paths-in-scripts.ts';
 
 interface PathAbove {
   readonly path: string;
-  readonly line: number | undefined;
   /** The folder to which its `../` lead. */
   readonly folder: string;
 }
@@ -35,30 +28,21 @@ export async function refusePathsAbove(job: ResolvedJob, items: readonly Planned
   if (!job.rules.mapsPaths) return;
   const root = await realFolder(job.folder.root);
   const cwd = join(root, job.folder.workdir);
-  const scripts = new RunScripts(cwd, root);
   // Other members write the messages of a queue.
   const tasks = job.messages === null ? items.map(valuesOfItem) : [];
   for (const words of wordsOfTasks(job.template.argv, tasks)) {
-    const mentions = [...relativeMentionsInCommand(words)];
-    const found = await findPathAbove(mentions, [cwd], root);
-    if (found !== null) throw commandRefusal(found);
-    const changes = mentions.filter(({ type }) => type === 'cd');
-    for await (const script of scripts.of(words)) {
-      // A script's paths may be relative to the script itself.
-      const starts = [dirname(resolve(cwd, script.path)), cwd];
-      const inScript = await findPathAbove([...changes, ...relativeMentionsInScript(script)], starts, root);
-      if (inScript !== null) throw scriptRefusal(inScript, script.path, cwd);
-    }
+    const found = await findPathAbove(relativeMentionsInCommand(words), cwd, root);
+    if (found !== null) throw refusalOf(found);
   }
 }
 
-/** A path counts only if it leaves `root` from every folder in which the command may be by then. The last of `starts` is the likeliest. */
+/** A path counts only if it leaves `root` from every folder in which the command may be by then. */
 async function findPathAbove(
-  mentions: readonly RelativeMention[],
-  starts: readonly string[],
+  mentions: Iterable<RelativeMention>,
+  cwd: string,
   root: string,
 ): Promise<PathAbove | null> {
-  const bases = [...starts];
+  const bases = [cwd];
   for (const mention of mentions) {
     if (mention.type === 'cd') {
       if (mention.folder === null) return null;
@@ -66,13 +50,13 @@ async function findPathAbove(
       bases.push(resolve(bases.at(-1) ?? root, mention.folder));
       continue;
     }
-    const text = mention.rest.replaceAll('\\ ', ' ').replace(/\\+/g, '/');
+    const text = mention.path.replaceAll('\\ ', ' ').replace(/\\+/g, '/');
     const [ups = ''] = /^(\.\.?\/)+/.exec(text) ?? [];
     const folders = bases.map((base) => resolve(base, ups));
     if (folders.some((folder) => pathInRoots([root], folder) !== null)) continue;
     for (const folder of new Set(folders)) {
       const path = await existingPath(folder, text.slice(ups.length));
-      if (path !== null) return { path: ups + path, line: mention.line, folder };
+      if (path !== null) return { path: ups + path, folder };
     }
   }
   return null;
@@ -88,15 +72,10 @@ async function existingPath(folder: string, rest: string): Promise<string | null
   return name !== '' || (/[*?]/.test(first) && names.some(compileGlobMatcher(first))) ? path : null;
 }
 
-const commandRefusal = ({ path, folder }: PathAbove): FailureError =>
-  usageError(msg('submit.pathAbove', { path }), msg('submit.pathAboveHint', { folder: readableName(folder) }));
+function startsWithPath(text: string, path: string): boolean {
+  const keyOf = (each: string): string => pathKey(each.replaceAll('/', sep));
+  return keyOf(text.slice(0, path.length)) === keyOf(path) && !/^[\p{L}\p{N}_.-]/u.test(text.slice(path.length));
+}
 
-const scriptRefusal = ({ path, line, folder }: PathAbove, script: string, cwd: string): FailureError =>
-  usageError(
-    msg('submit.scriptNamesPathAbove', { script, line: String(line), path }),
-    msg('submit.scriptNamesPathAboveHint', {
-      folder: readableName(folder),
-      workdir: readableName(relative(folder, cwd)),
-      mark: ignoreMark,
-    }),
-  );
+const refusalOf = ({ path, folder }: PathAbove): FailureError =>
+  usageError(msg('submit.pathAbove', { path }), msg('submit.pathAboveHint', { folder: readableName(folder) }));

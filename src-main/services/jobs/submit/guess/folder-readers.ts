@@ -1,6 +1,6 @@
 /**
  * Tells from a command's words whether it may read files that it does not name: it runs one of the folder's files, or has an
- * argument that is a folder or a wildcard. It only leads to a question or a check, and decides nothing.
+ * argument that is a folder or a wildcard. It also names what a command runs, for which an answer is remembered.
  */
 import type { Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
@@ -58,8 +58,10 @@ export class FolderReaders {
 
   /** Arguments with wildcards are expanded only `withWildcards`, since each costs a search. */
   async find(words: readonly CommandWord[], withWildcards: boolean): Promise<FolderReader | null> {
-    const [script] = await this.scriptsOf(words);
-    if (script !== undefined) return { kind: 'script', word: script };
+    for (const command of simpleCommandsOf(words)) {
+      const script = await this.#scriptOf(command);
+      if (script !== null) return { kind: 'script', word: script };
+    }
     for (const command of simpleCommandsOf(words)) {
       const readsArguments = !nonReaders.has(nameOf(command[0]));
       for (const word of command) {
@@ -72,13 +74,6 @@ export class FolderReaders {
       }
     }
     return null;
-  }
-
-  /** The folder's files that the command runs, as it names them. */
-  async scriptsOf(words: readonly CommandWord[]): Promise<readonly string[]> {
-    const scripts: (string | null)[] = [];
-    for (const command of simpleCommandsOf(words)) scripts.push(await this.#scriptOf(command));
-    return scripts.filter((script) => script !== null);
   }
 
   /** What the user would call each of the things that the command runs. */
@@ -196,15 +191,6 @@ function installedProgramOf([program, ...args]: readonly CommandWord[]): string 
   if (wrappers.has(name)) return installedProgramOf([{ ...operand, role: 'program' }, ...args.slice(at + 1)]);
   return interpreters.has(name) ? `${name} ${operand.text}` : programName(program.text);
 }
-
-/** The code that the command hands to interpreters in its arguments, as in `python -c CODE`. */
-export const inlineCodeOf = (words: readonly CommandWord[]): readonly { option: string; code: string }[] =>
-  simpleCommandsOf(words).flatMap((command) => {
-    const name = nameOf(command[0]);
-    const at = command.findIndex(({ text }) => inlineCode.test(text));
-    if (at < 0 || !interpreters.has(name) || withoutInlineCode.test(name)) return [];
-    return { option: `${name} ${command[at]?.text}`, code: command[at + 1]?.text ?? '' };
-  });
 
 const folded = (name: string): string => name.normalize().toLowerCase();
 

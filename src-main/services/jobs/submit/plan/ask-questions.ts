@@ -1,19 +1,17 @@
 /** Applies the questions of `../questions` to a job's inputs. Each function throws an OpenQuestionError if an answer is missing. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { filesOfPlan, namedFilesOf } from './planned-files.ts';
 import { valuesOfItem, type InputSet, type ResolvedJob } from './submission-plan.ts';
-import { Answers, isGitDeclined, type AnswerDependencies } from '../questions/answers.ts';
+import type { AnswerDependencies } from '../questions/answers.ts';
 import { scopeOf, type FolderQuestionDependencies, type Scope } from '../questions/folder-question.ts';
 import { stayingSecrets } from '../questions/secret-question.ts';
 import type { RequestedInputs } from './requested-inputs.ts';
 
 export const scopeOfJob = (
   peer: FolderQuestionDependencies,
-  { submission, template, messages }: ResolvedJob,
+  { submission, template, messages, mayUseViews }: ResolvedJob,
   requested: RequestedInputs,
 ): Promise<Scope> =>
   scopeOf(peer, submission, {
@@ -22,13 +20,8 @@ export const scopeOfJob = (
     tasks: messages === null ? requested.items.map(valuesOfItem) : [],
     paths: () => filesOfPlan(requested).map(({ path }) => path),
     folders: requested.namedFolders,
+    mayUseViews,
   });
-
-/** Whether the job's folder is in a repository, and the user has not said whether `.git` travels. */
-export async function isGitUnanswered(peer: AnswerDependencies, { submission }: ResolvedJob): Promise<boolean> {
-  const answers = await Answers.for(peer, submission);
-  return !isGitDeclined(answers, submission) && existsSync(join(answers.folder, '.git'));
-}
 
 /** Takes out the secrets that stay here, and the tasks that they would get. */
 export async function leaveOutSecrets(peer: AnswerDependencies, inputs: InputSet): Promise<InputSet> {

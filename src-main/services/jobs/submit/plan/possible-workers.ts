@@ -9,7 +9,6 @@ import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
-import { hidesListings } from '../../../../os/folder-listings.ts';
 import { nodeRef, resolveMember } from '../../../common/name-resolution.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { placementOf } from '../resolve/job-spec.ts';
@@ -48,10 +47,6 @@ export const possibleWorkersForLater = (
     const placement = placementOf(submission, (name) => resolveMember(peer.membership, name));
     return isJobAllowedOn(placement, node) && describeUnmetRequirements(placement.needs ?? [], attributes).length === 0;
   });
-
-/** The name of one that cannot notice when a task lists a folder. */
-export const blindMachineAmong = (workers: readonly PossibleWorker[]): string | undefined =>
-  workers.find(({ attributes }) => hidesListings(attributes.os))?.name;
 
 function findWorkers(
   peer: OutlookDependencies,

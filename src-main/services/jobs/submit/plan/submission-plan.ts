@@ -25,7 +25,6 @@ import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import type { PathInScript } from './path-in-script.ts';
 import type { CommandTemplate } from '../parse/command-template.ts';
 import type { ParsedTable } from '../parse/table-parser.ts';
 import type { FileRules } from '../resolve/file-rules.ts';
@@ -60,6 +59,8 @@ export interface ResolvedJob {
   readonly requestedSpec: JobSpec;
   /** Every task runs in a view. So only the named files, or the project, are sent ahead, and nothing is asked or checked about the rest. */
   readonly isOnDemand?: boolean;
+  /** Some machines have a view, and get the job if it cannot be planned for the others. */
+  readonly mayUseViews?: boolean;
   /** Set when a task's files are selected again: the paths that it was submitted with, and their parents. */
   readonly sentBefore?: ReadonlySet<string>;
 }
@@ -121,13 +122,9 @@ interface Stage extends TaskInputs {
   readonly spec: JobSpec;
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long: CompactElementList | undefined;
-  readonly scope: Exclude<Scope, 'folder'>;
+  readonly scope: Exclude<Scope, 'project'>;
   readonly destinations: Destinations;
   readonly workspace: WorkspacePlan | undefined;
-  /** Nobody has said which files travel, that the folders which `--input` leaves out are not needed, or whether `.git` does. The worker then watches for signs that a task needed more. */
-  readonly watchFor: { readonly listings: boolean; readonly unsentFolders: boolean; readonly git: boolean };
-  /** The places at which scripts name the job's folder by its absolute path. */
-  readonly folderPaths: readonly PathInScript[];
   /** What the user is told. */
   readonly remarks: readonly Text[];
 }
@@ -170,11 +167,6 @@ export interface SubmissionPlan extends Omit<Tasks, 'stage'> {
   readonly taskCount: number;
   readonly inputBytes: number;
   readonly stdin: JobManifest['stdin'];
-  /** What lets a worker notice that a task missed something which was not sent. */
-  readonly evidence: Pick<
-    JobManifest,
-    'partialFolders' | 'mayRunUnwatched' | 'unsentFolders' | 'lacksGit' | 'rootNamedIn'
-  >;
   /** A few of the files in the current folder that the tasks do not get, for a hint to the user. */
   readonly unseen: readonly string[] | undefined;
   readonly view?: ViewPlan;

@@ -28,8 +28,6 @@ interface PlannedWorkspace {
   /** All that the workspace gets, including the requested inputs. */
   readonly shared: readonly SharedInput[];
   readonly addedOutputs: readonly string[];
-  /** The project is a repository, and the user has not said whether `.git` travels. */
-  readonly lacksGit?: boolean;
   readonly remarks: readonly Text[];
 }
 
@@ -98,7 +96,6 @@ async function planMirror(
     },
     shared: linked.entries,
     addedOutputs: ignoredAppendTargets(job, requested, project.ignored),
-    lacksGit: !isOnDemand && project.lacksGit && job.rules.isStrict,
     remarks: [...project.remarks, ...(isOnDemand ? [] : linked.remarks)],
   };
 }

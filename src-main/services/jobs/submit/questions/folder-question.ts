@@ -1,4 +1,4 @@
-/** The first question: the whole folder, or only what is named? */
+/** The first question, for workers without a view: does the project travel, or only what is named? */
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
@@ -56,15 +56,16 @@ export interface NamedJob {
   readonly paths: () => Iterable<string>;
   /** The paths of the folders that are sent with all their contents. */
   readonly folders?: readonly string[];
+  /** Whether an open question only restricts the job to the machines that have a view. */
+  readonly mayUseViews?: boolean | undefined;
 }
 
 /**
- * `folder`: the whole folder travels. `named`: the named files are all that the command needs, or that the user wants to send.
- * `assumed`: the named files travel and nobody was asked, so a task that lists its folder must fail. `complete`: the same, with the
- * folders that the command names, after which the folder holds nothing else, or for a job on every machine. `declared`: `--input` says what travels, so only a task
- * that lists a folder of which it got nothing must fail.
+ * `project`: the project travels. `named`: the named files and folders are all that the command needs, or that the user wants to send.
+ * `assumed`: only the named files travel, since the command at most prints or creates the folders that it names. `complete`: like
+ * `named`, but nobody has chosen it: the folder holds nothing else, or the job is on every machine.
  */
-export type Scope = 'folder' | 'named' | 'declared' | 'assumed' | 'complete';
+export type Scope = 'project' | 'named' | 'assumed' | 'complete';
 
 /** Decides what travels for a job that is not a project. Throws an OpenQuestionError. */
 export async function scopeOf(
@@ -74,90 +75,63 @@ export async function scopeOf(
 ): Promise<Scope> {
   if (rulesOutFolder(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
+  const answer = await folderAnswerFor(answers, submission);
+  const { subject, travels } = answer;
+  const { folder } = answers;
+  const canTravel = !(await containsHome(folder));
   const hasInputs = submission.inputs.length > 0;
   const isStored = submission.answers !== undefined;
-  const answer = await folderAnswerFor(answers, submission);
-  const { travels } = answer;
-  // Once the whole folder travels, `--input` adds files that would stay, and does not take the others away.
-  const isFolderChosen =
-    (isStored ? answer.ofPlan?.travels : travels) === true && !(await containsHome(answers.folder));
-  const withInputs = travels === false ? 'named' : 'declared';
-  if (hasInputs && !isFolderChosen) return withInputs;
+  // Nobody is there to ask when a stored plan runs, so without a view it goes on as it was stored.
+  const isUnattended = isStored && job.mayUseViews !== true;
+  // Once the project travels, `--input` adds files that would stay, and does not take the others away.
+  const isProjectChosen = canTravel && (isStored ? answer.ofPlan?.travels : travels) === true;
+  if (hasInputs && !isProjectChosen) return 'named';
+
   const reader = await findReader(answers, submission, job);
-  if (reader === null && isFolderChosen && takesFolderAlong(submission, answer)) return 'folder';
-  if (reader === null) return hasInputs ? withInputs : 'assumed';
-  // The folders and wildcards of such a job are about the results that it is given.
-  const getsResults = (submission.gather?.length ?? 0) > 0 || submission.eachResult !== undefined;
-  if (getsResults && reader.kind !== 'script') return 'named';
+  if (reader === null) {
+    if (isProjectChosen && takesProjectAlong(submission, answer)) return 'project';
+    const isAnswered = isProjectChosen || travels === false || isUnattended;
+    // From the home, a command without files is about the machine that runs it.
+    if (isAnswered || needsNoQuestion(submission) || (!canTravel && !getsFiles(submission, job)))
+      return hasInputs ? 'named' : 'assumed';
+  } else if (travels === false || isAboutResults(submission, reader)) return 'named';
 
-  if (travels === false) return 'named';
-  const { folder } = answers;
   const files = localFilesOf(peer, submission, folder);
-  const isSent = await sentFilesOf(answers, submission, job, reader);
-
-  // Nobody is there to ask when a stored plan runs again, so its own results must not raise the question.
+  const isSent = await sentFilesOf(answers, submission, job, isUnattended && reader?.kind === 'script');
   const others: string[] = [];
   let hasResults = false;
   for await (const [path] of files.below([''])) {
     if (isSent(path)) continue;
-    if (isStored && travels === undefined && (await isDelivered(peer, folder, [path]))[0]) hasResults = true;
+    // A plan's own results must not raise the question.
+    if (isUnattended && travels === undefined && (await isDelivered(peer, folder, [path]))[0]) hasResults = true;
     else if (others.push(path) === othersMax) break;
   }
-  const canTravel = !(await containsHome(folder));
-  if (others.length === 0 && !hasResults) return 'complete';
-  if (others.length === 0) return canTravel && submission.each.type === 'once' ? 'folder' : 'named';
-  if (travels === true && canTravel) return 'folder';
-  if (hasInputs) return withInputs;
+  if (others.length === 0 && !hasResults) return reader === null ? 'assumed' : 'complete';
+  if (others.length === 0) return canTravel && submission.each.type === 'once' ? 'project' : 'named';
+  if (travels === true && canTravel) return 'project';
   if (submission.each.type === 'machines') return 'complete';
-  // A plan that has run on such an answer, which names no program, goes on without a new question.
-  if (isStored && answers.travels({ type: 'folder' }) === false) return 'named';
+  // A plan that has run on a “no” which names no program goes on without a new question.
+  if (submission.realHome === true || (isStored && answers.travels({ type: 'folder' }) === false)) return 'named';
 
   // The user is least likely to have meant hidden files.
   others.sort((one, other) => Number(one.startsWith('.')) - Number(other.startsWith('.')));
   const examples = others.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
-  const reason = msg(reasons[reader.kind], { word: readableName(reader.word), names: formatNameList(examples) });
-  throw await folderQuestion(files, { subject: answer.subject, folder, canTravel, reason, examples });
+  const { kind, word } = reader ?? { kind: 'script', word: subject.program };
+  const reason = msg(reasons[kind], { word: readableName(word), names: formatNameList(examples) });
+  throw await folderQuestion(files, { subject, folder, canTravel, reason, examples });
 }
 
-interface UnaskedJob {
-  /** A machine that may run the tasks and cannot notice a listing, so that the user must answer. */
-  readonly blindMachine: string | undefined;
-  readonly sendsFiles: boolean;
-}
+/** The program reads no other files, or the job is about the files of the machine that runs it. */
+const needsNoQuestion = (submission: CheckedSubmission): boolean =>
+  needsOnlyNamedFiles(submission) || submission.each.type === 'machines' || submission.realHome === true;
 
-/**
- * Decides for a job whose tasks get a part of a folder unasked. Returns null if there is no answer and none is needed. Throws an
- * OpenQuestionError.
- */
-export async function scopeIfUnwatched(
-  peer: FolderQuestionDependencies,
-  submission: CheckedSubmission,
-  { blindMachine, sendsFiles }: UnaskedJob,
-): Promise<'folder' | 'named' | null> {
-  const answers = await Answers.for(peer, submission);
-  const answer = await folderAnswerFor(answers, submission);
-  const { subject, travels } = answer;
-  if (travels === false) return 'named';
-  const { folder } = answers;
-  const canTravel = !(await containsHome(folder));
-  // Such a command, like `hostname`, is about the machine that runs it.
-  const isOnEveryMachine = submission.each.type === 'machines';
-  if (!sendsFiles && (!canTravel || isOnEveryMachine)) return 'named';
-  if (blindMachine === undefined) return null;
-  const needsNoFolder = isOnEveryMachine || needsOnlyNamedFiles(submission);
-  if (travels === true && canTravel && (isOfOldPlan(answer) || !needsNoFolder)) return 'folder';
-  if (needsNoFolder) return 'named';
-  // Nobody is there to ask when a stored plan runs again. That machine refuses its tasks, and others can run them.
-  if (submission.answers !== undefined) return null;
-  const reason = msg('question.cannotWatch', { machine: blindMachine });
-  throw await folderQuestion(localFilesOf(peer, submission, folder), {
-    subject,
-    folder,
-    canTravel,
-    reason,
-    examples: [],
-  });
-}
+/** The files of a watch may not exist yet. */
+const getsFiles = ({ each }: CheckedSubmission, job: NamedJob): boolean =>
+  each.type === 'files' || [...job.paths()].length > 0;
+
+/** The folders and wildcards of a job that gets earlier results mean those. */
+const isAboutResults = ({ gather = [], eachResult }: CheckedSubmission, { kind }: FolderReader): boolean =>
+  (gather.length > 0 || eachResult !== undefined) && kind !== 'script';
 
 function localFilesOf(peer: FolderQuestionDependencies, submission: CheckedSubmission, folder: string): LocalFiles {
   const exclude = (submission.exclude ?? []).map((pattern) => asIgnorePattern(pattern, resolve(submission.cwd)));
@@ -199,13 +173,12 @@ const reasons = {
   wildcard: 'question.hasWildcard',
 } as const;
 
-/** Whether a command that shows no sign of reading the folder gets it all the same, once the user has said that it travels. */
-function takesFolderAlong(submission: CheckedSubmission, answer: FolderAnswer): boolean {
+/** Whether a command that shows no sign of reading the project gets it all the same, once the user has said that it travels. */
+function takesProjectAlong(submission: CheckedSubmission, answer: FolderAnswer): boolean {
   const { each, gather = [], eachResult, noCopy } = submission;
-  // A job over messages, machines or earlier results has a subject of its own.
-  if (each.type === 'messages' || each.type === 'machines') return false;
-  if (gather.length > 0 || (eachResult ?? noCopy) !== undefined) return false;
-  return isOfOldPlan(answer) ? each.type !== 'files' : !needsOnlyNamedFiles(submission);
+  if (each.type === 'machines' || noCopy !== undefined) return false;
+  if (!isOfOldPlan(answer)) return !needsOnlyNamedFiles(submission);
+  return each.type !== 'files' && each.type !== 'messages' && gather.length === 0 && eachResult === undefined;
 }
 
 /** A schedule or watch that release 0.9 has stored goes on sending what it sent there, no more and no less. */
@@ -253,12 +226,15 @@ async function findReader(
 const withoutAbsolutePaths = (words: readonly CommandWord[]): readonly CommandWord[] =>
   words.map((word) => (candidatePaths(word).some(isAbsolute) ? { ...word, text: '' } : word));
 
-/** Returns a test for whether a path in the folder is sent anyway, or is none that a task could miss. */
+/**
+ * Returns a test for whether a path in the folder is sent anyway, or is none that a task could miss. Each task gets only its own
+ * item, so those of several tasks count only with `countsItems`.
+ */
 async function sentFilesOf(
   { workdir, folder }: Answers,
   { each, list, origin, stdin, with: packages = [] }: CheckedSubmission,
   job: NamedJob,
-  reader: FolderReader,
+  countsItems: boolean,
 ): Promise<(path: string) => boolean> {
   const definitions = [list?.path, origin?.list?.path, origin?.jobFile?.path, stdin?.type === 'file' && stdin.path];
   const realDefinitions = await Promise.all(
@@ -266,8 +242,6 @@ async function sentFilesOf(
   );
   // A later step of a workflow cannot be planned yet, so its paths come from its words.
   const named = tokenizeCommand(job.argv).flatMap(candidatePaths);
-  // Each task gets only its own item, which is not enough for a command that has a folder or a wildcard.
-  const countsItems = reader.kind === 'script';
   const items = new Set(countsItems ? [] : job.tasks.map(({ file }) => file));
   const paths = [...[...job.paths()].filter((path) => !items.has(path) || items.size === 1), ...named];
   const fromFolder = (path: string): string => composed(relative(folder, resolve(workdir, path)).replaceAll(sep, '/'));

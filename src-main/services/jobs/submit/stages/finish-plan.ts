@@ -10,10 +10,10 @@ import { checkOpenDatabases } from '../check/open-databases.ts';
 import { planDependencies, type JobLookupDependencies } from '../reuse/job-dependencies.ts';
 import { isRecipeOrPool } from '../resolve/side-effects.ts';
 import { sandboxRemark, type SandboxRemarkDependencies } from '../plan/each-machine.ts';
-import { planEvidence } from '../plan/evidence.ts';
 import { filesOfPlan, inputBytesOf } from '../plan/planned-files.ts';
 import type { ProgramPlanningDependencies } from '../plan/program-planning.ts';
 import { taskCountOf, type SubmissionPlan, type Tasks } from '../plan/submission-plan.ts';
+import { unseenFilesOf } from '../plan/unseen-files.ts';
 
 export type FinishDependencies = JobLookupDependencies & ProgramPlanningDependencies & SandboxRemarkDependencies;
 
@@ -35,7 +35,8 @@ export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promis
     taskCount: taskCountOf(tasks),
     inputBytes,
     stdin: messages === null ? submission.stdin?.type : 'file',
-    ...(await planEvidence(tasks, peer.jobUploads.contains(submission.cwd))),
+    // The user has picked each file of an upload.
+    unseen: peer.jobUploads.contains(submission.cwd) ? undefined : await unseenFilesOf(tasks),
     remarks: [
       ...(await checkOpenDatabases(tasks, peer.store.userFiles)),
       // Other members can read the command. One that certainly has a credential was refused.

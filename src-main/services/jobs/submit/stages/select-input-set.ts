@@ -18,7 +18,7 @@ import { plannerOf, type ProgramPlanningDependencies } from '../plan/program-pla
 import { because, type SharedInput, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../plan/task-values.ts';
 import { planWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
-import { isGitUnanswered, leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
+import { leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
 import { selectInputs } from '../select/input-files.ts';
 import { isDelivered } from '../questions/delivered-files.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
@@ -26,12 +26,12 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 
 export type InputSetDependencies = ElementDependencies & WorkspacePlanDependencies & ProgramPlanningDependencies;
 
-/** Returns `whole-folder` if the user's answer is that the job must be planned as a project. Throws a FailureError. */
-export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
+/** Returns `project` if the user's answer is that the job must be planned as a project. Throws a FailureError. */
+export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'project'> {
   const onDisk = await selectFromDisk(peer, job).catch((error: unknown) =>
     blameMissingDisk(peer.ledger, job.submission, error),
   );
-  if (onDisk === 'whole-folder') return onDisk;
+  if (onDisk === 'project') return onDisk;
   const limited = await narrow(peer, onDisk);
   // The `{unique}` names depend on which files remain.
   return { ...limited, items: await stabilizeUniqueNames(peer, limited) };
@@ -77,7 +77,7 @@ async function narrow(peer: InputSetDependencies, onDisk: InputSet): Promise<Inp
 }
 
 /** The files as they lie in the folder, whichever job has made them. */
-async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'whole-folder'> {
+async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'project'> {
   const { submission, isOnDemand = false } = job;
   // These come first, because a schedule is checked when its files may not exist yet.
   const tolerated = refuseMistakes(submission, [
@@ -86,20 +86,20 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   ]);
   const elements = await listElements(peer, job);
   const toleratedInFiles = refuseMistakes(submission, await splitMistakes(job, elements.items));
-  const folderPaths = isOnDemand ? [] : await refuseHomePaths(job, elements.items, peer.self);
+  if (!isOnDemand) await refuseHomePaths(job, elements.items, peer.self);
   const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
   const named = await selectRequestedInputs(job, patterns, elements);
-  const scope = job.mode.findsFilesInCommand && !isOnDemand ? await scopeOfJob(peer, job, named) : 'named';
-  if (scope === 'folder') return 'whole-folder';
+  const sendsNamedFiles = job.mode.findsFilesInCommand && job.rules.namedFiles;
+  const scope = sendsNamedFiles && !isOnDemand ? await scopeOfJob(peer, job, named) : 'named';
+  if (scope === 'project') return scope;
   if (!isOnDemand) await refusePathsAbove(job, elements.items);
   const warnings = [...tolerated, ...toleratedInFiles];
-  return completeInputs(peer, job, named, { elements, scope, folderPaths, warnings });
+  return completeInputs(peer, job, named, { elements, scope, warnings });
 }
 
 /** What has been found out about a job before its inputs are complete. */
 interface Findings extends Pick<InputSet, 'scope'> {
   readonly elements: Elements;
-  readonly folderPaths?: InputSet['folderPaths'];
   readonly warnings?: InputSet['remarks'];
 }
 
@@ -108,14 +108,13 @@ async function completeInputs(
   peer: InputSetDependencies,
   job: ResolvedJob,
   named: RequestedInputs,
-  { elements, scope, folderPaths = [], warnings = [] }: Findings,
+  { elements, scope, warnings = [] }: Findings,
 ): Promise<InputSet> {
   const { submission, selecting, table, packages } = job;
-  // If nobody was asked, the command only prints or creates the folders that it names.
   const requested = scope === 'assumed' ? named : await readNamedFolders(job, named);
-  const isAssumed = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
+  const isUnasked = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
   // A set-up may create such a path, as it does `.venv/bin/python`.
-  if (isAssumed && named.unreachable !== undefined && submission.setup === undefined)
+  if (isUnasked && named.unreachable !== undefined && submission.setup === undefined)
     throw failureError('bad-input', named.unreachable);
   const [firstTask = { index: 0 }] = taskPlaceholderValues({ ...elements, items: elements.items.slice(0, 1) });
   const spec = specWithPackages(job.requestedSpec, packages, firstTask);
@@ -130,12 +129,6 @@ async function completeInputs(
     scope,
     destinations: requested.destinations,
     workspace: kept?.workspace,
-    folderPaths,
-    watchFor: {
-      listings: isAssumed,
-      unsentFolders: scope === 'declared' && job.rules.isStrict,
-      git: isAssumed ? await isGitUnanswered(peer, job) : kept?.lacksGit === true,
-    },
     remarks: [
       ...(packages?.remarks ?? []),
       ...(selecting.gitignore?.warnings ?? []),

@@ -2,11 +2,9 @@
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError } from '../../../../../shared/domain/failure.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
-import { filesOfPlan } from '../plan/planned-files.ts';
-import { blindMachineAmong, possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
+import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
 import { onlyInViews, planView, typedPathsOf } from '../plan/view-plan.ts';
-import { scopeIfUnwatched } from '../questions/folder-question.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -43,7 +41,7 @@ async function planForEveryMachine(
   const isDecided = keepsWholeFolder(job.submission);
   // This comes before any question, whose answer would make no difference.
   if (!isDecided && (await typedPathsOf(job, [])).leavesFolder) return null;
-  const plan = await runStages(peer, job, submitting).catch((error: unknown) => {
+  const plan = await runStages(peer, { ...job, mayUseViews: true }, submitting).catch((error: unknown) => {
     const code = error instanceof FailureError ? error.failure.code : undefined;
     if (code === 'bad-input' || (code === 'needs-answer' && !asks)) return null;
     throw error;
@@ -70,20 +68,8 @@ async function runStages(
   job: ResolvedJob,
   submitting: Submitting | undefined,
 ): Promise<SubmissionPlan> {
-  const planAsProject = async (): Promise<SubmissionPlan> => {
-    const project = await locateSubmission({ ...job.asked, project: true });
-    return runStages(peer, await resolveJob(peer, project, job.messages), submitting);
-  };
   const inputs = await selectInputSet(peer, job);
-  if (inputs === 'whole-folder') return planAsProject();
-  const tasks = await planTasks(peer, inputs, submitting);
-  const plan = await finishPlan(peer, tasks);
-  if (plan.evidence.partialFolders === undefined) return plan;
-
-  const scope = await scopeIfUnwatched(peer, job.submission, {
-    blindMachine: blindMachineAmong(possibleWorkersFor(peer, plan.spec)),
-    sendsFiles: filesOfPlan(plan).length > 0,
-  });
-  if (scope === 'folder') return planAsProject();
-  return scope === 'named' ? { ...plan, evidence: { ...plan.evidence, mayRunUnwatched: true } } : plan;
+  if (inputs !== 'project') return finishPlan(peer, await planTasks(peer, inputs, submitting));
+  const project = await locateSubmission({ ...job.asked, project: true });
+  return runStages(peer, await resolveJob(peer, project, job.messages), submitting);
 }

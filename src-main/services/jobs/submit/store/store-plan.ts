@@ -43,7 +43,7 @@ import { copyFirst, type InputStorage } from './input-storage.ts';
 import { composed } from '../../../../os/composed-names.ts';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 
-type PlanToStore = Omit<InputSet, 'stage'> & Pick<SubmissionPlan, 'stdin' | 'evidence' | 'environment' | 'splits'>;
+type PlanToStore = Omit<InputSet, 'stage'> & Pick<SubmissionPlan, 'stdin' | 'environment' | 'splits'>;
 
 interface StorePlanOptions extends StagingOptions {
   /** Null lets any member that knows the manifest's hash fetch it. */
@@ -170,7 +170,6 @@ export async function storePlan(
     ...(rules.apply && { returnsEdits: true }),
     ...(selecting.roots && { roots: selecting.roots }),
     ...(submission.each.type === 'machines' && selecting.roots && homeNamedIn(submission.argv)),
-    ...plan.evidence,
     ...(view && { view }),
     ...(mode.sharesTaskFiles && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),

@@ -144,7 +144,6 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     versionOf: async () => '4.4.1',
     stdinStreams: { of: async function* () {} },
     lockTurns: { isSubmitterPresent: () => false, refreshInputs: async () => null, awaitDelivery: async () => {} },
-    unsentFiles: { check: () => Promise.resolve('none') },
     uploader: new ResultUploader(common),
     tailSender: { send: () => undefined, flush: () => undefined },
     killGraceMs: 7,

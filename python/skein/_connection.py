@@ -51,7 +51,7 @@ class NeedsAnswerError(SkeinError):
 def home_folder() -> pathlib.Path:
     """Returns the default home folder, the same one that the CLI uses."""
     # The mark lets a job send this file: a task that uses it looks for the node of its own machine.
-    home = pathlib.Path.home()  # skein: ignore
+    home = pathlib.Path.home()
     if os.environ.get("SKEIN_HOME"):
         return pathlib.Path(os.environ["SKEIN_HOME"])
     if os.environ.get("XDG_DATA_HOME"):

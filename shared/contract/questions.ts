@@ -6,7 +6,7 @@ import { text } from './submission-fields.ts';
 /** What an answer is about. Paths are relative to the folder of the question. */
 const subjectSchema = z.discriminatedUnion('type', [
   /**
-   * The whole folder. If it stays, only the files that are named travel, and that answer holds only for `program`: an installed
+   * The project. If it stays, only the files that are named travel, and that answer holds only for `program`: an installed
    * one, or a script such as `./build.sh`. Without `program`, it only withdraws the answer that the folder travels.
    */
   z.object({ type: z.literal('folder'), program: z.optional(text(4_096)) }),

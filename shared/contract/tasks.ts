@@ -110,7 +110,7 @@ export const tasks = {
   reading: procedure.input(z.object({ ticket: text(100) })).output(z.object({ transfer: z.nullable(transferSchema) })),
   /**
    * The questions for which `submit` fails with `needs-answer`. `files.storeAnswers` answers them. Answers can lead to further
-   * questions: the whole folder may have ignored files or secrets.
+   * questions: the project may have ignored files or secrets.
    */
   questions: procedure.input(submissionSchema).output(z.object({ questions: z.array(questionSchema) })),
   /** Every task that `submit` would make, with its command and files. Of more than 100,000 tasks only the first are listed. */

@@ -63,16 +63,16 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
   it('in the form, and sends what the user chose', async () => {
     const folder = await newProject('form');
     await fillForm(folder);
-    await window.sees('Send the whole folder?');
+    await window.sees('Send the project?');
     await window.inspect('question-folder');
-    await window.click(/^Send the whole folder$/);
+    await window.click(/^Send the project$/);
     await window.page.getByRole('checkbox', { name: /^data\// }).check();
     await window.inspect('question-ignored');
     await window.click('Send this one');
     await window.sees('Which secrets do the tasks need?');
     await window.click('Send none');
     await window.sees('Can run on anna');
-    await window.sees(/Your answers for this folder:\s+Send the whole folder\. Send data\/\./);
+    await window.sees(/Your answers for this folder:\s+Send the project\. Send data\/\./);
     await window.inspect('question-answered');
     await window.press('Control+Enter');
     await expect.poll(() => seenIn(folder), patiently).toContain('samples.csv');
@@ -84,12 +84,12 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
   it('again, once the answers are forgotten', async () => {
     await fillForm(join(home, 'form'));
     await window.click('Ask me again');
-    await window.sees('Send the whole folder?');
+    await window.sees('Send the project?');
   });
 
   it('in a dialog if the job is run without an answer, and keeps the form if that is closed', async () => {
     const folder = await newProject('dialog');
-    const dialog = window.page.getByRole('dialog', { name: 'Send the whole folder?' });
+    const dialog = window.page.getByRole('dialog', { name: 'Send the project?' });
     await fillForm(folder);
     await window.press('Control+Enter');
     await dialog.waitFor();
@@ -112,12 +112,12 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     await fillForm(folder);
     await window.sees('it is sent whole only for this job');
     if (place === 'form') {
-      await window.click(/^Send the whole folder$/);
+      await window.click(/^Send the project$/);
       await window.sees('Can run on anna');
       await window.click(/^Run/);
     } else {
       await window.click(/^Run/);
-      await window.click(/^Send the whole folder$/, window.page.getByRole('dialog'));
+      await window.click(/^Send the project$/, window.page.getByRole('dialog'));
     }
     await expect.poll(() => seenIn(folder), patiently).toContain('letter.txt');
     await fillForm(folder);

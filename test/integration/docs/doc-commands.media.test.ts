@@ -109,7 +109,7 @@ describe.skipIf(process.platform === 'win32')('the docs', () => {
     skip(!needed.every((name) => usable.includes(name)), `needs ${needed.join(', ')}`);
 
     const calls = join(shell.home, 'calls');
-    const stub = `#!/bin/sh\necho "\${0##*/} $*" >> '${calls}' # skein: ignore\n`;
+    const stub = `#!/bin/sh\necho "\${0##*/} $*" >> '${calls}'\n`;
     const folder = await shell.folderWith(Object.fromEntries(scriptsIn(all).map((name) => [name, stub])));
     await cp(fixtures, folder, { recursive: true });
     // On a terminal, the reader would be asked this once.

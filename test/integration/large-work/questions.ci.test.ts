@@ -36,7 +36,7 @@ describe('the questions about which files travel', slow, () => {
       await expect.poll(() => screen, { timeout: 40_000 }).toContain(prompt);
       terminal.write(keys);
     };
-    await answer('Send the whole folder?', '\r');
+    await answer('Send the project?', '\r');
     await answer('Type y or n.', 'y\r');
     await answer('Send which?', '1\r');
     await answer('Send it?', 'n\r');
@@ -68,11 +68,11 @@ describe('the questions about which files travel', slow, () => {
     onTestFinished(() => terminal.kill());
     let screen = '';
     terminal.onData((text) => (screen += text));
-    await expect.poll(() => screen, { timeout: 40_000 }).toMatch(/for this job only.*Send the whole folder\?/s);
+    await expect.poll(() => screen, { timeout: 40_000 }).toMatch(/for this job only.*Send the project\?/s);
     terminal.write('y\r');
     await expect.poll(() => screen, { timeout: 40_000 }).toContain('./letter ./list.sh');
     expect(await sh('cd Downloads; skein answers --send . --only-named list.sh 2>&1')).toMatch(
-      /does not remember.*whole folder +none yet\n\.\/list\.sh .*only the named files/s,
+      /does not remember.*the project +none yet\n\.\/list\.sh .*only the named files/s,
     );
     expect(await sh(`cd Downloads; ${list} 2> /dev/null`)).toBe('./list.sh');
   });

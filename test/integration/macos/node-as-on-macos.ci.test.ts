@@ -130,28 +130,6 @@ database.close()`,
     expect(JSON.parse(output)).toEqual([['job.abcdefghij', 'tmp.0123456789'], []]);
   });
 
-  it('starts a task with a part of a folder only if listings are noticed, or the user has answered', async () => {
-    const output = await evaluate(`
-      const { mkdirSync, readdirSync } = await import('node:fs');
-      const { watchForEvidence } = await load('services/jobs/run/evidence/watch-evidence.ts');
-      const root = await (await load('os/own-folders.ts')).makeTemporaryFolder('attempt');
-      const work = root + '/work';
-      mkdirSync(work);
-      async function forbidsStart(runTool, answer) {
-        const manifest = { shared: [], partialFolders: ['.'], ...answer };
-        const task = { manifest, own: [], folder: { path: work, submitterPaths: [] } };
-        const watch = await watchForEvidence({}, task, { cwd: work, env: {} }, { folder: { root }, runTool });
-        await watch.finish();
-        return watch.forbidsStart;
-      }
-      // The trial fails with a shell that lists its folder, as that of Windows does.
-      let trials = 0;
-      const shell = async (_, { cwd }) => { trials++; readdirSync(cwd); };
-      const verdicts = [await forbidsStart(shell), await forbidsStart(shell, { mayRunUnwatched: true })];
-      console.log(JSON.stringify({ verdicts, trials }));`);
-    expect(JSON.parse(output)).toEqual({ verdicts: [true, false], trials: 2 });
-  });
-
   it('frees a lock only when nothing of its task is left', async () => {
     await sh('skein run --lock printer --only-named --real-home -- sh detach.sh locked');
     expect(isProcessAlive(Number(await read('locked')))).toBe(false);

@@ -29,7 +29,7 @@ it('what a job on Windows does to its environment reaches no other job', limits,
 
   const gate = (name: string) => JSON.stringify(windowsPath(join(swarm.root, name)));
   const wait = `while (!fs.existsSync(${gate('end')})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)`;
-  const long = job(`${add}; fs.writeFileSync(${gate('began')}, ''); ${wait}; ${state} // skein: ignore`);
+  const long = job(`${add}; fs.writeFileSync(${gate('began')}, ''); ${wait}; ${state}`);
   await fileAppears(join(swarm.root, 'began'));
   expect(await job(`${change}; ${state}`).finally(() => writeFiles(swarm.root, { end: '' }))).toBe('false,true');
   expect(await long).toBe('true,false');

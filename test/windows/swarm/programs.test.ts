@@ -37,7 +37,7 @@ it('the Python package finds its home, and submits and runs functions on Windows
     'main.py': `import os, sys, skein
 os.environ.pop("SKEIN_HOME", None)
 assert str(skein.client.home_folder()) == os.path.join(os.environ["LOCALAPPDATA"], "skein")
-os.environ["SKEIN_HOME"] = ${JSON.stringify(windowsPath(swarm.winHome))}  # skein: ignore
+os.environ["SKEIN_HOME"] = ${JSON.stringify(windowsPath(swarm.winHome))}
 with skein.Skein().lock("a"), skein.Executor(1, needs="os=windows", env={"PATH": os.environ["PATH"]}) as pool:
     print(*pool.map(lambda data: (sys.platform, data.hex()), [bytes([10, 13, 26])]))`,
   });

@@ -270,11 +270,11 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
-  'question.folderFlags': 'Choose whether to send the whole folder, or only the files that the command names.',
+  'question.folderFlags': 'Choose whether to send the project, or only the files that the command names.',
   'question.wideFolderFlags':
-    'Choose whether to send the whole folder this time, or only the files that the command names.',
+    'Choose whether to send the project this time, or only the files that the command names.',
   'question.sendWideFolder':
-    'Send the whole folder with the job that needs it, or move that job’s files into a folder of their own.',
+    'Send the project with the job that needs it, or move that job’s files into a folder of their own.',
   'question.homeFlags': 'Add the files that the command needs to --input.',
   'question.patternFlags': 'Choose which of them to send.',
   'question.patternAndGitFlags': 'Choose which of them to send.',

@@ -2,13 +2,13 @@ export const question = {
   'question.runsScript': '{word} may read other files in this folder, such as {names}.',
   'question.namesFolder': 'The command names the folder “{word}”, so it may read files such as {names}.',
   'question.hasWildcard': 'The command has the wildcard {word}, so it may read files such as {names}.',
-  'question.folderSize': 'The whole folder is {folder} ({size}).',
-  'question.folderIsHome': '{folder} is never sent whole, since it is a home folder or a whole disk.',
+  'question.folderSize': 'The project is {folder} ({size}).',
+  'question.folderIsHome': '{folder} is never sent as a project, since it is a home folder or a whole disk.',
   'question.folderFlags':
-    'Add --project to send the whole folder, or --only-named to send only the files that the command names. To have it remembered for this folder: skein answers --send . (or skein answers {flag})',
+    'Add --project to send the project, or --only-named to send only the files that the command names. To have it remembered for this folder: skein answers --send . (or skein answers {flag})',
   'question.wideFolderFlags':
-    'Add --project to send the whole folder this time, or --only-named to send only the files that the command names. To have the latter remembered: skein answers {flag}',
-  'question.folderIsWide': '{folder} collects unrelated files, so Skein does not remember to send all of it.',
+    'Add --project to send the project this time, or --only-named to send only the files that the command names. To have the latter remembered: skein answers {flag}',
+  'question.folderIsWide': '{folder} collects unrelated files, so Skein does not remember to send it as a project.',
   'question.sendWideFolder':
     'Add --project to a job that needs it, or move the job’s files into a folder of their own.',
   'question.homeFlags':

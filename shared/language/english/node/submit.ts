@@ -231,7 +231,7 @@ export const submit = {
   'submit.resultsStay':
     'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
   'submit.unseenFiles':
-    'Tasks get only the files that are named, and do not see {names}. To send the whole folder, add --project.',
+    'Tasks get only the files that are named, and do not see {names}. To send the project, add --project.',
   'submit.secretInCommand': 'The command seems to contain a password or token, and every member can read commands.',
   'submit.passSecretAsVariable':
     'Put it in a variable, as in: skein run --env TOKEN -- sh -c \'login "$TOKEN"\'. If all may read it, add --public.',

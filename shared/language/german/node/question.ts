@@ -4,15 +4,15 @@ export const question: Record<keyof typeof english, string> = {
   'question.runsScript': '{word} liest womöglich weitere Dateien in diesem Ordner, etwa {names}.',
   'question.namesFolder': 'Der Befehl nennt den Ordner „{word}“ und liest daher womöglich Dateien wie {names}.',
   'question.hasWildcard': 'Der Befehl enthält das Muster {word} und liest daher womöglich Dateien wie {names}.',
-  'question.folderSize': 'Der ganze Ordner ist {folder} (<t>{size}</t>).',
-  'question.folderIsHome': '{folder} wird nie ganz gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
-  'question.folderFlags': 'Wähle, ob der ganze Ordner gesendet wird oder nur die Dateien, die der Befehl nennt.',
+  'question.folderSize': 'Das Projekt ist {folder} (<t>{size}</t>).',
+  'question.folderIsHome': '{folder} wird nie als Projekt gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
+  'question.folderFlags': 'Wähle, ob das Projekt gesendet wird oder nur die Dateien, die der Befehl nennt.',
   'question.wideFolderFlags':
-    'Wähle, ob diesmal der ganze Ordner gesendet wird oder nur die Dateien, die der Befehl nennt.',
+    'Wähle, ob diesmal das Projekt gesendet wird oder nur die Dateien, die der Befehl nennt.',
   'question.folderIsWide':
-    'In {folder} sammeln sich Dateien aller Art. Deshalb merkt sich Skein nicht, ihn ganz zu senden.',
+    'In {folder} sammeln sich Dateien aller Art. Deshalb merkt sich Skein nicht, ihn als Projekt zu senden.',
   'question.sendWideFolder':
-    'Schicke den ganzen Ordner mit dem Auftrag, der ihn braucht, oder lege dessen Dateien in einen eigenen Ordner.',
+    'Schicke das Projekt mit dem Auftrag, der es braucht, oder lege dessen Dateien in einen eigenen Ordner.',
   'question.homeFlags': 'Trag die Dateien, die der Befehl braucht, unter --input ein.',
   'question.hasIgnored':
     'Git ignoriert einige Dateien in {folder}, aber der Befehl braucht sie womöglich. Die Antwort entscheidet auch, was zurückkommt: Bleiben sie hier, so bleibt auf dem anderen Rechner, was der Befehl an ihrer Stelle schreibt.',

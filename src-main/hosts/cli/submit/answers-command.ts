@@ -25,7 +25,7 @@ Without flags, this command lists the questions for which jobs wait, and asks
 them if there is a terminal.
 
 A name is any file or folder, or one of those that this command lists: “.” for
-the whole folder, a pattern that git ignores, or .git. The answer holds for the
+the project, a pattern that git ignores, or .git. The answer holds for the
 jobs of the current folder or repository, and for a question that is open.
 
 A folder is sent with its subfolders, but only what a task opens travels, and
@@ -33,9 +33,9 @@ secrets need their own answer. Keys are never sent. A kept path does not exist
 for a task, unless the command names it or it is sent with a project.
 
 “Only the named files” holds for one program or script. --keep . stops sending
-the whole folder, and Skein then asks for each program that may need it. A
-folder that collects unrelated files, such as Downloads, is sent whole only for
-one job at a time.
+the project, and Skein then asks for each program that may need it. A
+folder that collects unrelated files, such as Downloads, is sent as a project
+only for one job at a time.
 
 A job’s flags and skein.yaml count before these answers. A schedule, watch or
 workflow keeps the answers that it was created with.`;
@@ -156,7 +156,7 @@ async function forgetPath(context: CliContext, folder: string, given: string): P
 }
 
 const kinds: Readonly<Record<Subject['type'], string>> = {
-  folder: 'the whole folder',
+  folder: 'the project',
   pattern: 'ignored by git',
   git: 'the repository',
   secret: 'looks like a secret',

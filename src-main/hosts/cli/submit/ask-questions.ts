@@ -71,17 +71,17 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   context.note(reason);
 
   if (first?.canTravel === false) {
-    context.note(`${folder} is never sent whole, since it is a home folder or a whole disk.`);
+    context.note(`${folder} is never sent as a project, since it is a home folder or a whole disk.`);
     if (await askYesOrNo('Send only the files that the command names?')) return answersTo(items, () => false);
     throw failureError('bad-input', 'nothing was submitted', 'Name the files that the command needs with --input.');
   }
   if (first !== undefined && kind === 'folder') {
     const when = isWide === true ? 'for this job only' : 'from now on';
-    context.note(`  y  send the whole folder ${folder} (${formatSize(first)}), ${when}`);
+    context.note(`  y  send the project ${folder} (${formatSize(first)}), ${when}`);
     context.note(
       `  n  send only the files that the command names, whenever you run ${subjectLabel(first.subject)} here`,
     );
-    const travels = await askYesOrNo('Send the whole folder?');
+    const travels = await askYesOrNo('Send the project?');
     return answersTo(items, () => travels);
   }
 

@@ -1,6 +1,6 @@
 /**
- * Reads the shell and Python scripts that a command runs, to learn which files they append to and which folders they write into. Tasks that
- * get only the named files need those, and the lines that several tasks append to a new file must be merged.
+ * Reads the shell scripts, Python scripts and Makefile that a command runs, to learn which files and folders it writes
+ * to.
  */
 import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
@@ -19,7 +19,8 @@ const isShellScript = (path: string, script: string): boolean =>
   /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || path.endsWith('.sh');
 
 /** Spells out the folder of the script at `path`. */
-const withOwnFolder = (script: string, path: string): string => script.replace(ownFolder, () => posix.dirname(path));
+const withOwnFolder = (script: string, path: string): string =>
+  script.replace(ownFolder, () => posix.dirname(path));
 
 /** Inserts the words of the shell scripts that the command runs or sources from this folder, each once. */
 export async function withScriptFiles(
@@ -38,18 +39,38 @@ export async function withScriptFiles(
     if (role === 'program' || /^\w+=/.test(text)) result.push(...scriptWords.splice(0));
     result.push(word);
     const isSourced = role === 'argument' && /^(\.|source)$/.test(program);
+    const isMake = role === 'program' && text === 'make';
     const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
     const isPython = text.endsWith('.py') && (isRun || /python[\d.]*$/.test(program));
-    const file = isRun || isPython || isSourced ? await paths.find(inProject(text), undefined, true) : null;
+    const file =
+      isRun || isPython || isSourced || isMake
+        ? await paths.find(inProject(isMake ? 'Makefile' : text), undefined, true)
+        : null;
     if (file === null || 'reason' in file || file.bytes > scriptBytesMax || seen.has(file.path)) continue;
     // A file that cannot be read is reported when it is sent.
     const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
     if (isPython) scriptWords.push(...appendsOfPython(script));
-    if (!isSourced && !isShellScript(file.path, script)) continue;
+    if (!isMake && !isSourced && !isShellScript(file.path, script)) continue;
     const wordsOfFile = tokenizeScript(withOwnFolder(script, text), 'posix');
-    scriptWords.push(...(await withScriptFiles(wordsOfFile, inProject, paths, seen.add(file.path))));
+    if (isMake) scriptWords.push(...appendsOfMakefile(wordsOfFile));
+    else scriptWords.push(...(await withScriptFiles(wordsOfFile, inProject, paths, seen.add(file.path))));
   }
   return [...result, ...scriptWords];
+}
+
+/**
+ * The files that a Makefile appends to. Make would treat a file that is sent as a target that is up to date, so only
+ * logs are returned by name. Other files are returned as patterns, which protects them from being replaced but does not
+ * send them.
+ */
+function appendsOfMakefile(words: readonly CommandWord[]): readonly CommandWord[] {
+  const isBuilt = (path: string): boolean =>
+    path.includes('$') || words.some(({ role, text }) => text === (role === 'written' ? path : `${path}:`));
+  return words.flatMap((word) => {
+    if (word.role !== 'appended') return [];
+    if (word.text.endsWith('.log')) return word;
+    return isBuilt(word.text) ? [] : { ...word, text: `*/${word.text}` };
+  });
 }
 
 /**

@@ -46,6 +46,8 @@ interface Job {
   readonly sendsFolders?: boolean;
   /** Whether they get a file that they append to even if git ignores it. */
   readonly sendsOwnResults?: boolean;
+  /** A single task in a view finds its files by itself, so its scripts need not be read. */
+  readonly skipsScripts?: boolean;
   readonly argv: readonly string[];
   readonly outputs: readonly string[];
   /** Empty if the tasks are too many to list, or their values come from other members. */
@@ -67,7 +69,7 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   const inProject = (path: string): string =>
     workdir === '.' || /^([/~]|\w:)/.test(path) ? inTaskFolder(path) : posix.join(workdir, path);
   const commandWords = tokenizeWithTargets(argv);
-  const words = await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
+  const words = job.skipsScripts === true ? commandWords : await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
   const projectPaths = mapPaths(readCommand(words, env), (paths) => paths.map(inProject));
   const paths = {
     ...projectPaths,

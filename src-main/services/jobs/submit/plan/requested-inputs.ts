@@ -116,6 +116,7 @@ async function readCommandOf(
       ...command,
       env: template.env,
       workdir: folder.workdir,
+      skipsScripts: isOnDemand && taskCountOf(elements) === 1,
       sendsFolders: rules.namedFiles || mode.sendsFolder,
       taskCount: sendsAppendedFiles ? taskCountOf(elements) : 0,
     },

@@ -76,56 +76,13 @@ describe('what a command names', () => {
   });
 });
 
-describe('the worker is told to watch', () => {
-  const evidence = async (script: string, change?: Change) => (await plan(script, change)).evidence;
-
-  it('the folders of which a task gets only a part', async () => {
-    await write('whole/a', 'part/a', 'part/b', 'unnamed/a');
-    expect((await evidence('cat whole/a part/a')).partialFolders?.toSorted()).toEqual(['.', 'part']);
-  });
-
-  it('a folder whose files go to different tasks', async () => {
-    await write('in/a', 'in/b');
-    expect(await evidence('wc {file}', { each: { type: 'files', globs: ['in/*'] } })).toEqual({
-      partialFolders: ['in'],
-    });
-  });
-
-  it('no folder that has only files of the system or dependencies besides', async () => {
-    await write('a', '.DS_Store', 'node_modules/x/y', '__pycache__/a.pyc');
-    expect(await evidence('cat a')).toEqual({});
-  });
-
-  it('for git, if the folder is in a repository', async () => {
-    await write('.git/HEAD');
-    expect(await evidence('git log')).toEqual({ lacksGit: true });
-  });
-
-  it('the folders with files of which --input sends nothing', async () => {
-    await write('a', 'part/a', 'part/b', 'part/deep/a', 'data/raw/a', 'left/a', '.hidden/a', 'node_modules/x/y');
-    await mkdir(join(cwd, 'empty'));
-    const change = { inputs: ['a', 'part/a'], exclude: ['left'] };
-    expect(await evidence('true', change)).toEqual({ unsentFolders: ['data', 'data/raw', 'part/deep'] });
-    expect(await evidence('true', { ...change, onlyNamed: true })).toEqual({});
-    expect(await evidence('true', { ...change, interactive: 'pipe', createdFiles: false })).toEqual({});
-  });
-
-  it.each<Change>([{ inputs: ['a'] }, { onlyNamed: true }, { unasked: { sendsSecrets: false } }])(
-    'nothing with %j',
-    async (change) => {
-      await write('a', 'b', '.git/HEAD');
-      expect(await evidence('cat a', change)).toEqual({});
-    },
-  );
-});
-
-describe('a member that cannot notice listings', () => {
+describe('a job that may run on a member without a view', () => {
   afterEach(() => vi.unstubAllEnvs());
 
-  /** A swarm whose member `there` has this operating system, with the folder's remembered answer. */
-  function swarmWith(os: string, travels?: boolean) {
+  /** A swarm without views, with the folder's remembered answer. */
+  function swarmWith(travels?: boolean) {
     const members = ['here', 'there'].map((name) => ({ id: name, name }));
-    const inventory = { attributesOf: (node: string) => ({ os: node === 'there' ? os : 'linux' }) };
+    const inventory = { attributesOf: () => ({ os: 'linux' }) };
     return {
       self: 'here',
       membership: {
@@ -145,46 +102,49 @@ describe('a member that cannot notice listings', () => {
     };
   }
 
-  const planWith = (os: string, change: Change = {}, travels?: boolean) =>
-    planOnDisk({ argv: ['pandoc', 'a'], cwd, ...change }, undefined, undefined, swarmWith(os, travels));
+  const planWith = (change: Change = {}, travels?: boolean) =>
+    planOnDisk({ argv: ['pandoc', 'a'], cwd, ...change }, undefined, undefined, swarmWith(travels));
+
+  const sentWith = async (change?: Change, travels?: boolean) =>
+    (await planWith(change, travels)).shared.map(({ path }) => path);
 
   async function questionsOfPlan(change: Change) {
-    const peer = peerOnDisk(undefined, undefined, swarmWith('win32')) as Parameters<typeof openQuestions>[0];
+    const peer = peerOnDisk(undefined, undefined, swarmWith()) as Parameters<typeof openQuestions>[0];
     const questions = await openQuestions(peer, submissionSchema.parse({ argv: ['pandoc', 'a'], cwd, ...change }));
     return questions.map(({ kind }) => kind);
   }
 
-  it('raises the folder question if tasks get only a part of a folder', async () => {
-    await write('a');
-    expect((await planWith('win32')).evidence).toEqual({});
+  it('raises the folder question unless the folder holds nothing else', async () => {
+    await write('a', '.DS_Store', 'node_modules/x/y', '__pycache__/a.pyc');
+    expect(await sentWith()).toEqual(['a']);
     await write('b');
-    await expect(planWith('win32')).rejects.toMatchObject({ question: { kind: 'folder', folder: cwd } });
+    await expect(planWith()).rejects.toMatchObject({ question: { kind: 'folder', folder: cwd } });
   });
 
   it('raises it for a script whose folder holds only the files of its tasks', async () => {
     await write('tool.py', 'a.csv', 'b.csv');
     const change: Change = { argv: ['python3', 'tool.py', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
-    await expect(planWith('win32', change)).rejects.toMatchObject({ question: { kind: 'folder' } });
+    await expect(planWith(change)).rejects.toMatchObject({ question: { kind: 'folder' } });
   });
 
-  it.each<[string, Change]>([
-    ['darwin', {}],
-    ['win32', { on: 'here' }],
-    ['win32', { notOn: 'there' }],
-    ['win32', { needs: 'os=linux' }],
-    ['win32', { answers: [] }],
-  ])('raises no question with %s and %j, and leaves the watch to the workers', async (os, change) => {
+  it.each<Change>([
+    { inputs: ['a'] },
+    { onlyNamed: true },
+    { realHome: true },
+    { interactive: 'pipe', createdFiles: false, inputs: ['a'] },
+    { answers: [] },
+  ])('raises no question with %j, and gets only the named files', async (change) => {
     await write('a', 'b');
-    expect((await planWith(os, change)).evidence).toEqual({ partialFolders: ['.'] });
+    expect(await sentWith(change)).toEqual(['a']);
   });
 
   it('raises no question in the home folder, unless the command gets one of its files', async () => {
     await write('a', 'b');
-    await expect(planWith('win32', { argv: ['hostnamectl'] })).rejects.toMatchObject({ question: { kind: 'folder' } });
+    await expect(planWith({ argv: ['hostnamectl'] })).rejects.toMatchObject({ question: { kind: 'folder' } });
     vi.stubEnv('HOME', cwd);
     vi.stubEnv('USERPROFILE', cwd);
-    expect((await planWith('win32', { argv: ['hostnamectl'] })).evidence).toMatchObject({ mayRunUnwatched: true });
-    await expect(planWith('win32')).rejects.toMatchObject({ question: { kind: 'folder' } });
+    expect(await sentWith({ argv: ['hostnamectl'] })).toEqual([]);
+    await expect(planWith()).rejects.toMatchObject({ question: { kind: 'folder' } });
   });
 
   it('raises no question for a command without files on each machine', async () => {
@@ -192,32 +152,27 @@ describe('a member that cannot notice listings', () => {
     expect(await questionsOfPlan({ argv: ['hostnamectl'], each: { type: 'machines' } })).toEqual([]);
   });
 
-  it('raises it for a schedule, although its folder holds nothing else yet', async () => {
-    await write('a');
-    expect(await questionsOfPlan({})).toEqual(['folder']);
-  });
-
-  it.each<[Change, string[]]>([
-    [{}, ['folder']],
-    [{ on: 'all' }, ['folder']],
-    [{ on: 'here' }, []],
-    [{ needs: 'os=linux' }, []],
-  ])('raises it for a job whose files do not exist yet only if that member may run it: %j', async (change, kinds) => {
+  it('raises it for a job whose files do not exist yet', async () => {
     await write('b');
     const later: Change = { argv: ['pandoc', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
-    expect(await questionsOfPlan({ ...later, ...change })).toEqual(kinds);
+    expect(await questionsOfPlan(later)).toEqual(['folder']);
   });
 
-  it('may run the job once the user has answered that the named files are enough', async () => {
+  it('lets a stored watch go on whose folder holds only its script and its items', async () => {
+    await write('tool.py', 'a.csv', 'b.csv');
+    const change: Change = { argv: ['python3', 'tool.py', '{file}'], each: { type: 'files', globs: ['*.csv'] } };
+    expect(await sentWith({ ...change, answers: [] })).toEqual(['tool.py']);
+  });
+
+  it('raises none once the user has answered that the named files are enough', async () => {
     await write('a', 'b');
-    expect((await planWith('win32', {}, false)).evidence).toEqual({ partialFolders: ['.'], mayRunUnwatched: true });
+    expect(await sentWith({}, false)).toEqual(['a']);
   });
 
-  it('gets the whole folder if that is the answer, also for a job over files', async () => {
+  it('gets the project if that is the answer, also for a job over files', async () => {
     await write('a', 'b');
     const change: Change = { argv: ['pandoc', '{file}'], each: { type: 'files', globs: ['a'] } };
-    expect((await planWith('win32', change, true)).job.mode.sendsFolder).toBe(true);
-    expect((await planWith('linux', change, true)).job.mode.sendsFolder).toBe(true);
+    expect((await planWith(change, true)).job.mode.sendsFolder).toBe(true);
   });
 
   it.each([undefined, true])(
@@ -225,24 +180,20 @@ describe('a member that cannot notice listings', () => {
     async (travels) => {
       await write('a', 'b');
       const argv = ['gzip', 'a'];
-      expect((await planWith('win32', { argv }, travels)).evidence).toEqual({
-        partialFolders: ['.'],
-        mayRunUnwatched: true,
-      });
-      expect((await planWith('linux', { argv }, travels)).evidence).toEqual({ partialFolders: ['.'] });
+      expect(await sentWith({ argv }, travels)).toEqual(['a']);
     },
   );
 
   it('raises the question for another program than the one that was answered for', async () => {
     await write('a', 'b');
-    await expect(planWith('win32', { argv: ['black', 'a'] }, false)).rejects.toMatchObject({
+    await expect(planWith({ argv: ['black', 'a'] }, false)).rejects.toMatchObject({
       question: { kind: 'folder' },
     });
   });
 
   describe('among the machines of a job on every machine', () => {
     const onAll = (argv: string[], travels?: boolean) => {
-      const swarm = swarmWith('win32', travels);
+      const swarm = swarmWith(travels);
       const programQueries = {
         askSandboxed: async () =>
           new Map([

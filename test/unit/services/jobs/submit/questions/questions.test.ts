@@ -87,7 +87,7 @@ async function questionOf(work: Promise<unknown>): Promise<OpenQuestionError> {
   return error instanceof OpenQuestionError ? error : expect.unreachable(`no question, but ${String(error)}`);
 }
 
-describe('the whole folder, or only what is named', () => {
+describe('the project, or only what is named', () => {
   const wordsOf = (line: string) => (line.startsWith('$ ') ? ['sh', '-c', line.slice(2)] : line.split(' '));
   const scope = (line: string, options: Partial<Submission> = {}, tasks: PlaceholderValues[] = [{ index: 0 }]) =>
     scopeOf(peer, submissionOf({ argv: wordsOf(line), ...options }), {
@@ -210,7 +210,7 @@ describe('the whole folder, or only what is named', () => {
     );
   }
 
-  it('gives the whole folder to a job over files too, but not to a program that reads only what it names', async () => {
+  it('gives the project to a job over files too, but not to a program that reads only what it names', async () => {
     await write(clutter);
     await answer('./run.sh', true);
     expect(await scope('black {file}', eachFile)).toBe('folder');
@@ -347,7 +347,7 @@ describe('which ignored patterns travel', () => {
   it('never asks for .git alone, nor for dependencies, caches and the files of the system', async () => {
     await write('node_modules/a.js env/pyvenv.cfg __pycache__/a.pyc .cache/CACHEDIR.TAG build/.DS_Store');
     const { remarks, ...folder } = await select();
-    expect(folder).toMatchObject({ sent: ['main.c'], staying: [], lacksGit: true });
+    expect(folder).toMatchObject({ sent: ['main.c'], staying: [] });
     expect([remarks, folder.dependencies]).toEqual([[], ['env', 'node_modules']]);
     expect((await select({ setup: 'npm ci' })).dependencies).toEqual([]);
   });
@@ -396,9 +396,9 @@ describe('which ignored patterns travel', () => {
   it('remembers answers for each pattern and for .git, and asks about a new pattern', async () => {
     await write('data/a.csv data/node_modules/a.js');
     await peer.answers.add(cwd, [pattern('data/', true), { subject: { type: 'git' }, travels: true }]);
-    expect(await select()).toMatchObject({ sent: ['data/a.csv', 'main.c'], gitFolders: ['.git'], lacksGit: false });
-    expect(await select({ gitignore: true })).toMatchObject({ sent: ['main.c'], gitFolders: [], lacksGit: true });
-    expect(await select({ exclude: ['.git'] })).toMatchObject({ gitFolders: [], lacksGit: false });
+    expect(await select()).toMatchObject({ sent: ['data/a.csv', 'main.c'], gitFolders: ['.git'] });
+    expect(await select({ gitignore: true })).toMatchObject({ sent: ['main.c'], gitFolders: [] });
+    expect(await select({ exclude: ['.git'] })).toMatchObject({ gitFolders: [] });
     await write('run.log');
     expect((await questionOf(select())).question.items).toMatchObject([{ label: '*.log' }]);
   });

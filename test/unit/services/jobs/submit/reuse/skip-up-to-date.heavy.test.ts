@@ -124,8 +124,6 @@ const remainingPlan = (about: Partial<Tasks>, mayWrite = true): Promise<Remainin
       scope: 'named',
       destinations: { appended: undefined, folders: [] },
       workspace: undefined,
-      folderPaths: [],
-      watchFor: { listings: false, unsentFolders: false, git: false },
       isPerTask: false,
       reuse: {},
       withheld: undefined,

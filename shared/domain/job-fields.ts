@@ -39,7 +39,7 @@ export const jobFields = {
   },
   project: {
     flag: '--project',
-    help: 'send the whole project (the git repository, or else this folder) to every task, with the defaults of its skein.yaml. Skein asks about ignored files and secrets',
+    help: 'send the project (the git repository, or else this folder) to every task, with the defaults of its skein.yaml. Skein asks about ignored files and secrets',
     kind: { type: 'switch' },
   },
   onlyNamed: {

@@ -1,10 +1,11 @@
 /** Generated programs through every form of job. For more than this slice: `SEED=7 RUNS=50 npm test -- any-command`. */
 import { describe, expect, it } from 'vitest';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import fc from '../../seeded-check.ts';
-import { sharedHousehold } from '../large-work/household.ts';
+import { householdWithViews, sharedHousehold } from '../large-work/household.ts';
+import { hasFuse } from '../view/has-fuse.ts';
 import { folderPrograms, itemPrograms, startingFiles } from './folder-programs.ts';
 
-const { folder } = sharedHousehold(['ada', 'bob']);
 const numRuns = Number(process.env['RUNS'] ?? 3);
 const slow = { timeout: 180_000 };
 /** The rows of tasks arrive in any order. */
@@ -14,7 +15,9 @@ const tree = String.raw`find . -type f -printf '%p %y %m ' -exec sh -c 'case $0 
 const contentsIn = (listing: string) =>
   [...listing.matchAll(/^\.\/(.+) f \d+ (\d+) [1-9]\d*$/gm)].map(([, path = '', checksum]) => ({ path, checksum }));
 
-async function sidesOf(program: string) {
+const stepsOf = (program: string): string => program.replace(/^.*?\nattempt\(l/s, 'attempt(l');
+
+async function sidesOf({ folder }: ReturnType<typeof sharedHousehold>, program: string) {
   const files = { ...startingFiles, 'prog.py': program };
   const { sh } = await folder(Object.fromEntries(Object.entries(files).map(([path, text]) => [`start/${path}`, text])));
   const inSide = (side: string, script: string) => sh(`set +ex; cd ${side}; ${script}`);
@@ -52,17 +55,18 @@ describe.each([
     command: 'python3 prog.py {file}',
   },
 ])('$name', async ({ programs, local, whole, unanswered, command }) => {
+  const home = sharedHousehold(['ada', 'bob']);
+
   it.each(await fc.sample(fc.noBias(programs), { numRuns }))(
     'gives the local result or is refused, in program %#',
     slow,
     async (program) => {
-      const { run, inSide, start } = await sidesOf(program);
+      const { run, inSide, start } = await sidesOf(home, program);
       const { result: expected } = await run('local', local);
-      const steps = program.replace(/^.*?\nattempt\(l/s, 'attempt(l');
       for (const [at, form] of whole.entries()) {
         const side = `whole${at}`;
         const { code, said, result } = await run(side, `skein ${form} -- ${command}`);
-        const about = `${form}\n${said}\n${steps}`;
+        const about = `${form}\n${said}\n${stepsOf(program)}`;
         // Without a sandbox, a task that reads and deletes a file, and writes none, may have moved it elsewhere on the worker.
         const kept = /kept here: (.+)\. The command ran without a sandbox/.exec(said)?.[1]?.split(', ');
         if (kept !== undefined) {
@@ -86,4 +90,25 @@ describe.each([
       }
     },
   );
+});
+
+describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('in a view, without any answer,', async () => {
+  const home = householdWithViews();
+  const forms = [
+    { programs: folderPrograms, local: 'python3 prog.py', remote: 'run --on bob -- python3 prog.py' },
+    { programs: itemPrograms, local: loop, remote: `submit -k --on bob ${items} -- python3 prog.py {file}` },
+  ];
+  for (const { programs, local, remote } of forms)
+    it.each(await fc.sample(fc.noBias(programs), { numRuns }))(
+      `skein ${remote} gives the local result, in program %#`,
+      slow,
+      async (program) => {
+        const { run, inSide, start } = await sidesOf(home, program);
+        const { result: expected } = await run('local', local);
+        const { code, said, result } = await run('view', `skein ${remote}`);
+        const about = `${said}\n${stepsOf(program)}`;
+        expect({ code, ...result }, about).toEqual({ code: '0', ...expected });
+        expect(await inSide('view', `skein undo last --yes > /dev/null; ${tree}`), `undo after ${about}`).toBe(start);
+      },
+    );
 });

@@ -42,11 +42,6 @@ describe('the questions about which files travel', slow, () => {
     await answer('Send it?', 'n\r');
     await answer('./.gitignore ./data/a.csv ./list.sh\r\nPIPED', '');
     expect(await sh(`${list} < /dev/null`)).toBe('./.gitignore ./data/a.csv ./list.sh');
-
-    // `.git` was offered and not chosen, which is no answer.
-    const stamp = `skein run --on bob -- sh -c 'echo "in $(git rev-parse --git-dir)"' 2>&1 || echo failed`;
-    expect(await sh(stamp)).toMatch(/asked git for the repository.*failed$/s);
-    expect(await sh(`skein answers --keep .git > /dev/null; ${stamp}`)).not.toMatch(/failed$/);
   });
 
   it('are answered, shown and forgotten with skein answers', async () => {

@@ -31,52 +31,20 @@ describe('the home of another member’s task', slow, () => {
   });
 });
 
-describe('a task that lacks files', slow, () => {
-  it('fails if it lists its folder, changes nothing, and works with the remedy', async () => {
+describe('a command that may read other files', slow, () => {
+  it('does not start without an answer, and works with either', async () => {
     const { sh } = await folder({ a: '', b: '' });
     const count = 'n=$(ls | wc -l); echo $n > count';
-    expect(await sh(failureOf(run(`${count}; sleep 1000`)))).toMatch(/listed its folder.*--project/);
+    expect(await sh(failureOf(run(count)))).toMatch(/may read other files.*--project.*--only-named/s);
     expect(await sh('ls')).toBe('a\nb');
     expect(await sh(`${run(count, '--only-named')}; cat count; rm count; ${run(count, '--project')}; cat count`)).toBe(
       '0\n2',
     );
   });
 
-  it('fails if it warns about a file that was not sent, changes nothing, and works with the remedy', async () => {
-    const { sh } = await folder({ report: 'img/my plot.png', other: 'img/none.png' });
-    await sh('mkdir img; echo plot > "img/my plot.png"');
-    const embed = (document: string) => `cat "$(cat ${document})" > made; true`;
-    for (const command of [run(embed('report')), run(embed('report')).replace('bob', 'ada')]) {
-      const output = await sh(failureOf(command));
-      expect(output).toMatch(/missed a file.*--project/);
-      expect(output).toContain('could not open img/my plot.png');
-    }
-    expect(JSON.stringify(await tasksOf('last'))).not.toContain('plot.png');
-    expect(await sh('ls')).toBe('img\nother\nreport');
-    for (const command of [
-      run(embed('other')),
-      run(embed('report'), '--exclude img'),
-      run(embed('report'), '--only-named'),
-    ])
-      expect(await sh(`${command}; cat made; rm made`)).toBe('');
-    expect(await sh(`${run(embed('report'), '--project')}; cat made`)).toBe('plot');
-  });
-
-  it('fails if it warns about a file beside its folder', async () => {
-    const { sh } = await folder({ 'text/report': '../img/a.png', 'text/other': '', 'img/a.png': 'plot' });
-    const output = await sh(`cd text; ${failureOf(run('cat "$(cat report)" > made; true'))}`);
-    expect(output).toContain('could not open ../img/a.png');
-  });
-
-  it('fails if it asks git in vain, changes nothing, and works with the remedy', async () => {
+  it('gets the repository if it is named', async () => {
     const { sh } = await folder({ a: '' });
-    await sh('git init -q; git add a');
-    const list = 'git ls-files > tracked 2> /dev/null; true';
-    expect(await sh(failureOf(here(list)))).toMatch(/asked git.*--input \.git/);
-    expect(await sh(failureOf(run(list)))).toMatch(/asked git.*--project --input \.git/);
-    expect(await sh(`${here('true')}; ls`)).toBe('a');
-    expect(await sh(`${here(list, '--exclude .git')}; ${run(list, '--only-named')}; cat tracked`)).toBe('');
-    expect(await sh(`${run(list, '--project --input .git')}; cat tracked`)).toBe('a');
+    expect(await sh(`git init -q; git add a; ${run('git ls-files', '--project --input .git')}`)).toBe('a');
   });
 });
 

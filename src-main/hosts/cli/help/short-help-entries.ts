@@ -36,7 +36,7 @@ export const flagSummaries: readonly FlagSummaries[] = [
       '--pipe': 'split standard input; write to standard output',
       '--header': 'give every piece the CSV header row',
       '--input': 'send this file or folder to every task',
-      '--project': 'send the whole project; edits replace your files',
+      '--project': 'send the project; edits replace your files',
       '--with': 'install a conda-forge package, such as ffmpeg',
       '--setup': 'install dependencies first, once per machine',
       '--output': 'return only these files; edited inputs replace yours',

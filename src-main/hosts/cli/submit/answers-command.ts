@@ -184,7 +184,7 @@ async function storedAnswers(context: CliContext, folder: string): Promise<Folde
   return folders.find((entry) => entry.folder === folder) ?? { folder, answers: [] };
 }
 
-/** What Skein would ask next if the whole folder were sent. */
+/** What Skein would ask next if the project were sent. */
 async function openItems(context: CliContext, cwd: string): Promise<readonly QuestionItem[]> {
   const { client } = await context.node();
   // Such a job uses no view, which would make the questions needless.

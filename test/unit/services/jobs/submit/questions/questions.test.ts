@@ -99,28 +99,23 @@ describe('the project, or only what is named', () => {
 
   it.each([
     'uname -s',
-    'make',
     'cat letters/a.txt',
     'gzip run.sh',
     'grep python fit.py',
     'sed -i s/red/blue/ a.csv',
-    'timeout 5 cat ./run.sh',
-    'python3 -c pass a.csv',
-    'python3 -m json.tool a.csv',
-    'perl -pe s/a/b/ a.csv',
-    'awk {print} a.csv',
     'echo letters',
     'jq . a.csv',
-    'ls /usr',
     '$ sort a.csv > b.csv',
     '$ mkdir -p letters; cp a.csv letters/b.txt',
-    '$ cat *.none /etc/host*',
-  ])('asks nothing about an installed program on the files that it names: %s', async (line) => {
+  ])('asks nothing about a program that reads only the files that it names: %s', async (line) => {
     await write(clutter);
     expect(await scope(line)).toBe('assumed');
   });
 
   it.each([
+    'make',
+    'pandoc a.csv',
+    'python3 -c pass a.csv',
     './run.sh',
     'sh run.sh',
     'bash -e run.sh',
@@ -141,7 +136,7 @@ describe('the project, or only what is named', () => {
     '$ echo letters/*',
     '$ true && . ./run.sh',
     '$ sh < run.sh',
-  ])('asks if the command runs a file of the folder, or has a folder or a wildcard: %s', async (line) => {
+  ])('asks about any other command, and one that has a folder or a wildcard: %s', async (line) => {
     await write(clutter);
     const { question, failure } = await questionOf(scope(line));
     expect(question).toMatchObject({ kind: 'folder', folder: cwd, items: [{ files: 9, bytes: 9, canTravel: true }] });
@@ -166,16 +161,16 @@ describe('the project, or only what is named', () => {
     { unasked: { sendsSecrets: true } },
   ])('asks nothing if the inputs are declared: %j', async (options) => {
     await write(clutter);
-    expect(await scope('./run.sh', options)).toBe('inputs' in options ? 'declared' : 'named');
+    expect(await scope('./run.sh', options)).toBe('named');
   });
 
   it('asks about a command that the user calls repeatable', async () => {
     await write(clutter);
-    expect((await questionOf(scope('./run.sh', { repeatable: true }))).question.kind).toBe('folder');
+    expect((await questionOf(scope('./run.sh', { repeatable: true }))).question.kind).toBe( 'folder');
   });
 
   it('asks nothing if the folder holds nothing else that a task could miss', async () => {
-    await write('run.sh a.csv 1.raw 2.raw .DS_Store __pycache__/a.pyc node_modules/a.js .git/HEAD old.bak skein.yaml');
+    await write('run.sh a.csv 1.raw .DS_Store __pycache__/a.pyc node_modules/a.js .git/HEAD old.bak skein.yaml');
     const options: Partial<Submission> = { each: { type: 'files', globs: ['*.raw'] }, exclude: ['*.bak'] };
     const tasks = [{ index: 0, file: '1.raw' }];
     expect(await scope('./run.sh a.csv {file}', options, tasks)).toBe('complete');
@@ -188,11 +183,11 @@ describe('the project, or only what is named', () => {
     await write(clutter);
     const given = (travels: boolean): Answer[] => [{ subject: { type: 'folder' }, travels }];
     await peer.answers.add(cwd, given(true));
-    expect(await scope('./run.sh')).toBe('folder');
-    expect(await scope('make')).toBe('folder');
+    expect(await scope('./run.sh')).toBe('project');
+    expect(await scope('make')).toBe('project');
     expect(await scope('make', { answers: [] })).toBe('assumed');
-    expect(await scope('./run.sh', { inputs: ['a.csv'] })).toBe('folder');
-    expect(await scope('./run.sh', { inputs: ['a.csv'], answers: [] })).toBe('declared');
+    expect(await scope('./run.sh', { inputs: ['a.csv'] })).toBe('project');
+    expect(await scope('./run.sh', { inputs: ['a.csv'], answers: [] })).toBe('named');
     expect(await scope('./run.sh', { onlyNamed: true })).toBe('named');
     expect(await scope('./run.sh', { answers: given(false) })).toBe('named');
     await peer.answers.forget(cwd);
@@ -213,11 +208,11 @@ describe('the project, or only what is named', () => {
   it('gives the project to a job over files too, but not to a program that reads only what it names', async () => {
     await write(clutter);
     await answer('./run.sh', true);
-    expect(await scope('black {file}', eachFile)).toBe('folder');
+    expect(await scope('black {file}', eachFile)).toBe('project');
     expect(await scope('gzip {file}', eachFile)).toBe('assumed');
     expect(await scope('$ sort a.csv | uniq')).toBe('assumed');
-    expect(await scope('gzip -r letters')).toBe('folder');
-    expect(await scope('cat a.csv', { setup: 'make' })).toBe('folder');
+    expect(await scope('gzip -r letters')).toBe('project');
+    expect(await scope('cat a.csv', { setup: 'make' })).toBe('project');
   });
 
   it.each([
@@ -256,9 +251,9 @@ describe('the project, or only what is named', () => {
     await peer.answers.add(cwd, [wholeFolder]);
     const answers = await stored(['black']);
     await peer.answers.forget(cwd);
-    expect(await scope('black {file}', { ...eachFile, answers })).toBe('folder');
+    expect(await scope('black {file}', { ...eachFile, answers })).toBe('project');
     expect(await scope('black {file}', { ...eachFile, answers: [wholeFolder] })).toBe('assumed');
-    expect(await scope('cat a.csv', { answers: [wholeFolder] })).toBe('folder');
+    expect(await scope('cat a.csv', { answers: [wholeFolder] })).toBe('project');
   });
 
   it('does not remember that a wide folder travels, and disregards such an answer, except in a plan', async () => {
@@ -273,13 +268,13 @@ describe('the project, or only what is named', () => {
     expect(question).toMatchObject({ isWide: true, items: [{ canTravel: true }] });
     expect(english(failure.hint ?? '')).not.toContain('--send');
     await expect(answer('./run.sh', true)).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });
-    expect(await scope('./run.sh', { answers: [wholeFolder] })).toBe('folder');
+    expect(await scope('./run.sh', { answers: [wholeFolder] })).toBe('project');
   });
 
   it('gives a stored plan its own results without a question, but asks about other new files', async () => {
     await write('run.sh count.txt');
     deliver(['count.txt']);
-    expect(await scope('./run.sh', { answers: [] })).toBe('folder');
+    expect(await scope('./run.sh', { answers: [] })).toBe('project');
     await write('new.txt');
     await questionOf(scope('./run.sh', { answers: [] }));
   });

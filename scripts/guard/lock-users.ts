@@ -77,7 +77,7 @@ export async function submitTasks(
       if (jobs.length >= jobsMax) continue;
       const argv = writerArgv(file, 'task', randomMode(random));
       const { job } = await node.api.tasks.submit(
-        { argv, cwd: swarm.folder, lock: 'tasks', repeatable: true },
+        { argv, cwd: swarm.folder, onlyNamed: true, lock: 'tasks', repeatable: true },
         { signal },
       );
       jobs.push(job);

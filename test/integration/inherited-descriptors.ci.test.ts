@@ -33,7 +33,7 @@ describe.runIf(process.platform === 'linux').each([
   });
 
   it.each([[[]], [['--tty']], [['--lock', 'printer']]])('gives a task with %j only its standard streams', (flags) => {
-    const { stdout, stderr } = skein('run', ...flags, '--', 'ls', '-1', '/proc/self/fd');
+    const { stdout, stderr } = skein('run', '--only-named', ...flags, '--', 'ls', '-1', '/proc/self/fd');
     // The last one is the folder that ls reads.
     expect(stdout.trim().split(/\s+/), stderr).toEqual(['0', '1', '2', '3']);
   });

@@ -169,7 +169,7 @@ it('machines claim the tasks of a decentralized job themselves', async () => {
 it('a job goes to the machine that has its executable, as the preview shows', async () => {
   const [ada] = machines();
   const each = { type: 'range', from: 1, to: 6 } as const;
-  const work = { argv: ['loom', '{index}'], cwd: swarm.folder, each };
+  const work = { argv: ['loom', '{index}'], cwd: swarm.folder, onlyNamed: true, each };
   const preview = await until('all to answer', waitMs, async () => {
     const asked = await ada.api.tasks.preview(work);
     return asked.machines.filter(({ able }) => able).length === 1 ? asked : null;
@@ -199,7 +199,7 @@ it('an executable that no machine has is reported immediately, even while a mach
   const [ada] = machines();
   const blocker = await ada.api.tasks.submit({ argv: ['sleep', '60'], cwd: swarm.folder, on: 'ada', slots: 2 });
   for (const isFollowed of [true, false]) {
-    const { job } = await ada.api.tasks.submit({ argv: ['weev'], cwd: swarm.folder, isFollowed });
+    const { job } = await ada.api.tasks.submit({ argv: ['weev'], cwd: swarm.folder, onlyNamed: true, isFollowed });
     const { view } = await until('its end', 10_000, async () => {
       const shown = await ada.api.tasks.show({ selector: String(job) });
       return shown.view.job.endedAt === null ? null : shown;
@@ -214,7 +214,7 @@ it('tasks that wait for their set-up are not running, on any machine', async () 
   const go = join(toolbox, 'go');
   const setup = `until [ -e '${go}' ]; do sleep 0.1; done`;
   const each = { type: 'range', from: 1, to: 3 } as const;
-  const { job } = await ada.api.tasks.submit({ argv: ['sleep', '60'], cwd: toolbox, on: 'ada', setup, each });
+  const { job } = await ada.api.tasks.submit({ argv: ['sleep', '60'], cwd: toolbox, onlyNamed: true, on: 'ada', setup, each });
   const selector = String(job);
   const everywhere = async (status: object): Promise<void> => {
     for (const { api } of machines())
@@ -231,7 +231,7 @@ it('tasks that wait for their set-up are not running, on any machine', async () 
 it('the progress reported by a task is visible on all machines, with the estimated time left', async () => {
   const [ada, ben] = machines();
   const argv = ['sh', '-c', 'sleep 1; echo "50 frame 5 of 10" > "$SKEIN_PROGRESS"; sleep 60'];
-  const { job } = await ada.api.tasks.submit({ argv, cwd: swarm.folder, on: 'ada' });
+  const { job } = await ada.api.tasks.submit({ argv, cwd: swarm.folder, onlyNamed: true, on: 'ada' });
   const { view } = await until('ben to hear of it', waitMs, async () => {
     const shown = await ben.api.tasks.show({ selector: String(job) }).catch(() => null);
     // The text and the time left arrive later than the percentage.

@@ -22,6 +22,7 @@ async function submit(ada: NodeProcess, change: object = {}): Promise<string> {
   const { job } = await ada.api.tasks.submit({
     argv: ['sh', '-c', 'echo done'],
     cwd: swarm.folder,
+    onlyNamed: true,
     on: 'ben',
     ...change,
   });

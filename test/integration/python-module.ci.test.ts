@@ -23,7 +23,7 @@ def work(message):
 
 threading.Thread(target=skein.take, args=("photos", work), daemon=True).start()
 skein.ask("queues/put", queue="photos", messages=[{"body": "bad", "retries": 0}, {"body": "one"}])
-job = skein.submit(["sh", "-c", "sleep 1; echo $0", "{line}"], lines=["a", "b"], repeatable=True)
+job = skein.submit(["sh", "-c", "sleep 1; echo $0", "{line}"], lines=["a", "b"], repeatable=True, only_named=True)
 try:
     with skein.lock("printer", delayMs=0) as lock:
         print("holds it", flush=True)

@@ -58,6 +58,7 @@ it('ten typical jobs run on three machines, each with one command', async () => 
   count:
     command: sh -c 'wc -c < "$0" > "$1"' {file} {stem}.count
     each-file: clips/*.mov
+    only-named: true
     output: '{stem}.count'
     into: counts
   sum:
@@ -66,7 +67,7 @@ it('ten typical jobs run on three machines, each with one command', async () => 
     output: sum.txt
 `,
   });
-  const shrink = ['--wait', '--', 'sh', '-c', 'head -c 9 "$0" > "$1"', '{file}', '{stem}.webp'];
+  const shrink = ['--only-named', '--wait', '--', 'sh', '-c', 'head -c 9 "$0" > "$1"', '{file}', '{stem}.webp'];
   const pictures = ['submit', '--each-file', 'photos/*.jpg', '--output', '{stem}.webp', '--into', 'thumbs', ...shrink];
   await skein(...pictures);
   expect(await countFiles('thumbs')).toBe(100);
@@ -92,6 +93,7 @@ it('ten typical jobs run on three machines, each with one command', async () => 
     'submit',
     '--each-row',
     'sizes.csv',
+    '--only-named',
     '--output',
     '{width}x{height}.txt',
     '--into',
@@ -128,9 +130,9 @@ it('ten typical jobs run on three machines, each with one command', async () => 
     /nightly.*succeeded/.test(await skein('ps')) ? true : null,
   );
 
-  expect(await skein('run', '--', 'loom')).toBe('woven\n');
+  expect(await skein('run', '--only-named', '--', 'loom')).toBe('woven\n');
 
-  const packed = ['--output', '{noext}.gz', '--into', 'packed', '--wait', '--', 'sh', '-c', 'gzip < "$0" > "$1"'];
+  const packed = ['--only-named', '--output', '{noext}.gz', '--into', 'packed', '--wait', '--', 'sh', '-c', 'gzip < "$0" > "$1"'];
   await skein('submit', '--each-file', 'tree/**/*.txt', ...packed, '{file}', '{noext}.gz');
   expect(
     (await readdir(join(folder, 'packed'), { recursive: true })).filter((path) => path.endsWith('.gz')),

@@ -265,7 +265,7 @@ describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
 
   it('makes no task for its own results with new-only', async ({ expect }) => {
     const folder = await folderWith({ 'a.txt': 'a' });
-    const asked = { argv: convert('{file}', '{stem}-2.txt'), each: eachFile('*.txt') };
+    const asked = { argv: convert('{file}', '{stem}-2.txt'), each: eachFile('*.txt'), onlyNamed: true };
     await folder.submit(asked);
     await expect(folder.start({ ...asked, newOnly: true })).rejects.toThrow('its one task has succeeded');
   });

@@ -151,8 +151,8 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await expect.poll(obstacleOn('carla'), patiently).toContain('does not accept work');
     await type('Any', 'unmae');
     await window.sees('It would fail: none of anna, boris has unmae. Check the spelling');
-    expect((await api.tasks.preview({ argv: ['unmae'], cwd: home })).advice).toBeUndefined();
-    const { job } = await api.tasks.submit({ argv: ['unmae'], cwd: home });
+    expect((await api.tasks.preview({ argv: ['unmae'], cwd: home, onlyNamed: true })).advice).toBeUndefined();
+    const { job } = await api.tasks.submit({ argv: ['unmae'], cwd: home, onlyNamed: true });
     const state = async () => (await api.tasks.show({ selector: String(job) })).view.job.state;
     await expect.poll(state, patiently).toBe('failed');
     await nodeOf('boris').api.policy.set({ asks: false });
@@ -227,7 +227,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   it('opens a running job on a lane for each machine, above its failed and running tasks', async () => {
     const { tasks } = nodeOf('boris').api;
     const argv = ['sh', '-c', 'case {index} in 58) exit 1;; 60) sleep 600;; esac'];
-    const { job } = await tasks.submit({ argv, cwd: home, on: 'boris', each: { type: 'range', from: 1, to: 60 } });
+    const { job } = await tasks.submit({ argv, cwd: home, onlyNamed: true, on: 'boris', each: { type: 'range', from: 1, to: 60 } });
     await window.go(`#/tasks/${job}`);
     await expect
       .poll(() => region('Timeline').innerText(), patiently)

@@ -49,7 +49,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     const { page } = window;
     const argv = ['sh', '-c', 'until [ -e "$0" ]; do sleep 0.1; done', `/.${swarm.folder}/finish`];
     await laptop.api.policy.set({ management: true });
-    await studio.api.tasks.submit({ name: 'Export', argv, cwd: swarm.folder, on: 'laptop' });
+    await studio.api.tasks.submit({ name: 'Export', argv, cwd: swarm.folder, onlyNamed: true, on: 'laptop' });
     await window.go('#/peers/laptop');
     await page.getByRole('link', { name: /Export for studio running/i }).waitFor();
     await page.getByRole('tab', { name: 'Manage' }).click();
@@ -250,7 +250,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     const { job } = await desk.api.tasks.submit({
       name: 'Check the data',
       argv: ['sh', '-c', script, `/.${file('go')}`, '{file}'],
-      cwd: swarm.folder,
+      cwd: swarm.folder, onlyNamed: true,
       each: { type: 'files', globs: ['good.dat', 'bad.dat'] },
       on: 'desk',
     });

@@ -41,7 +41,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
 
   it('name the failed items by their cause', async () => {
     const argv = ['sh', '-c', 'echo "the column total is missing" >&2; test ! -e {file}'];
-    const { job } = await node.api.tasks.submit({ argv, cwd: work, each: { type: 'files', globs: ['*.csv'] } });
+    const { job } = await node.api.tasks.submit({ argv, cwd: work, onlyNamed: true, each: { type: 'files', globs: ['*.csv'] } });
     await window.go(`#/tasks/${job}`);
     await window.sees('Retry 2 tasks');
     const failure = window.page.getByRole('region', { name: 'Failed' });
@@ -53,7 +53,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
   it('show the results of a job, with thumbnails and text previews, and let the browser download them', async () => {
     const { page } = window;
     const script = `mkdir -p out; printf %s ${onePixel} | base64 -d > out/dot.png; echo '<b>5 rows</b>' > out/report.html`;
-    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script], cwd: work, outputs: ['out'] });
+    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script], cwd: work, onlyNamed: true, outputs: ['out'] });
     await until('the results', 60_000, async () => {
       const { view } = await node.api.tasks.show({ selector: String(job) });
       return view.job.delivery?.delivered === 1 ? view : null;
@@ -142,7 +142,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const { page } = window;
     const videos = fileURLToPath(new URL('../../fixtures/videos', import.meta.url));
     const script = `cp -r "$0" videos; cd videos; head -c 3000 vp9.webm > cut-off.webm; head -c 3000 h265.mp4 > cut-off.mp4`;
-    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script, videos], cwd: work, outputs: ['videos'] });
+    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script, videos], cwd: work, onlyNamed: true, outputs: ['videos'] });
     await window.go(`#/tasks/${job}?tab=results`);
     await page.locator('li.file-row', { hasText: 'videos/vp9.webm' }).scrollIntoViewIfNeeded();
     await expect.poll(() => page.locator('canvas:visible').count(), longTimeout).toBe(2);
@@ -208,7 +208,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const say = (lines) => console.log(Array.from({ length: lines }, () => 'this is line ' + ++at).join('\\n'));
     say(60_000);
     const more = setInterval(() => { say(50); if (at === 70_000) clearInterval(more); }, 10);`;
-    const { job } = await node.api.tasks.submit({ argv: [process.execPath, '-e', script], cwd: work });
+    const { job } = await node.api.tasks.submit({ argv: [process.execPath, '-e', script], cwd: work, onlyNamed: true });
     const follow = page.getByRole('button', { name: 'Follow' });
     // The Follow button appears whenever the view stops following, even briefly, so count its appearances.
     const stops = await page.evaluateHandle(() => {
@@ -222,7 +222,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     expect(await stops.evaluate(({ count }) => count)).toBe(0);
 
     const endless = `setInterval(() => console.log(Array(50).fill('and so on').join('\\n')), 10)`;
-    const { job: longer } = await node.api.tasks.submit({ argv: [process.execPath, '-e', endless], cwd: work });
+    const { job: longer } = await node.api.tasks.submit({ argv: [process.execPath, '-e', endless], cwd: work, onlyNamed: true });
     await window.go(`#/tasks/${longer}?tab=output`);
     await window.sees('and so on');
     await page.getByRole('log').hover();
@@ -253,7 +253,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       await joinSwarm(attic.api, (await node.api.swarm.invite({ autoApprove: true })).link);
       await attic.api.policy.set({ accepts: { from: 'everyone' } });
       const script = 'echo done > report.txt; seq 10000 | xargs mkdir';
-      const asked = { argv: ['sh', '-c', script], cwd: work, outputFolder: 'large', on: 'attic' };
+      const asked = { argv: ['sh', '-c', script], cwd: work, onlyNamed: true, outputFolder: 'large', on: 'attic' };
       // Only the results of a job from before 0.9 are deferred.
       const { job } = await node.api.tasks.submit({ ...asked, unasked: { sendsSecrets: false } });
       await window.page.setViewportSize({ width: 1_360, height: 860 });
@@ -335,7 +335,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const path = join(work, 'taken');
     await writeFile(path, 'mine');
     const argv = ['sh', '-c', 'printf new > t$(echo aken)'];
-    const { job } = await node.api.tasks.submit({ argv, cwd: work });
+    const { job } = await node.api.tasks.submit({ argv, cwd: work, onlyNamed: true });
     const stateOf = async () => (await node.api.tasks.show({ selector: String(job) })).view.job.state;
     await expect.poll(stateOf, longTimeout).toBe('failed');
     await writeFile(path, 'edited');
@@ -355,7 +355,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
   it('show a message about a file in German, whatever the file is called', async () => {
     const name = 'Dr. No, part 2: clip 1.5 s.txt';
     const argv = ['sh', '-c', 'mkdir made; ln -s ../../elsewhere "made/$0"', name];
-    const { job } = await node.api.tasks.submit({ argv, cwd: work, outputs: ['made'] });
+    const { job } = await node.api.tasks.submit({ argv, cwd: work, onlyNamed: true, outputs: ['made'] });
     await window.page.evaluate(() => localStorage.setItem('skein.language', 'de'));
     await window.go(`#/tasks/${job}`);
     await window.page.reload();

@@ -341,7 +341,7 @@ it('a repeated request for a persistent lock gets the token of the first', async
 it('skein run goes on after a restart, and prints nothing twice', async () => {
   const { cwd, sh } = await folder();
   const output = sh(
-    `skein run --repeatable -- sh -c 'echo 1; until [ -e "/.${cwd}/go" ]; do sleep 0.1; done; echo 2' < /dev/null > out; cat out`,
+    `skein run --only-named --repeatable -- sh -c 'echo 1; until [ -e "/.${cwd}/go" ]; do sleep 0.1; done; echo 2' < /dev/null > out; cat out`,
   );
   await sh('until [ -s out ]; do sleep 0.1; done');
   await machine().stop();
@@ -363,5 +363,5 @@ it('a plain command is lost in a restart, says that it may have run, and runs ag
 it('logs --follow goes on with the next attempt', async () => {
   const { cwd, sh } = await folder();
   const task = `echo $SKEIN_ATTEMPT; until [ -s "/.${cwd}/out" ]; do sleep 0.1; done; [ $SKEIN_ATTEMPT = 2 ]`;
-  expect(await sh(`skein logs -f $(skein submit --retries 1 -- sh -c '${task}') > out; cat out`)).toBe('1\n2');
+  expect(await sh(`skein logs -f $(skein submit --only-named --retries 1 -- sh -c '${task}') > out; cat out`)).toBe('1\n2');
 });

@@ -43,7 +43,7 @@ export const jobs = fc
       files,
       prepare: 'mkdir made; echo before > history',
       local: `${command} *.txt | sort || echo failed`,
-      swarm: `skein submit ${flags.join(' ')} ${batch} --each-file '*.txt' -k -- ${command} {} | sort || echo failed`,
+      swarm: `skein submit --only-named ${flags.join(' ')} ${batch} --each-file '*.txt' -k -- ${command} {} | sort || echo failed`,
     };
   });
 

@@ -52,7 +52,7 @@ it('returns what the tasks of a job write there', async () => {
 
 it('gives each job the set-up’s small files as they were made', async () => {
   const { sh } = await folder();
-  const submit = `skein submit --wait --on bob --setup 'echo head > table' --into $n -- sh -c "echo $n >> table"`;
+  const submit = `skein submit --only-named --wait --on bob --setup 'echo head > table' --into $n -- sh -c "echo $n >> table"`;
   expect(await sh(`for n in 1 2; do ${submit} >&2; done; cat */table | xargs`)).toBe('head 1 head 2');
 });
 
@@ -72,7 +72,7 @@ it.each([
 ])('gives the local result twice after a set-up with %s', async (_, setup, command) => {
   const run = async (script: string) =>
     (await folder({ conf: 'old\n' })).sh(`for N in 1 2; do ${script}; cat out/*/r; rm -rf out latest; done`);
-  expect(await run(`skein submit --wait --on bob --env N=$N --setup '${setup}' -- sh -c '${command}' >&2`)).toBe(
+  expect(await run(`skein submit --only-named --wait --on bob --env N=$N --setup '${setup}' -- sh -c '${command}' >&2`)).toBe(
     await run(`${setup}; ${command}`),
   );
 });
@@ -101,7 +101,7 @@ it('builds again from a file that was restored with an older time', async () => 
 });
 
 it.each([
-  ['run', '.venv'],
+  ['run --only-named', '.venv'],
   ['here', 'tools/node_modules'],
 ])('gives each job of `%s` the set-up’s own %s', async (command, packages) => {
   const { sh } = await folder({ code: '' });

@@ -11,7 +11,7 @@ async function expectLocalResult(files: Record<string, string>, script: string):
   const local = `run() { sh -c "\${@: -1}"; }; here() { run "$@"; }
     each() { local command="\${@: -1}"; for i in 1 2 3 4 5; do sh -c "\${command//'{index}'/$i}"; done; }`;
   const swarm = `with() { skein "\${@:1:$#-1}" -- sh -c "\${@: -1}"; }
-    run() { with run --on bob "$@"; }; here() { with here --on bob "$@"; }; each() { with submit --wait --array 1-5 "$@" >&2; }`;
+    run() { with run --only-named --on bob "$@"; }; here() { with here --on bob "$@"; }; each() { with submit --only-named --wait --array 1-5 "$@" >&2; }`;
   const resultWith = async (functions: string) => (await folder(files)).sh(`${functions}\n${script}\n${allLines}`);
   expect(await resultWith(swarm)).toBe(await resultWith(local));
 }
@@ -21,13 +21,13 @@ it.each([
   `each 'echo same >> log; echo {index} >> new'; each --overwrite --output log 'echo {index} | tee -a log > /dev/null'`,
   `each --retries 1 'echo {index} >> log; test "$SKEIN_ATTEMPT" != 1'`,
   `for n in 1 2; do run --overwrite '[ -f t ] || echo head > t; echo row >> t; echo first > u; echo second >> u'; done`,
-  `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --only-named 'sh nightly.sh'`,
+  `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run 'sh nightly.sh'`,
   `run --overwrite 'echo a >> "\${LOG:-log}"'; run --overwrite 'if false; then rm log; fi; for f in lo; do echo b >> \${f}g; done'`,
   `echo 1 > s.csv; run --overwrite 'echo x >> $(echo new).csv; echo 2 > s.csv'`,
-  `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run --only-named '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
-  `echo 'print(1, file=open("log", "a"))' > p.py; each --only-named 'python3 p.py {index}'`,
+  `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
+  `echo 'print(1, file=open("log", "a"))' > p.py; each 'python3 p.py {index}'`,
   `here 'echo a >> log'; here --output log 'echo b >> log'`,
-  `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --only-named --output out/y 'sort -o out/y log; test -d out'; run --only-named 'cp log bin; cp log out/'`,
+  `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
   `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
   `mkdir out; echo out > .gitignore; here --output out 'echo 1 > out/a'`,
 ])('writes the local files: %s', (script) =>
@@ -67,7 +67,7 @@ it('says how to get one table if Python tasks append to one that does not exist'
 it('starts no later step after lines that could not be added', async () => {
   const { sh } = await folder({ table: 'old\n' });
   const append = 'echo {index} | dd of=t$(echo able) oflag=append conv=notrunc';
-  await sh(`skein submit --wait --array 1-2 -- sh -c '${append}' || test $? = 10`);
+  await sh(`skein submit --only-named --wait --array 1-2 -- sh -c '${append}' || test $? = 10`);
   await expect(sh('skein submit --wait --after last -- sort -o table table')).rejects.toThrow('exit code');
   expect(await sh('cat table')).toBe('old');
 });
@@ -86,7 +86,7 @@ it.each([
 it('adds no line twice with --new-only or retry', async () => {
   const { sh } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
   const { cwd: gate } = await folder();
-  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${gate}/go' >&2`;
+  const submit = `skein submit --only-named --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${gate}/go' >&2`;
   await sh(`${submit} || true; touch ${gate}/go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
   expect(await sh('xargs < log')).toBe('a b c');
 });

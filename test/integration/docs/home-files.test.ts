@@ -14,7 +14,7 @@ it('the reference lists every file in the home of a running node', async () => {
   const cwd = join(swarm.folder, 'work');
   await mkdir(cwd);
   await laptop.api.policy.set({ accepts: { from: 'everyone' } });
-  await desk.api.tasks.submit({ argv: [process.execPath, '-e', 'console.log(1)'], cwd });
+  await desk.api.tasks.submit({ argv: [process.execPath, '-e', 'console.log(1)'], cwd, onlyNamed: true });
   await expect
     .poll(async () => (await desk.api.tasks.list()).view.jobs[0]?.state, { timeout: 30_000 })
     .toBe('succeeded');

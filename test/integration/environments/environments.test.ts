@@ -212,7 +212,7 @@ describe.skipIf(micromamba === null || process.platform === 'win32')('a job with
   it('is not installed where the owner allows only some programs, and waits where the owner wants to be asked', async () => {
     const asBob = `skein --home ${machine('bob').home}`;
     await sh(`${asBob} accept commands --from everyone --only guarded`);
-    const submission = { argv: ['guarded'], cwd: outside, with: ['guarded'], on: 'bob' };
+    const submission = { argv: ['guarded'], cwd: outside, onlyNamed: true, with: ['guarded'], on: 'bob' };
     const bob = async () =>
       (await machine().api.tasks.preview(submission)).machines.find(({ node }) => node.name === 'bob');
     await expect.poll(bob).toMatchObject({ able: false, reason: expect.stringContaining('only') });
@@ -235,7 +235,7 @@ describe.skipIf(micromamba === null || process.platform === 'win32')('a job with
   });
 
   it('uses a suitable installed program, and downloads one only when asked to', async () => {
-    const preview = (uses: string) => machine().api.tasks.preview({ argv: ['tesseract'], cwd: outside, uses: [uses] });
+    const preview = (uses: string) => machine().api.tasks.preview({ argv: ['tesseract'], cwd: outside, onlyNamed: true, uses: [uses] });
     const german = await preview('tesseract[eng+deu]');
     expect(Object.fromEntries(german.machines.map(({ node, missing }) => [node.name, missing]))).toEqual({
       ada: ['tesseract[deu]'],

@@ -80,7 +80,7 @@ describe('a deletion', slow, () => {
     ['it has moved out of the project', 'here --apply -- mv a.txt ..', /did not come back: \.\.\/a\.txt/],
     [
       'it has moved out of the task’s folder',
-      `run --apply -- sh -c 'mv a.txt $(dirname $PWD)'`,
+      `run --only-named --apply -- sh -c 'mv a.txt $(dirname $PWD)'`,
       /did not come back: \.\.\/a\.txt/,
     ],
     ['the results go elsewhere', 'run --apply --into out -- gzip a.txt', /only whole files/],
@@ -99,7 +99,7 @@ describe('a deletion', slow, () => {
 
   it('fails the job if the new name is taken, and the command that it names finishes the move', async () => {
     const { sh, said, list } = await workIn({ 'a.txt': 'a', taken: 'mine' });
-    const output = await said(`run -- sh -c 'mv a.txt t$(echo aken)'`);
+    const output = await said(`run --only-named -- sh -c 'mv a.txt t$(echo aken)'`);
     expect(output).toMatch(/only copy.*taken.*exit 125$/s);
     await sh(/skein apply \d+ --force/.exec(output)?.[0] ?? 'false');
     expect([await list(), await sh('cat taken')]).toEqual([['taken'], 'a']);
@@ -153,7 +153,7 @@ describe('a job that has failed for its changes', slow, () => {
     const { sh, cwd } = await workIn({ taken: 'mine' });
     const hook = `--on-end 'echo $SKEIN_JOB_STATE >> ../states'`;
     const job = await sh(
-      `skein submit ${hook} -- sh -c 'until [ -e /.${dirname(cwd)}/go ]; do sleep 0.1; done; echo new > t$(echo aken)'`,
+      `skein submit --only-named ${hook} -- sh -c 'until [ -e /.${dirname(cwd)}/go ]; do sleep 0.1; done; echo new > t$(echo aken)'`,
     );
     // In another folder a dependent is a job at once. In the same folder it is a step.
     const elsewhere = await workIn({ keep: '' });
@@ -177,14 +177,14 @@ describe('a job that has failed for its changes', slow, () => {
   it('tells its queue of no success before they are applied', async () => {
     const { sh } = await workIn({ taken: 'mine' });
     const take = 'skein queue take outcomes';
-    await sh(`! skein submit --wait --results-to outcomes -- ${overTaken}`);
+    await sh(`! skein submit --only-named --wait --results-to outcomes -- ${overTaken}`);
     expect(JSON.parse(await sh(take))).toMatchObject({ state: 'failed' });
     await sh('skein apply last --force');
     expect(JSON.parse(await sh(take))).toMatchObject({ state: 'succeeded' });
   });
 
   it('lets the next step of its workflow start once they are applied', async () => {
-    const steps = `steps:\n  first:\n    command: ${overTaken}\n  second:\n    after: first\n    command: touch second\n`;
+    const steps = `steps:\n  first:\n    command: ${overTaken}\n    only-named: true\n  second:\n    after: first\n    command: touch second\n`;
     const { sh, said } = await workIn({ taken: 'mine', 'flow.yaml': steps });
     const output = await said('submit --wait -f flow.yaml');
     await sh(/skein apply \d+ --force/.exec(output)?.[0] ?? 'false');
@@ -311,7 +311,7 @@ describe('undo', slow, () => {
 
   it('brings an earlier result back, also after a restart and for a removed job', async () => {
     const { sh, list } = await workIn({ keep: '' });
-    const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --wait -- sh -c 'echo 2 > $(echo r)'`);
+    const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --only-named --wait -- sh -c 'echo 2 > $(echo r)'`);
     await sh(`skein remove ${job}`);
     await machine().stop();
     await machine().start();

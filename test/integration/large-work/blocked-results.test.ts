@@ -6,7 +6,7 @@ const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
 it('a retry creates the results folder again if the user has deleted it', async () => {
   const { sh } = await folder();
   await sh(
-    `skein submit --array 1-2 --into out --output 'r{}' --wait -- sh -c "test {} = 1 -o -e '/.$PWD/fixed' && echo {} >r{}" || true`,
+    `skein submit --only-named --array 1-2 --into out --output 'r{}' --wait -- sh -c "test {} = 1 -o -e '/.$PWD/fixed' && echo {} >r{}" || true`,
   );
   expect(await sh('rm -r out; touch fixed; skein retry last >&2; skein wait last >&2; cat out/r2')).toBe('2');
 });
@@ -14,7 +14,7 @@ it('a retry creates the results folder again if the user has deleted it', async 
 it('--on-end waits for results that cannot be written yet', async () => {
   const { sh } = await folder();
   await sh(
-    `skein submit --into out --output r --on-end 'cat out/r >seen' -- sh -c "until [ -f '/.$PWD/out' ]; do sleep .1; done; echo made >r"; rm -rf out; touch out; skein wait last || true`,
+    `skein submit --only-named --into out --output r --on-end 'cat out/r >seen' -- sh -c "until [ -f '/.$PWD/out' ]; do sleep .1; done; echo made >r"; rm -rf out; touch out; skein wait last || true`,
   );
   // Hooks are started in order, so this one shows that the first has had its turn.
   await sh(`skein submit --on-end 'touch later' -- true; until [ -f later ]; do sleep .1; done; rm out; mkdir out`);
@@ -44,7 +44,7 @@ it('a watch waits for its renamed folder, which only repeating the command creat
 it.each(['', '--lock follower'])('--after %s waits for results that wait for their folder', async (flags) => {
   const { sh, cwd } = await folder({ 'out/.keep': '' });
   const job = await sh(
-    `skein submit --into out --output r -- sh -c "while [ -e '/.$PWD/out' ]; do sleep .1; done; echo made >r"`,
+    `skein submit --only-named --into out --output r -- sh -c "while [ -e '/.$PWD/out' ]; do sleep .1; done; echo made >r"`,
   );
   const follow = () =>
     sh(

@@ -119,7 +119,7 @@ describe('a machine that no longer belongs to the swarm', { timeout: 120_000 }, 
     await workOnBob('invoice');
     const { sh } = await folder();
     await sh('skein wait $(skein submit --on bob -- sh -c "echo invoice; seq 200000") >&2');
-    await sh(`job=$(skein submit --on bob --state saved -- sh -c 'mkdir -p saved; echo invoice 16 > saved/step; sleep 600')
+    await sh(`job=$(skein submit --only-named --on bob --state saved -- sh -c 'mkdir -p saved; echo invoice 16 > saved/step; sleep 600')
       eventually grep -rqs holders '${join(machine('bob').home, 'held')}'
       skein cancel $job >&2; skein wait $job >&2 || true`);
     await finishWithoutAda('echo invoice 17 > sent.txt');

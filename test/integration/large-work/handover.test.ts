@@ -31,7 +31,7 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
   it('is told by skein handover whether the inputs fit elsewhere, and its job then finishes without it', async () => {
     const { sh } = await folder();
     const job = await sh(`for n in 1 2 3 4; do head -c 9M /dev/urandom > $n.bin; done; on bob skein keep 20M >&2
-      skein submit --on bob --slots ${(await machine('bob').api.policy.get()).slots} --each-file '*.bin' -- sh -c "${untilGo}; cksum {file} > {stem}.sum"`);
+      skein submit --only-named --on bob --slots ${(await machine('bob').api.policy.get()).slots} --each-file '*.bin' -- sh -c "${untilGo}; cksum {file} > {stem}.sum"`);
     expect(await sh('skein handover 2>&1 || echo $?')).toMatch(/to bob\. They are too large.*\n6$/);
     expect(await sh('on bob skein keep 1G >&2; eventually skein handover 2>&1')).toMatch(/close this machine now\.$/);
     await machine().kill();
@@ -44,7 +44,7 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
     const { sh } = await folder();
     const slots = (await machine('bob').api.policy.get()).slots;
     const wait = (name: string) => `for n in 1 2 3 4; do head -c 1M /dev/urandom > $n.${name}; done
-      skein submit --wait --on bob --slots ${slots} --each-file '*.${name}' -- sh -c "${untilGo}" {} > /dev/null 2> ${name}.err &
+      skein submit --only-named --wait --on bob --slots ${slots} --each-file '*.${name}' -- sh -c "${untilGo}" {} > /dev/null 2> ${name}.err &
       eventually grep -q 'Keep this machine on: while you wait.*skein handover' ${name}.err`;
     const mayClose = async () => (await machine().api.tasks.show({ selector: 'last' })).view.job.handover?.state;
     await sh(`${wait('a')}; kill -9 $!`);

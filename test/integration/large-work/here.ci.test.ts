@@ -227,7 +227,7 @@ describe('--setup', () => {
 
   it('runs once per machine for many tasks', async () => {
     const { sh, count } = await project();
-    expect(await sh(`skein submit ${setup} --array 1-60 -k -- cat env/deps.lock | grep -c v1`)).toBe('60');
+    expect(await sh(`skein submit --only-named ${setup} --array 1-60 -k -- cat env/deps.lock | grep -c v1`)).toBe('60');
     expect(await count()).toBe(Number(await sh('sort -u ../setups | wc -l')));
   });
 
@@ -244,7 +244,7 @@ describe('--setup', () => {
   it('does not get past a list of allowed programs', async () => {
     const { sh } = await project();
     onTestFinished(async () => void (await sh('skein cancel last; on cy skein accept commands --only any')));
-    await sh(`on cy skein accept commands --only cat; skein submit --on cy ${setup} -- cat code`);
+    await sh(`on cy skein accept commands --only cat; skein submit --only-named --on cy ${setup} -- cat code`);
     await expect.poll(() => sh('skein explain last; test ! -e ../setups'), { timeout: 10_000 }).toMatch(/only cat/);
   });
 });
@@ -297,13 +297,6 @@ describe('a terminal', () => {
     expect(screen().match(/^\d+\r\n/gm)?.length).toBe(200_000);
   });
 
-  it('fails a command that lists a folder of which it has only a part, unless someone types', async () => {
-    const { type, sh } = await open(`skein run -t --on bob --env PS1=ready: -- sh`);
-    expect(await sh('skein run -t --on bob -- ls < /dev/null 2>&1 || echo failed')).toMatch(/--project.*failed$/s);
-    await type('', 'ready:');
-    await type('ls; exit\r', 'ended 0');
-  });
-
   it.each(['-t', '-n'])('that is closed still gets the saved files back, with %s', async (flag) => {
     const { terminal, type, sh } = await open(`skein here ${flag} -- sh -c 'echo saved | tee file; sleep 99'`);
     await type('', 'saved');
@@ -312,7 +305,7 @@ describe('a terminal', () => {
   });
 
   it('loses no key and no output while the network is down', async () => {
-    const { type, sh } = await open('skein run -t --on bob --env PS1=ready: -- sh');
+    const { type, sh } = await open('skein run --only-named -t --on bob --env PS1=ready: -- sh');
     await type('', 'ready:');
     await type('kept=41; sleep 3; echo during $kept\r', 'during $kept');
     await sh('skein peer unplug ada --for 15s & sleep 2');

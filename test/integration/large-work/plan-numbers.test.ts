@@ -35,7 +35,7 @@ it('gives each job of a chain with --after the files that the one before has lef
   expect(await sh('cat third')).toBe('new1');
 
   const followed = await sh(`rm ${gate}
-    skein submit -- sh -c 'until test -e ${gate}; do sleep .1; done; printf newer > page.txt' >&2
+    skein submit --only-named -- sh -c 'until test -e ${gate}; do sleep .1; done; printf newer > page.txt' >&2
     touch ../said; skein run --after last -- cat page.txt 2> ../said &
     until grep -q 'Waiting for job' ../said; do sleep .1; done; touch ${gate}; wait $!`);
   expect(followed).toBe('newer');

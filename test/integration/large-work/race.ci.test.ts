@@ -9,7 +9,7 @@ beforeAll(async () => {
 const onBob = (code: string) => `if [ $SKEIN_PEER = ${bob} ]; then ${code}; fi`;
 const hangOnBob = () => onBob('echo wrong; sleep 600');
 const inputs = { 'in/a': 'one\n', 'in/b': 'two\n' };
-const each = `--each-file 'in/*' --prefer bob`;
+const each = `--only-named --each-file 'in/*' --prefer bob`;
 
 describe('a job that races a hanging machine', { timeout: 90_000 }, () => {
   it('delivers only the results of the winner, and stops the loser', async () => {

@@ -42,7 +42,7 @@ async function start(some: Record<string, string>, flags = '') {
   const known = (await machine().api.tasks.list()).view.jobs.length;
   const beat = 'echo sec""ret >&2; while sleep 0.2; do touch $0 2> /dev/null; done';
   const lines = Object.entries(some).map(
-    ([name, kind]) => `skein ${kind} ${flags} --name ${name} --on bob -- sh -c '${beat}' $OUT/${name} &`,
+    ([name, kind]) => `skein ${kind} ${flags} --only-named --name ${name} --on bob -- sh -c '${beat}' $OUT/${name} &`,
   );
   await sh(`OUT=${out.cwd}\n${lines.join('\n')}`);
   await expect
@@ -101,7 +101,7 @@ describe('--private', { timeout: 120_000 }, () => {
     const [other] = await freePorts(1);
     expect(
       await sh(
-        `skein submit --private --on bob --name books --port ${other} -- node web.cjs >&2; eventually skein call books /`,
+        `skein submit --only-named --private --on bob --name books --port ${other} -- node web.cjs >&2; eventually skein call books /`,
       ),
     ).toBe('secret');
     await expect.poll(() => sh('on cy skein call books / 2> /dev/null || echo $?'), patience).toBe('7');

@@ -109,7 +109,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the join of a recording', { timeout: 120_0
       encode: `#!/bin/sh\nif [ $2 = bad.flac -a ! -e $3/ok ]; then echo junk >$2; else ${ffmpeg} -i $1 $2; fi`,
     });
     const job = await sh(`${ffmpeg} -f lavfi -i sine=d=6 bad.wav; cp bad.wav good.wav
-      gate=$(skein submit --no-output -- sh -c 'until test -e /.${cwd}/go; do sleep .1; done')
+      gate=$(skein submit --only-named --no-output -- sh -c 'until test -e /.${cwd}/go; do sleep .1; done')
       skein submit --only-named --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac /.${cwd}`);
     const said =
       await sh(`next=$(skein submit --after ${job} -- true); rescue=$(skein submit --after ${job}:failed -- true)

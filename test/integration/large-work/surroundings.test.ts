@@ -36,7 +36,7 @@ describe('variables', () => {
 
   it('stay with a job that is run again or scheduled, and tell runs apart', async () => {
     const { sh } = await folder({ 'a.txt': '' });
-    const job = `--each-file a.txt --stdout seed -- sh -c 'echo $SEED' {}`;
+    const job = `--only-named --each-file a.txt --stdout seed -- sh -c 'echo $SEED' {}`;
     const script = `SEED=1 skein submit --wait --new-only ${job} >&2; rm seed; skein again --wait last >&2; cat seed
       SEED=1 skein submit --new-only ${job}
       SEED=2 skein submit --wait --new-only ${job} >&2; cat seed
@@ -59,7 +59,7 @@ describe('variables', () => {
     const { sh } = await folder({ 'env/bin/tool': '#!/bin/sh\n', 'fit.py': '#!/usr/bin/env tool\n' });
     const script = `chmod +x env/bin/tool fit.py; export VIRTUAL_ENV=$PWD/env PATH=$PWD/env/bin:$PATH
       for command in tool ./fit.py; do skein submit --only-named -- $command 2>&1 | grep -c -e --with || true; done
-      skein run -- echo unaffected; skein submit --dry-run --setup true -- tool > /dev/null`;
+      skein run -- echo unaffected; skein submit --only-named --dry-run --setup true -- tool > /dev/null`;
     expect(await sh(script)).toBe('1\n1\nunaffected');
   });
 

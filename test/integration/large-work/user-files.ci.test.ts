@@ -180,7 +180,7 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
       echo 1 > conf; ${deploy('--new-only')}; cmp conf ~/deployed`);
     await expect(sh('skein plan now report')).rejects.toThrow('job 1 of a swarm that this machine has left');
     const build = (version: number) =>
-      `skein submit --wait --new-only --setup 'echo ${version} > ver' --output built -- cp ver built >&2`;
+      `skein submit --only-named --wait --new-only --setup 'echo ${version} > ver' --output built -- cp ver built >&2`;
     expect(await sh(`${build(1)}; ${build(2)}; cat built`)).toBe('2\n');
   });
 

@@ -38,7 +38,7 @@ it('processes 1,000 slowly copied files once each and whole, across a crash', { 
 
 it('leaves its own results alone, runs changed files again, and retries failures', async () => {
   const { sh, cwd } = await folder({ 'a.txt': 'one', 'b.txt': 'bad' });
-  await sh(`skein submit --name notes --watch '*.txt' --overwrite --stdout '{stem}-copy.txt' -- sh -c 'echo {name} >> /.${cwd}/runs; test -e /.${cwd}/ok -o {stem} = a && cat {}'
+  await sh(`skein submit --only-named --name notes --watch '*.txt' --overwrite --stdout '{stem}-copy.txt' -- sh -c 'echo {name} >> /.${cwd}/runs; test -e /.${cwd}/ok -o {stem} = a && cat {}'
     eventually test -e a-copy.txt; echo two > a.txt; eventually grep two a-copy.txt
     skein plan show notes | grep 'b.txt.*exit code 1'
     touch ok; skein plan retry notes; eventually test -e b-copy.txt; skein plan remove notes`);

@@ -40,7 +40,7 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
   });
 
   it('gives a task a UTF-8 locale, and standard input from where the shell has left it', async () => {
-    const run = `${macSkein} run --needs os=macos -- sh -c 'echo $LANG; cat'`;
+    const run = `${macSkein} run --only-named --needs os=macos -- sh -c 'echo $LANG; cat'`;
     expect(await sh(`seq 3 >lines; { read first; ${run}; } <lines`)).toBe('en_US.UTF-8\n2\n3\n');
   });
 

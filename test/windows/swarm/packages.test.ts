@@ -24,7 +24,7 @@ const channel = await localChannel([
   ...[{ ...onLinux('linked'), cannotBeUnpacked: true }, onWindows('linked')],
   ...[onWindows('strict', 2_880_417_800), onWindows('unloadable', 0xc000_0135)],
 ]);
-const run = (name: string, on: string) => ['run', '--on', on, '--with', name, '--', name];
+const run = (name: string, on: string) => ['run', '--only-named', '--on', on, '--with', name, '--', name];
 const downloadersOf = (name: string) =>
   new Set(channel.downloads.filter((line) => line.includes(` ${name}-`)).map((line) => line.split(' ')[0]));
 

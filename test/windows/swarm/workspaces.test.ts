@@ -86,7 +86,7 @@ it('a task gets a part of a folder only after the user has answered', async () =
   await writeFiles(swarm.linFolder, { 'a.txt': 'a', 'b.txt': 'b' });
   const command = ['--', 'node', '-p', '1'];
   const { code, output } = await swarm.onWin(...command);
-  expect([code === 0, output]).toEqual([false, expect.stringContaining('may run on win')]);
+  expect([code === 0, output]).toEqual([false, expect.stringContaining('may read other files')]);
   expect(await succeed(swarm.lin('run', '--on', 'lin', '--', 'cat', 'a.txt'))).toBe('a');
   await succeed(swarm.lin('answers', '--only-named', 'node 1'));
   expect(await succeed(swarm.onWin(...command))).toBe('1');

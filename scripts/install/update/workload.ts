@@ -31,7 +31,7 @@ export class Workload {
   /** Leaves a job running, whose tasks take this long. */
   async submit(client: Client, seconds: number): Promise<void> {
     const folder = await this.#newFolder();
-    const id = await client.submit(folder, ['sh', '-c', `sleep ${seconds}; gzip -k "$0"`, '{file}'], '{file}.gz');
+    const id = await client.submit(folder, ['sh', '-c', `sleep ${seconds}; gzip -k {file}`], '{file}.gz');
     this.#jobs.push({ client, id, folder });
   }
 

@@ -40,7 +40,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
     const waits = `if ($ENV{SKEIN_ATTEMPT} == 1) { sleep 1; open R, ">", "${ready}"; sleep 100; exit 1 }`;
     await rm(ready, { force: true });
     const output = sh(
-      `skein ${command} -- perl -e '$| = 1; ${code}; ${grow} ${waits} print "end\\n"' 200 2>/dev/null || echo "exit $?"`,
+      `skein ${command} --only-named -- perl -e '$| = 1; ${code}; ${grow} ${waits} print "end\\n"' 200 2>/dev/null || echo "exit $?"`,
     );
     await sh(`until [ -e "${ready}" ]; do sleep .1; done`);
     memory.availableMegabytesMax = 10;

@@ -270,6 +270,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
+  'question.gitStays': '.git stays here. If the command uses git, enter .git under --input.',
   'question.folderFlags': 'Choose whether to send the project, or only the files that the command names.',
   'question.wideFolderFlags':
     'Choose whether to send the project this time, or only the files that the command names.',

@@ -20,6 +20,8 @@ export const question = {
     'Add --gitignore to leave them all here, or send those that it needs: {flags}. To answer once for this folder: skein answers',
   'question.patternAndGitFlags':
     'Add --gitignore to leave them all here, or send those that it needs: {flags}. If it uses git: {gitFlag}. To answer once for this folder: skein answers',
+  'question.gitStays':
+    '.git stays here. If the command uses git, add --input .git. To answer once for this project: skein answers --send .git (or --keep .git)',
   'question.hasSecrets': 'Files that look like secrets would be sent from {folder} to other machines.',
   'question.secretSizes': 'Found: {names}.',
   'question.secretFlags':

@@ -19,6 +19,7 @@ export const question: Record<keyof typeof english, string> = {
   'question.patternSizes': 'Gefunden: <t>{patterns}</t>.',
   'question.patternFlags': 'Wähle, welche davon gesendet werden.',
   'question.patternAndGitFlags': 'Wähle, welche davon gesendet werden.',
+  'question.gitStays': '.git bleibt hier. Wenn der Befehl git benutzt, trag .git unter --input ein.',
   'question.hasSecrets': 'Aus {folder} würden Dateien an andere Rechner gesendet, die wie Geheimnisse aussehen.',
   'question.secretSizes': 'Gefunden: <t>{names}</t>.',
   'question.secretFlags': 'Wähle, welche davon gesendet werden.',

@@ -4,6 +4,7 @@
  */
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
@@ -84,6 +85,8 @@ async function planMirror(
     setupDir: folder.setupDir,
     setupKey: await setupKeyOf(job, spec, setupFiles),
   };
+  // Many builds ask git for their version, and go on without one.
+  const gitRemarks = project.lacksGit && job.rules.mapsPaths ? [msg('question.gitStays')] : [];
   const emptying = await emptyingFor(submission, submission.project?.isFresh === true);
   const unsent = project.ignored.filter((path) => !addedPaths.has(path)).slice(0, unsentMax);
   return {
@@ -96,7 +99,7 @@ async function planMirror(
     },
     shared: linked.entries,
     addedOutputs: ignoredAppendTargets(job, requested, project.ignored),
-    remarks: [...project.remarks, ...(isOnDemand ? [] : linked.remarks)],
+    remarks: [...project.remarks, ...(isOnDemand ? [] : [...linked.remarks, ...gitRemarks])],
   };
 }
 

@@ -60,6 +60,8 @@ export interface WholeFolder {
   readonly kept: readonly string[];
   /** The `.git` paths that travel. */
   readonly gitFolders: readonly string[];
+  /** The folder is a repository whose `.git` stays, and the user has not answered for it. */
+  readonly lacksGit: boolean;
   /** The installed dependencies that stay here although the job has no set-up. */
   readonly dependencies: readonly string[];
   readonly remarks: readonly Text[];
@@ -119,6 +121,7 @@ export async function selectWholeFolder(
     kept: keptPaths(scan, staying ?? []),
     // The topmost `.git` includes those of the submodules.
     gitFolders: ignored.filter((path) => isInGitFolder(path) && (requestedGit.has('.git') || requestedGit.has(path))),
+    lacksGit,
     dependencies: lackingDependencies(submission, answers, scan, named),
     remarks: git?.warnings ?? [],
   };

@@ -91,7 +91,7 @@ describe('which jobs use a view', () => {
     ['a service', { keepRunning: true }],
     ['a job for a machine without one', { on: 'there' }],
   ])('not %s', async (_name, options) => {
-    expect((await plan(['tool', 'a.txt'], options, { withView: ['n1'] })).view).toBeUndefined();
+    expect((await plan(['tool', 'a.txt'], { inputs: ['a.txt'], ...options }, { withView: ['n1'] })).view).toBeUndefined();
   });
 
   it('not a program that reads only what it names, unless that lies outside the folder', async () => {
@@ -107,7 +107,7 @@ describe('where every machine has a view', () => {
     for (const answers of [[], [wholeFolder]]) {
       const planned = await plan(sh('python fit.py a.txt data *.txt ~/Exports/x ../other'), {}, { answers });
       expect(sentBy(planned)).toEqual(['fit.py', 'a.txt']);
-      expect(planned).toMatchObject({ spec: { needsView: true }, evidence: {}, unseen: undefined });
+      expect(planned).toMatchObject({ spec: { needsView: true }, unseen: undefined });
       expect(english(planned.remarks)).toEqual([expect.stringContaining('that the command names')]);
     }
   });
@@ -173,8 +173,15 @@ describe('where only some machines have a view', () => {
   });
 
   it('a job without a question runs on all of them', async () => {
-    const planned = await plan(['tool', 'a.txt'], {}, mixed);
+    const planned = await plan(['tool', 'a.txt'], { inputs: ['a.txt'] }, mixed);
     expect([planned.view !== undefined, planned.spec.needsView]).toEqual([true, undefined]);
+  });
+
+  it('any other program is asked about, and uses the views if nobody is there, as a stored plan does', async () => {
+    const argv = ['tool', 'a.txt'];
+    expect(await plan(argv, { canAsk: true }, mixed).catch(toFailure)).toMatchObject({ code: 'needs-answer' });
+    for (const options of [{}, { answers: [] }, { canAsk: true, notOn: 'there' }])
+      expect((await plan(argv, options, mixed)).spec.needsView).toBe(true);
   });
 
   it('a result in the home is refused with a word about --into if the job asks for another machine', async () => {

@@ -50,7 +50,7 @@ it.each<[Change, boolean]>([
 describe('what a command names', () => {
   it('is sent, also if it is the declared result', async () => {
     await write('a.db', 'other');
-    expect(await sent('sqlite3 a.db vacuum', { outputs: ['a.db'] })).toEqual(['a.db']);
+    expect(await sent('sqlite3 a.db vacuum', { outputs: ['a.db'], onlyNamed: true })).toEqual(['a.db']);
   });
 
   it('includes its folders and the matches of its wildcards, once the user has chosen to send only that', async () => {

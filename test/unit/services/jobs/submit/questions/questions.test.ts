@@ -263,7 +263,7 @@ describe('the project, or only what is named', () => {
     vi.stubEnv('HOME', top);
     vi.stubEnv('USERPROFILE', top);
     expect(await peer.answers.all()).toMatchObject([{ answers: [{ subject: { type: 'git' } }] }]);
-    expect(await scope('make')).toBe('assumed');
+    await questionOf(scope('make'));
     const { question, failure } = await questionOf(scope('./run.sh'));
     expect(question).toMatchObject({ isWide: true, items: [{ canTravel: true }] });
     expect(english(failure.hint ?? '')).not.toContain('--send');
@@ -342,7 +342,7 @@ describe('which ignored patterns travel', () => {
   it('never asks for .git alone, nor for dependencies, caches and the files of the system', async () => {
     await write('node_modules/a.js env/pyvenv.cfg __pycache__/a.pyc .cache/CACHEDIR.TAG build/.DS_Store');
     const { remarks, ...folder } = await select();
-    expect(folder).toMatchObject({ sent: ['main.c'], staying: [] });
+    expect(folder).toMatchObject({ sent: ['main.c'], staying: [], lacksGit: true });
     expect([remarks, folder.dependencies]).toEqual([[], ['env', 'node_modules']]);
     expect((await select({ setup: 'npm ci' })).dependencies).toEqual([]);
   });
@@ -391,9 +391,9 @@ describe('which ignored patterns travel', () => {
   it('remembers answers for each pattern and for .git, and asks about a new pattern', async () => {
     await write('data/a.csv data/node_modules/a.js');
     await peer.answers.add(cwd, [pattern('data/', true), { subject: { type: 'git' }, travels: true }]);
-    expect(await select()).toMatchObject({ sent: ['data/a.csv', 'main.c'], gitFolders: ['.git'] });
-    expect(await select({ gitignore: true })).toMatchObject({ sent: ['main.c'], gitFolders: [] });
-    expect(await select({ exclude: ['.git'] })).toMatchObject({ gitFolders: [] });
+    expect(await select()).toMatchObject({ sent: ['data/a.csv', 'main.c'], gitFolders: ['.git'], lacksGit: false });
+    expect(await select({ gitignore: true })).toMatchObject({ sent: ['main.c'], gitFolders: [], lacksGit: true });
+    expect(await select({ exclude: ['.git'] })).toMatchObject({ gitFolders: [], lacksGit: false });
     await write('run.log');
     expect((await questionOf(select())).question.items).toMatchObject([{ label: '*.log' }]);
   });

@@ -24,7 +24,8 @@ it.each(['coordinator', 'balanced', 'decentralized'] as const)(
     const longOnAda = `[ {index} -gt 100 -a $SKEIN_PEER = ${id} ] && until [ -e /.${gate} ]; do sleep 0.1; done`;
     const { job } = await ada.api.tasks.submit({
       argv: ['sh', '-c', `echo {index} >> /.${ran}; ${longOnAda}; true`],
-      cwd: swarm.folder, onlyNamed: true,
+      cwd: swarm.folder,
+      onlyNamed: true,
       each: { type: 'range', from: 1, to: count },
       ...(assign === 'coordinator' ? {} : { assign }),
     });

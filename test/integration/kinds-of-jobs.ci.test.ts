@@ -214,7 +214,14 @@ it('tasks that wait for their set-up are not running, on any machine', async () 
   const go = join(toolbox, 'go');
   const setup = `until [ -e '${go}' ]; do sleep 0.1; done`;
   const each = { type: 'range', from: 1, to: 3 } as const;
-  const { job } = await ada.api.tasks.submit({ argv: ['sleep', '60'], cwd: toolbox, onlyNamed: true, on: 'ada', setup, each });
+  const { job } = await ada.api.tasks.submit({
+    argv: ['sleep', '60'],
+    cwd: toolbox,
+    onlyNamed: true,
+    on: 'ada',
+    setup,
+    each,
+  });
   const selector = String(job);
   const everywhere = async (status: object): Promise<void> => {
     for (const { api } of machines())

@@ -18,7 +18,8 @@ it('the submitter retains the output tails and uncollected file names of many sh
   const script = 'case $SKEIN_INDEX in 3) : > left.txt;; *[02468]) echo "task $SKEIN_INDEX";; esac';
   const { job } = await ada.api.tasks.submit({
     argv: ['sh', '-c', script],
-    cwd: ada.home, onlyNamed: true,
+    cwd: ada.home,
+    onlyNamed: true,
     on: 'ben',
     createdFiles: false,
     each: { type: 'range', from: 0, to: count - 1 },

@@ -132,7 +132,18 @@ it('ten typical jobs run on three machines, each with one command', async () => 
 
   expect(await skein('run', '--only-named', '--', 'loom')).toBe('woven\n');
 
-  const packed = ['--only-named', '--output', '{noext}.gz', '--into', 'packed', '--wait', '--', 'sh', '-c', 'gzip < "$0" > "$1"'];
+  const packed = [
+    '--only-named',
+    '--output',
+    '{noext}.gz',
+    '--into',
+    'packed',
+    '--wait',
+    '--',
+    'sh',
+    '-c',
+    'gzip < "$0" > "$1"',
+  ];
   await skein('submit', '--each-file', 'tree/**/*.txt', ...packed, '{file}', '{noext}.gz');
   expect(
     (await readdir(join(folder, 'packed'), { recursive: true })).filter((path) => path.endsWith('.gz')),

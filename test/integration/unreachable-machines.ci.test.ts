@@ -39,7 +39,11 @@ it('a job finishes without its submitter once the CLI has reported that the mach
   for (const name of ['a', 'b', 'c']) await writeFile(join(swarm.folder, 'in', name), name.repeat(5_000_000));
   const gate = join(swarm.folder, 'gate');
   const script = `until [ -e /.${gate} ]; do sleep 0.1; done; wc -c < {file} > {name}.size`;
-  const submitted = await skein(ada, 'submit --only-named --on ben --each-file in/* --output {name}.size --into out', script).done;
+  const submitted = await skein(
+    ada,
+    'submit --only-named --on ben --each-file in/* --output {name}.size --into out',
+    script,
+  ).done;
   expect(submitted.text).toMatch(/You can close this machine now|still to copy to ben|until ben has a copy of the job/);
   await soon(async () => (await skein(ada, 'show 1').done).text).toContain('You can close this machine now');
   await ada.kill();

@@ -100,7 +100,13 @@ const rows: Readonly<Record<WindowRow, (bench: Bench) => Promise<Figures>>> = {
     const { linesPerSecond, seconds } = options;
     const lines = linesPerSecond * seconds;
     const argv = [process.execPath, '-e', writer, String(linesPerSecond), String(lines)];
-    const { job } = await node.api.tasks.submit({ name: 'Talkative', argv, cwd: '/', onlyNamed: true, ...inConsensusLog });
+    const { job } = await node.api.tasks.submit({
+      name: 'Talkative',
+      argv,
+      cwd: '/',
+      onlyNamed: true,
+      ...inConsensusLog,
+    });
     await until('its first lines', 60_000, async () => {
       const { totalBytes } = await node.api.tasks.readLog({ selector: String(job), stream: 'stdout' });
       return totalBytes > 0 ? true : null;

@@ -227,7 +227,13 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   it('opens a running job on a lane for each machine, above its failed and running tasks', async () => {
     const { tasks } = nodeOf('boris').api;
     const argv = ['sh', '-c', 'case {index} in 58) exit 1;; 60) sleep 600;; esac'];
-    const { job } = await tasks.submit({ argv, cwd: home, onlyNamed: true, on: 'boris', each: { type: 'range', from: 1, to: 60 } });
+    const { job } = await tasks.submit({
+      argv,
+      cwd: home,
+      onlyNamed: true,
+      on: 'boris',
+      each: { type: 'range', from: 1, to: 60 },
+    });
     await window.go(`#/tasks/${job}`);
     await expect
       .poll(() => region('Timeline').innerText(), patiently)

@@ -250,7 +250,8 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     const { job } = await desk.api.tasks.submit({
       name: 'Check the data',
       argv: ['sh', '-c', script, `/.${file('go')}`, '{file}'],
-      cwd: swarm.folder, onlyNamed: true,
+      cwd: swarm.folder,
+      onlyNamed: true,
       each: { type: 'files', globs: ['good.dat', 'bad.dat'] },
       on: 'desk',
     });

@@ -41,7 +41,12 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
 
   it('name the failed items by their cause', async () => {
     const argv = ['sh', '-c', 'echo "the column total is missing" >&2; test ! -e {file}'];
-    const { job } = await node.api.tasks.submit({ argv, cwd: work, onlyNamed: true, each: { type: 'files', globs: ['*.csv'] } });
+    const { job } = await node.api.tasks.submit({
+      argv,
+      cwd: work,
+      onlyNamed: true,
+      each: { type: 'files', globs: ['*.csv'] },
+    });
     await window.go(`#/tasks/${job}`);
     await window.sees('Retry 2 tasks');
     const failure = window.page.getByRole('region', { name: 'Failed' });
@@ -53,7 +58,12 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
   it('show the results of a job, with thumbnails and text previews, and let the browser download them', async () => {
     const { page } = window;
     const script = `mkdir -p out; printf %s ${onePixel} | base64 -d > out/dot.png; echo '<b>5 rows</b>' > out/report.html`;
-    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script], cwd: work, onlyNamed: true, outputs: ['out'] });
+    const { job } = await node.api.tasks.submit({
+      argv: ['sh', '-c', script],
+      cwd: work,
+      onlyNamed: true,
+      outputs: ['out'],
+    });
     await until('the results', 60_000, async () => {
       const { view } = await node.api.tasks.show({ selector: String(job) });
       return view.job.delivery?.delivered === 1 ? view : null;
@@ -142,7 +152,12 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const { page } = window;
     const videos = fileURLToPath(new URL('../../fixtures/videos', import.meta.url));
     const script = `cp -r "$0" videos; cd videos; head -c 3000 vp9.webm > cut-off.webm; head -c 3000 h265.mp4 > cut-off.mp4`;
-    const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script, videos], cwd: work, onlyNamed: true, outputs: ['videos'] });
+    const { job } = await node.api.tasks.submit({
+      argv: ['sh', '-c', script, videos],
+      cwd: work,
+      onlyNamed: true,
+      outputs: ['videos'],
+    });
     await window.go(`#/tasks/${job}?tab=results`);
     await page.locator('li.file-row', { hasText: 'videos/vp9.webm' }).scrollIntoViewIfNeeded();
     await expect.poll(() => page.locator('canvas:visible').count(), longTimeout).toBe(2);
@@ -222,7 +237,11 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     expect(await stops.evaluate(({ count }) => count)).toBe(0);
 
     const endless = `setInterval(() => console.log(Array(50).fill('and so on').join('\\n')), 10)`;
-    const { job: longer } = await node.api.tasks.submit({ argv: [process.execPath, '-e', endless], cwd: work, onlyNamed: true });
+    const { job: longer } = await node.api.tasks.submit({
+      argv: [process.execPath, '-e', endless],
+      cwd: work,
+      onlyNamed: true,
+    });
     await window.go(`#/tasks/${longer}?tab=output`);
     await window.sees('and so on');
     await page.getByRole('log').hover();

@@ -240,7 +240,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const { job } = await of(0).api.tasks.submit({
       name: 'Render the trailer',
       argv: ['sh', '-c', script],
-      cwd: folder, onlyNamed: true,
+      cwd: folder,
+      onlyNamed: true,
       on: 'render-box',
     });
     await studio.go(`#/tasks/${job}?tab=output`);
@@ -257,7 +258,12 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   });
 
   it('reports immediately that no machine has the executable, with exit code 127', async () => {
-    const { job } = await of(0).api.tasks.submit({ argv: ['no-such-program-anywhere'], cwd: folder, onlyNamed: true, retries: 3 });
+    const { job } = await of(0).api.tasks.submit({
+      argv: ['no-such-program-anywhere'],
+      cwd: folder,
+      onlyNamed: true,
+      retries: 3,
+    });
     await studio.go(`#/tasks/${job}`);
     await studio.sees(/none of .* has no-such-program-anywhere/);
     const { view } = await until('its end', 60_000, async () => {
@@ -335,7 +341,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       const { job } = await of(0).api.tasks.submit({
         argv: ['sh', '-c', script, '{file}'],
         each: { type: 'files', globs: ['*.csv'] },
-        cwd: work, onlyNamed: true,
+        cwd: work,
+        onlyNamed: true,
         createdFiles: false,
       });
       await studio.go(`#/tasks/${job}`);

@@ -363,5 +363,7 @@ it('a plain command is lost in a restart, says that it may have run, and runs ag
 it('logs --follow goes on with the next attempt', async () => {
   const { cwd, sh } = await folder();
   const task = `echo $SKEIN_ATTEMPT; until [ -s "/.${cwd}/out" ]; do sleep 0.1; done; [ $SKEIN_ATTEMPT = 2 ]`;
-  expect(await sh(`skein logs -f $(skein submit --only-named --retries 1 -- sh -c '${task}') > out; cat out`)).toBe('1\n2');
+  expect(await sh(`skein logs -f $(skein submit --only-named --retries 1 -- sh -c '${task}') > out; cat out`)).toBe(
+    '1\n2',
+  );
 });

@@ -72,9 +72,9 @@ it.each([
 ])('gives the local result twice after a set-up with %s', async (_, setup, command) => {
   const run = async (script: string) =>
     (await folder({ conf: 'old\n' })).sh(`for N in 1 2; do ${script}; cat out/*/r; rm -rf out latest; done`);
-  expect(await run(`skein submit --only-named --wait --on bob --env N=$N --setup '${setup}' -- sh -c '${command}' >&2`)).toBe(
-    await run(`${setup}; ${command}`),
-  );
+  expect(
+    await run(`skein submit --only-named --wait --on bob --env N=$N --setup '${setup}' -- sh -c '${command}' >&2`),
+  ).toBe(await run(`${setup}; ${command}`));
 });
 
 it('keeps checkpoints in a folder of the set-up when a later set-up fails', async () => {

@@ -235,7 +235,8 @@ describe.skipIf(micromamba === null || process.platform === 'win32')('a job with
   });
 
   it('uses a suitable installed program, and downloads one only when asked to', async () => {
-    const preview = (uses: string) => machine().api.tasks.preview({ argv: ['tesseract'], cwd: outside, onlyNamed: true, uses: [uses] });
+    const preview = (uses: string) =>
+      machine().api.tasks.preview({ argv: ['tesseract'], cwd: outside, onlyNamed: true, uses: [uses] });
     const german = await preview('tesseract[eng+deu]');
     expect(Object.fromEntries(german.machines.map(({ node, missing }) => [node.name, missing]))).toEqual({
       ada: ['tesseract[deu]'],

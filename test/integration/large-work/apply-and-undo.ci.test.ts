@@ -311,7 +311,9 @@ describe('undo', slow, () => {
 
   it('brings an earlier result back, also after a restart and for a removed job', async () => {
     const { sh, list } = await workIn({ keep: '' });
-    const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --only-named --wait -- sh -c 'echo 2 > $(echo r)'`);
+    const job = await sh(
+      `skein run -- sh -c 'echo 1 > r'; skein submit --only-named --wait -- sh -c 'echo 2 > $(echo r)'`,
+    );
     await sh(`skein remove ${job}`);
     await machine().stop();
     await machine().start();

@@ -75,7 +75,9 @@ describe('inputs that are read after their job has started', { timeout: 120_000 
 
   it('are replaced by their edited versions, also in batches', async () => {
     const { sh } = await folder({ 'a.txt': 'a\n', 'b.txt': 'b\n', 'c.txt': 'c\n' });
-    await sh(`skein submit --only-named --no-copy --wait --batch 2 --each-file '*.txt' --output {} -- perl -pi -e 's/^/new /' {}`);
+    await sh(
+      `skein submit --only-named --no-copy --wait --batch 2 --each-file '*.txt' --output {} -- perl -pi -e 's/^/new /' {}`,
+    );
     expect(await sh('cat *')).toBe('new a\nnew b\nnew c');
   });
 });

@@ -8,7 +8,8 @@ it('another member knows which tasks are undelivered, also after a restart while
   const script = `until [ -e /.${cwd}/{file}.go ]; do sleep 0.1; done; echo > {file}.txt`;
   const { job } = await machine().api.tasks.submit({
     argv: ['sh', '-c', script],
-    cwd, onlyNamed: true,
+    cwd,
+    onlyNamed: true,
     on: 'desk',
     outputs: ['*.txt'],
     outputFolder: 'out',

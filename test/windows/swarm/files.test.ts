@@ -57,7 +57,9 @@ it('inputs and outputs may be named with backslashes on Windows', async () => {
 it('a read-only result on Windows can be replaced', async () => {
   for (const text of ['old', 'new']) {
     const make = `echo ${text} > a; chmod 444 a`;
-    await succeed(swarm.win('run', '--only-named', '--on', 'lin', '--output', 'a', '--overwrite', '--', 'sh', '-c', make));
+    await succeed(
+      swarm.win('run', '--only-named', '--on', 'lin', '--output', 'a', '--overwrite', '--', 'sh', '-c', make),
+    );
   }
   expect(await readFile(join(swarm.winFolder, 'a'), 'utf8')).toBe('new\n');
 });
@@ -102,7 +104,18 @@ it('a task that cannot create symlinks gets copies, which do not replace the sym
 
 it('symlinks in results become copies, and a dangling one is reported', async () => {
   const make = 'mkdir out; echo a > out/a; ln -s a out/b; ln -s missing out/c';
-  const { code, output } = await swarm.win('run', '--only-named', '--on', 'lin', '--output', 'out', '--', 'sh', '-c', make);
+  const { code, output } = await swarm.win(
+    'run',
+    '--only-named',
+    '--on',
+    'lin',
+    '--output',
+    'out',
+    '--',
+    'sh',
+    '-c',
+    make,
+  );
   expect(code, output).toBe(0);
   expect(await readFile(join(swarm.winFolder, 'out/b'), 'utf8')).toBe('a\n');
   expect(output).toContain('out/c was left out, because links cannot be created here.');

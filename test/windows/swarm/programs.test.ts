@@ -24,7 +24,9 @@ it('Windows and Linux get the same minor version of Python', { timeout: 600_000 
   ];
   const onWindows = await succeed(swarm.onWin(...program));
   expect(onWindows).toMatch(/^win32 3 \d+$/);
-  expect(await succeed(swarm.lin('run', '--only-named', '--on', 'lin', ...program))).toBe(onWindows.replace('win32', 'linux'));
+  expect(await succeed(swarm.lin('run', '--only-named', '--on', 'lin', ...program))).toBe(
+    onWindows.replace('win32', 'linux'),
+  );
 });
 
 it('a Python command starts although the home has a space and an umlaut', { timeout: 600_000 }, async () => {

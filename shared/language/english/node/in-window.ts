@@ -272,8 +272,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'question.gitStays': '.git stays here. If the command uses git, enter .git under --input.',
   'question.folderFlags': 'Choose whether to send the project, or only the files that the command names.',
-  'question.wideFolderFlags':
-    'Choose whether to send the project this time, or only the files that the command names.',
+  'question.wideFolderFlags': 'Choose whether to send the project this time, or only the files that the command names.',
   'question.sendWideFolder':
     'Send the project with the job that needs it, or move that job’s files into a folder of their own.',
   'question.homeFlags': 'Add the files that the command needs to --input.',

@@ -5,10 +5,10 @@ export const question: Record<keyof typeof english, string> = {
   'question.namesFolder': 'Der Befehl nennt den Ordner „{word}“ und liest daher womöglich Dateien wie {names}.',
   'question.hasWildcard': 'Der Befehl enthält das Muster {word} und liest daher womöglich Dateien wie {names}.',
   'question.folderSize': 'Das Projekt ist {folder} (<t>{size}</t>).',
-  'question.folderIsHome': '{folder} wird nie als Projekt gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
+  'question.folderIsHome':
+    '{folder} wird nie als Projekt gesendet, weil es ein Benutzerordner oder ein ganzes Laufwerk ist.',
   'question.folderFlags': 'Wähle, ob das Projekt gesendet wird oder nur die Dateien, die der Befehl nennt.',
-  'question.wideFolderFlags':
-    'Wähle, ob diesmal das Projekt gesendet wird oder nur die Dateien, die der Befehl nennt.',
+  'question.wideFolderFlags': 'Wähle, ob diesmal das Projekt gesendet wird oder nur die Dateien, die der Befehl nennt.',
   'question.folderIsWide':
     'In {folder} sammeln sich Dateien aller Art. Deshalb merkt sich Skein nicht, ihn als Projekt zu senden.',
   'question.sendWideFolder':

@@ -19,8 +19,7 @@ const isShellScript = (path: string, script: string): boolean =>
   /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || path.endsWith('.sh');
 
 /** Spells out the folder of the script at `path`. */
-const withOwnFolder = (script: string, path: string): string =>
-  script.replace(ownFolder, () => posix.dirname(path));
+const withOwnFolder = (script: string, path: string): string => script.replace(ownFolder, () => posix.dirname(path));
 
 /** Inserts the words of the shell scripts that the command runs or sources from this folder, each once. */
 export async function withScriptFiles(

@@ -69,7 +69,10 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   const inProject = (path: string): string =>
     workdir === '.' || /^([/~]|\w:)/.test(path) ? inTaskFolder(path) : posix.join(workdir, path);
   const commandWords = tokenizeWithTargets(argv);
-  const words = job.skipsScripts === true ? commandWords : await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
+  const words =
+    job.skipsScripts === true
+      ? commandWords
+      : await withScriptFiles(commandWords, inProject, new CommandPathResolver(options, []));
   const projectPaths = mapPaths(readCommand(words, env), (paths) => paths.map(inProject));
   const paths = {
     ...projectPaths,

@@ -91,7 +91,9 @@ describe('which jobs use a view', () => {
     ['a service', { keepRunning: true }],
     ['a job for a machine without one', { on: 'there' }],
   ])('not %s', async (_name, options) => {
-    expect((await plan(['tool', 'a.txt'], { inputs: ['a.txt'], ...options }, { withView: ['n1'] })).view).toBeUndefined();
+    expect(
+      (await plan(['tool', 'a.txt'], { inputs: ['a.txt'], ...options }, { withView: ['n1'] })).view,
+    ).toBeUndefined();
   });
 
   it('not a program that reads only what it names, unless that lies outside the folder', async () => {

@@ -166,7 +166,7 @@ describe('the project, or only what is named', () => {
 
   it('asks about a command that the user calls repeatable', async () => {
     await write(clutter);
-    expect((await questionOf(scope('./run.sh', { repeatable: true }))).question.kind).toBe( 'folder');
+    expect((await questionOf(scope('./run.sh', { repeatable: true }))).question.kind).toBe('folder');
   });
 
   it('asks nothing if the folder holds nothing else that a task could miss', async () => {

@@ -82,20 +82,21 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('ls')).toBe('job.sh\nn.txt');
   });
 
-  it('goes on without its submitter until it needs a file, and then waits for it', async () => {
+  it('goes on without its submitter until it needs a file, and then waits for it without its slot', async () => {
     const { sh, cwd } = await folder({ 'n.txt': '1\n' });
     // Without a sandbox, an absolute path inside a program is the worker's.
     const script = `until [ -e ${cwd}-go ]; do sleep 0.05; done
-      test ! -e film.srt -a ! -e ../.rc && : > ${cwd}-go.passed; cat n.txt > out.txt`;
+      test ! -e film.srt -a ! -e ../.rc && echo made > "$1" && : > ${cwd}-go.passed; cat n.txt > out.txt`;
     await writeFile(join(cwd, 'job.sh'), script);
-    const job = await sh('skein submit --on cy -- sh job.sh');
+    const job = await sh('mkdir ~/Exports; skein submit --on cy --slots 2 -- sh job.sh ~/Exports/made');
     await workerOf(job);
     await machine('ada').kill();
     await sh(`touch ${cwd}-go; eventually test -e ${cwd}-go.passed`);
     await sh(
       `eventually sh -c 'SKEIN_HOME=${machine('cy').home} skein show ${job} | grep -q "waiting for ada to send"'`,
     );
+    expect(await sh('cd ~/Exports; on cy skein run --on cy -- echo free')).toBe('free');
     await machine('ada').start();
-    expect(await sh(`skein wait ${job} > /dev/null; cat out.txt`)).toBe('1');
+    expect(await sh(`skein wait ${job} > /dev/null; cat out.txt ~/Exports/made`)).toBe('1\nmade');
   });
 });

@@ -72,8 +72,14 @@ export class NameHashes {
 
   /** True only if the path, or a folder above it, did not exist for the job when it was submitted. */
   lacks(path: string): boolean {
-    const isHashed = (folder: string): boolean => markers.every((marker) => this.#has(marker, folder));
-    return lineageOf(path).some((entry) => entry !== '' && isHashed(parentOf(entry)) && !this.#has('name', entry));
+    return lineageOf(path).some(
+      (entry) => entry !== '' && this.hasFolder(parentOf(entry)) && !this.#has('name', entry),
+    );
+  }
+
+  /** Whether the path was a folder whose names are hashed. */
+  hasFolder(path: string): boolean {
+    return markers.every((marker) => this.#has(marker, path));
   }
 
   #has(kind: Kind, path: string): boolean {

@@ -55,6 +55,19 @@ interface Call<Request, Served, Value> {
   readonly fallback?: NoInfer<Value> | undefined;
 }
 
+/** Lets a task reach a typed path, such as that of its result, without the submitter. */
+const unseenFolder: SourceEntry = {
+  type: 'folder',
+  mode: 0o755,
+  bytes: 0,
+  device: 0n,
+  inode: 0n,
+  links: 1,
+  modifiedNs: 0n,
+  changedNs: 0n,
+  version: '',
+};
+
 /** A stream that ends early looks malformed too, as when the submitter stops. */
 const malformedTriesMax = 5;
 
@@ -72,13 +85,14 @@ export class RemoteSource implements ViewSource, ChangeReceiver {
   }
 
   async lookUp(path: string, signal: AbortSignal): Promise<SourceEntry | null> {
+    const { names, project } = this.#options;
     if (this.lacks(path)) return null;
     return this.#call(signal, {
       type: requests.viewLookUp,
       request: { ask: 'look-up', asked: { path } },
       path,
       receive: ({ entry }) => entry && decodeEntry(entry),
-      fallback: this.#options.project?.entryAt(path),
+      fallback: project?.entryAt(path) ?? (names?.hasFolder(path) === true ? unseenFolder : undefined),
     });
   }
 

@@ -54,6 +54,7 @@ import { TaskDiskSpace } from './resources/task-disk-space.ts';
 import type { TaskServices } from './resources/task-services.ts';
 import { TaskSuspender } from './resources/task-suspender.ts';
 import { threadShare } from './resources/thread-share.ts';
+import { WaitingTasks } from './resources/waiting-tasks.ts';
 import { runAttempt, type PhaseContexts } from './run-attempt.ts';
 import { AttemptSupervisor, type SupervisedAttempt } from './supervise/attempt-supervisor.ts';
 import type { LocalFaultBreaker } from './supervise/fault-breaker.ts';
@@ -96,6 +97,7 @@ export interface TaskExecutorOptions
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly stdinStreams: Pick<StdinStreams, 'of'>;
   readonly lockTurns: PrepareContext['lockTurns'] & ResourceContext['lockTurns'];
+  readonly announceCapacity: () => void;
   readonly logger: Logger;
   /** How long a process gets to exit after it is asked to, before it is killed. */
   readonly killGraceMs: number;
@@ -120,6 +122,7 @@ export class TaskExecutor {
   readonly #capacity: ResourceLimiter;
   readonly #memory: MemoryGovernor;
   readonly #suspender: TaskSuspender;
+  readonly #waiting: WaitingTasks;
   readonly #unstarted: UnstartedTasks;
   readonly #admission: Admission;
   readonly #folderRetention: AttemptFolderRetention;
@@ -154,6 +157,7 @@ export class TaskExecutor {
       unavailability: options.unavailability,
       mayGoElsewhere: ({ key }) => this.#capacityElsewhere()(key),
     });
+    this.#waiting = new WaitingTasks({ clock, limiter: this.#capacity, changed: options.announceCapacity });
     this.#unstarted = new UnstartedTasks({
       ...options,
       freeSlots: () => options.policy().slots - this.#capacity.used.slots,
@@ -182,9 +186,9 @@ export class TaskExecutor {
     return this.#supervisor.running.some(({ work }) => work.submitter !== this.#options.self);
   }
 
-  /** The number of slots held by suspended processes. */
+  /** The number of slots held by processes that are suspended, or wait for a file. */
   get suspendedSlots(): number {
-    return this.#suspender.suspendedSlots;
+    return this.#suspender.suspendedSlots + this.#waiting.lentSlots;
   }
 
   /** Suspends or resumes other members' processes according to the machine's availability. */
@@ -351,7 +355,10 @@ export class TaskExecutor {
     const launcherWith = (inner: HomeRunner): Launcher => ({ ...launcher, runner: home?.wrapRunner(inner) ?? inner });
     const viewFor = async (manifest: JobManifest): Promise<TaskView | null> => {
       if (!this.#admission.mayMapRoots(work)) return null;
-      const onWaiting = (reason: Text | null): void => void (waitsFor = reason);
+      const onWaiting = (reason: Text | null): void => {
+        waitsFor = reason;
+        this.#waiting.set(work, reason !== null);
+      };
       const { signal } = attempt.stop;
       return views.use(await this.#views.for({ work, manifest, isConfined, signal, onWaiting, folder: common.folder }));
     };
@@ -398,11 +405,13 @@ export class TaskExecutor {
         const onWritten = isPoolWorker(work.spec) ? memory.callEnded : undefined;
         const endFollowing = progress.follow({ key: work.key, folder, argv, onWritten, waitsFor });
         if (isOwn) return endFollowing;
+        const endLending = this.#waiting.track(work);
         const leave = (why: Text): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
         const untrack = this.#suspender.track(work, program, leave);
         const endEnforcing = this.#admission.enforce(work, leave);
         return () => {
           endFollowing();
+          endLending();
           untrack();
           endEnforcing();
         };

@@ -32,7 +32,7 @@ interface TrackedTask {
 }
 
 /** The resources that a suspended task releases. It keeps its memory and graphics cards. */
-const releasedShare = ({ spec }: AttemptWork): TaskResources => ({
+export const releasedShare = ({ spec }: AttemptWork): TaskResources => ({
   ...resourcesPerTask(spec),
   memoryBytes: 0,
   gpus: 0,

@@ -31,12 +31,17 @@ export interface PossibleWorker {
   readonly attributes: MachineAttributes;
 }
 
-export const possibleWorkersFor = (peer: OutlookDependencies, spec: JobSpec): readonly PossibleWorker[] =>
-  findWorkers(peer, (node, attributes) => {
-    const worker = peer.jobs.view.workers().find((each) => each.node === node);
-    if (worker !== undefined) return wouldRun(peer, spec, worker);
-    return isJobAllowedOn(spec, node) && unmetJobRequirements(spec, attributes).length === 0;
-  });
+export function possibleWorkersFor(peer: OutlookDependencies, spec: JobSpec): readonly PossibleWorker[] {
+  const among = (countsPaused: boolean): readonly PossibleWorker[] =>
+    findWorkers(peer, (node, attributes) => {
+      const worker = peer.jobs.view.workers().find((each) => each.node === node);
+      if (worker !== undefined && !(countsPaused && worker.slots === 0)) return wouldRun(peer, spec, worker);
+      return isJobAllowedOn(spec, node) && unmetJobRequirements(spec, attributes).length === 0;
+    });
+  const ready = among(false);
+  // Otherwise the job waits for a machine that is paused.
+  return ready.length > 0 ? ready : among(true);
+}
 
 /** The same for a job that cannot be planned yet, such as a later step of a workflow. */
 export const possibleWorkersForLater = (

@@ -122,6 +122,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     memoryReports: { publishIfDue: () => undefined },
     jobViews: { sourceOf: async () => null },
     nameOf: String,
+    announceCapacity: () => undefined,
     machineViews: {
       isAvailable: async () => false,
       driverFor: () => ({ mountPoint: '', open: () => Promise.reject(new Error('this machine has no views')) }),

@@ -164,6 +164,7 @@ describe('submitting jobs', () => {
     await cli.skein(['submit', ...flags, '--', 'gzip', '--best', '--json', '{index}']);
     expect(submitted).toEqual({
       name: 'squeeze',
+      canAsk: false,
       callerEnv: expect.objectContaining({ SKEIN_HOME: cli.home }),
       ticket: expect.any(String),
       awaitsWriters: true,

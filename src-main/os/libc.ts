@@ -36,7 +36,6 @@ export type Libc = Readonly<Record<keyof typeof prototypes, NativeCall>>;
 /** Constants from the glibc and musl headers, for the architectures that Skein supports. */
 export const O_CLOEXEC = 0o2_000_000;
 export const O_NONBLOCK = 0o4_000;
-export const IN_ACCESS = 0x1;
 export const IN_CLOSE_NOWRITE = 0x10;
 export const IN_OPEN = 0x20;
 export const IN_MOVED_FROM = 0x40;

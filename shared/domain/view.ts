@@ -27,9 +27,10 @@ export interface UnsentEntry {
 }
 
 /** At the top of a view, these are the worker's own. */
-export const systemFolderNames: ReadonlySet<string> = new Set(
-  'bin boot dev etc gnu lib lib32 lib64 libx32 nix opt proc run sbin snap sys usr var'.split(' '),
-);
+export const systemFolderNames: ReadonlySet<string> = new Set([
+  ...['bin', 'boot', 'dev', 'etc', 'gnu', 'lib', 'lib32', 'lib64', 'libx32'],
+  ...['nix', 'opt', 'proc', 'run', 'sbin', 'snap', 'sys', 'usr', 'var'],
+]);
 
 /** The reasons for hiding a file from a task that its user is told about. */
 export const withheldReasons = ['key', 'excluded', 'declined', 'dependencies', 'setting'] as const;

@@ -21,6 +21,7 @@ const labels: Readonly<Record<string, MessageId>> = {
   '--gather': 'newJob.resultsOfJob',
   '--gpus': 'newJob.gpus',
   '--input': 'newJob.sharedInputs',
+  '--into': 'newJob.localFolder',
   '--keep-running': 'newJob.keepRunning',
   '--lock': 'common.lock',
   '--needs': 'newJob.itNeeds',

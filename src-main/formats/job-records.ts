@@ -7,6 +7,8 @@ import { jobSourceSchema } from '../../shared/contract/job-views.ts';
 import { submissionSchema } from '../../shared/contract/submission.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
+import { deliveryPolicySchema } from './delivery-policy.ts';
+import { earlierFlagsSchema } from './earlier-policy.ts';
 import { byName, count, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
 import { appendedTextsSchema } from './ledger.ts';
@@ -84,17 +86,16 @@ export type ViewScope = z.infer<typeof viewScopeSchema>;
  */
 export const submissionRecordSchema = z.object({
   folder: z.string(),
+  /** Absent in a recovered record, and in those of releases up to 0.9. See `earlier-policy.ts`. */
+  policy: ifValid(deliveryPolicySchema),
+  ...earlierFlagsSchema.shape,
   /** Whether each task gets its own subfolder, because the tasks would overwrite each other's outputs. */
   perTask: flag,
   /** Whether per-task folders are named after the task's file or line. Records of older versions use the task index. */
   named: optionalFlag,
   /** The names of those folders, if they depend on tasks that `newOnly` left out. */
   taskFolders: ifValid(z.array(z.string())),
-  /** Whether results replace existing files in the folder. */
-  overwrite: optionalFlag,
   appended: ifValid(appendedFilesSchema),
-  /** Whether every input file was at its own path in the folder. */
-  heldInputs: optionalFlag,
   /** Where the inputs were read: at their paths in `folder`, except for these. Absent in the records of releases up to 0.6. */
   sentFrom: ifValid(sentFromSchema),
   /** For a job whose inputs are refreshed: what travels outside a project, and the jobs whose results it gets or follows. */
@@ -107,22 +108,10 @@ export const submissionRecordSchema = z.object({
   ),
   /** Present if the tasks may run in a view. */
   view: ifValid(viewScopeSchema),
-  /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
-  apply: optionalFlag,
-  /** Whether the user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */
-  keepsOriginals: optionalFlag,
   /** The folder as it was, if the job changes the files that were sent from it. A new folder cannot stand in for it then. */
   identity: ifValid(folderIdentitySchema),
-  /** Whether the job fails if one of its changes cannot be carried out. Absent in the records of releases up to 0.8. */
-  isStrict: optionalFlag,
-  /** Whether a terminal follows the job, and can ask about its results. */
-  isOnTerminal: optionalFlag,
-  /** Whether the tasks are the parts of one run. */
-  isSharded: optionalFlag,
   /** A folder that the command names, outside the one that was sent. */
   outsideFolder: ifValid(z.string()),
-  /** Whether earlier results were too large to be sent with the project. */
-  resultsStayed: optionalFlag,
   /** The files of a project that `newOnly` does not compare, because they are items or results. */
   uncompared: ifValid(z.array(z.string())),
   /** What earlier runs of these tasks have appended, by task. It is removed when they have succeeded again. */
@@ -154,8 +143,6 @@ export const submissionRecordSchema = z.object({
   listsResults: optionalFlag,
   /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */
   listsFew: optionalFlag,
-  /** Whether the folder is a project that gets the results of failed tasks directly. That of a list of tasks does not. */
-  isProject: optionalFlag,
   /** Whether this replaces a record that was lost, as when the home was restored from a backup. */
   isRecovered: optionalFlag,
   /** Whether the user is told about results that are larger than their input. */

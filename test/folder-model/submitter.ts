@@ -19,6 +19,7 @@ import { describeChanges } from '../../src-main/services/files/results/change-no
 import { type ChangeAction, FolderChanges } from '../../src-main/services/files/results/folder-changes.ts';
 import { ResultPlacer } from '../../src-main/services/files/results/placing/result-placer.ts';
 import type { ResultsJob } from '../../src-main/services/files/results/placing/results-job.ts';
+import { deliveryPolicyOf } from '../../src-main/formats/delivery-policy.ts';
 import { SubmissionRecords } from '../../src-main/services/files/results/records/submission-records.ts';
 import { disk } from './faulty-disk.ts';
 import { afterRunning, type GeneratedJob } from './generated-jobs.ts';
@@ -171,17 +172,25 @@ export class Submitter {
       folder: this.#folder,
       existing: this.#folder,
       perTask: false,
-      apply,
-      keepsOriginals: generated.isStrict && !apply,
-      isStrict: generated.isStrict,
-      overwrite,
+      policy: deliveryPolicyOf(job, {
+        apply,
+        overwrite,
+        isStrict: generated.isStrict,
+        isApartFromInputs: isSentFromElsewhere,
+        replacesEarlierResults: generated.isStrict,
+        mergesSameEdits: false,
+        holdsInputs: !isSentFromElsewhere,
+        placesFailedResults: form === 'project' && tasks.length === 1,
+        keepsOriginals: generated.isStrict && !apply,
+        isOnTerminal: false,
+        isList: tasks.length > 1,
+        hasResultQueue: false,
+      }),
       submittedAt: submittedAt + this.clockAheadMs,
       order: await ledger.ordinals.next(),
       umask: 0o022,
-      heldInputs: !isSentFromElsewhere,
       sentFrom: { folder: isSentFromElsewhere ? '/elsewhere' : this.#folder, except: [] },
       isSingle: tasks.length === 1,
-      isProject: form === 'project' && tasks.length === 1,
       outsideFolder: generated.namesOutsideFolder ? '/archive' : undefined,
       appended: {
         merged: [...generated.appendsTo].filter(() => tasks.length > 1),

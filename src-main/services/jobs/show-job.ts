@@ -1,3 +1,4 @@
+import { isStrictJob } from '../../formats/earlier-policy.ts';
 import type { JobDetail } from '../../../shared/contract/job-views.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -73,7 +74,7 @@ export async function showJob(
   const notices = [
     ...(hasCommandFailed && submitted && record ? missingInputNotices(record, submitted) : []),
     ...peer.hooks.failuresOf(job.manifest),
-    ...unreturnedNotices(job, detail.tasks, submitted?.isStrict === true),
+    ...unreturnedNotices(job, detail.tasks, isStrictJob(submitted)),
     ...memoryNotices(record),
     ...messageNotices(record),
     ...(isBrief ? [] : repeatNotices(record, itemOf)),

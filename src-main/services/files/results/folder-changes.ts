@@ -9,6 +9,7 @@
  * - A *collision* is a task writing a file that another task has written. It is a *conflict* unless both created the
  *   same content, or are shards that made the same edit.
  */
+import { isStrictJob } from '../../../formats/earlier-policy.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
@@ -39,7 +40,7 @@ import { decidingAttemptName } from './records/attempt-names.ts';
 import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import { absenceOf } from './placing/destination.ts';
 import { describeUnfinished } from './change-notices.ts';
-import type { DeliveryPolicy } from './delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../formats/delivery-policy.ts';
 import { findUnfinished, unfinished, type UnfinishedChanges } from './unfinished-changes.ts';
 import { acceptResults, tasksFailedForChanges } from './accept-results.ts';
 import { rejectResults } from './reject-results.ts';
@@ -230,7 +231,7 @@ export class FolderChanges {
         const open = submitted === null || isPreview ? undefined : await this.#finishJob(submitted, changeRun);
         const applied = record === null ? undefined : noLongerBeside(record, changeRun);
         await recordSettled({ notices: this.#summarize(id, changeRun), unfinished: open, applied });
-        if (record?.isStrict === true) this.#reportConflicts(id, changeRun);
+        if (isStrictJob(record)) this.#reportConflicts(id, changeRun);
       }
       return outcomeOf(changeRun);
     });

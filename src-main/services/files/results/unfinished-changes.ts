@@ -5,7 +5,7 @@ import type { LeftPath } from '../changes/change-report.ts';
 import type { ChangeRun } from '../changes/change-run.ts';
 import { hasRepeatedHeader, namesMax, patternsFor } from '../changes/summarize-changes.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
-import type { DeliveryPolicy } from './delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../formats/delivery-policy.ts';
 
 export interface UnfinishedChanges {
   readonly summary: Unfinished;

@@ -15,7 +15,7 @@ import { isSameFile } from '../../manifests/compare-files.ts';
 import { lstat } from '../../paths/read-only-fs.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { type AppendJournal, type AppendRule, addedPart, appendRuleFor } from './appended-results.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import type { LocatedResult } from './result-paths.ts';
 import type { PlacingSteps } from './placing-steps.ts';
 

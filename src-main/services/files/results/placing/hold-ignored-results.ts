@@ -16,7 +16,7 @@ export async function holdIgnoredResults(
   const { workspace, shared } = manifest;
   if (!policy.holdsIgnoredResults || subfolder !== null || workspace === undefined) return new Set();
   const needsConsent = (results: readonly StagedEntry[]): boolean =>
-    results.length > 0 && (task.isForeign === true || totalFileBytes(results) > policy.ignoredBytesMax);
+    results.length > 0 && (task.isForeign === true || totalFileBytes(results) > (policy.ignoredBytesMax ?? Infinity));
 
   const isNew = (name: string): boolean =>
     given.get(name) === undefined && !view.appended.has(name) && !leadsOutside(name);

@@ -3,7 +3,8 @@ import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { UndoStore } from '../../history/undo-store.ts';
 import { realFolder } from '../../paths/real-path.ts';
-import { type DeliveryPolicy, deliveryPolicyOf } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
+import { earlierPolicyOf } from '../../../../formats/earlier-policy.ts';
 import type { SubmissionHistory } from '../records/submission-history.ts';
 import { JobChangeLog } from './job-change-log.ts';
 import { NewIgnoredResults } from './new-ignored-results.ts';
@@ -17,7 +18,7 @@ export class JobCaches {
   readonly #store: ContentStore;
   readonly #undo: UndoStore;
   readonly #clock: Clock;
-  readonly #policies = new WeakMap<SubmissionHistory, Promise<DeliveryPolicy>>();
+  readonly #earlierPolicies = new WeakMap<SubmissionHistory, Promise<DeliveryPolicy>>();
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
   readonly #newIgnored = new WeakMap<SubmissionHistory, NewIgnoredResults>();
   readonly #unseenEdits = new WeakMap<SubmissionHistory, UnseenEdits>();
@@ -30,9 +31,10 @@ export class JobCaches {
 
   policyOf(job: Pick<ResultsJob, 'record' | 'spec' | 'taskCount'>): Promise<DeliveryPolicy> {
     const { record } = job;
+    if (record.policy !== undefined) return Promise.resolve(record.policy);
     const policy =
-      this.#policies.get(record) ?? realFolder(record.folder).then((folder) => deliveryPolicyOf(job, folder));
-    this.#policies.set(record, policy);
+      this.#earlierPolicies.get(record) ?? realFolder(record.folder).then((folder) => earlierPolicyOf(job, folder));
+    this.#earlierPolicies.set(record, policy);
     return policy;
   }
 

@@ -9,7 +9,7 @@ import type { PathState } from '../../history/read-paths.ts';
 import { entryVersion, isReadOnlyByJob, isSameVersion } from '../../history/versions.ts';
 import type { Outcomes } from '../../writer/folder-writer.ts';
 import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../../writer/steps.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 

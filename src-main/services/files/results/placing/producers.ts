@@ -14,11 +14,13 @@ import type { Ledger } from '../../ledger/ledger.ts';
 import { formatProducer, hashOfArgv, orderOf, type PlacedResult } from '../../ledger/runs.ts';
 import type { Producer } from './file-facts.ts';
 import type { SubmissionHistory } from '../records/submission-history.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import type { SubmissionRecords } from '../records/submission-records.ts';
 
 /** The task whose results are being delivered. */
 interface DeliveredTask {
   readonly job: { readonly manifest: ContentHash; readonly spec: JobSpec; readonly record: SubmissionHistory };
+  readonly policy: Pick<DeliveryPolicy, 'overwrite' | 'returnsCreatedFiles'>;
   readonly run: Run;
   readonly item: TaskItem;
   readonly index: number;
@@ -52,7 +54,10 @@ export class Producers {
   }
 
   /** How the task that made `result` relates to the task that is being delivered. */
-  async #relationOf(result: PlacedResult, { job, run, item, index }: DeliveredTask): Promise<Producer['relation']> {
+  async #relationOf(
+    result: PlacedResult,
+    { job, policy, run, item, index }: DeliveredTask,
+  ): Promise<Producer['relation']> {
     if (result.run.id === run.id) return result.task === index ? 'this-task' : 'sibling';
     const isSameCommand = result.run.command === run.command;
     const isSameTask = isSameCommand && result.argv === hashOfArgv(job.spec, item);
@@ -61,11 +66,7 @@ export class Producers {
     // tasks count, because a corrected row replaces the old one. For files, all count, because a result may outlive its
     // input file.
     const isLeftOut =
-      job.record.newOnly === true &&
-      job.record.overwrite === true &&
-      job.spec.createdFiles === true &&
-      isSameCommand &&
-      !isSameTask;
+      job.record.newOnly === true && policy.overwrite && policy.returnsCreatedFiles && isSameCommand && !isSameTask;
     if (isLeftOut && (item.file !== undefined || (await this.#isReused(job, result)))) return 'sibling';
 
     // The steps of overlapping workflow runs are submitted in any order, so compare when the runs started.

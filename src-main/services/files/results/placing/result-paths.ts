@@ -15,7 +15,7 @@ import { pathWithin } from '../../paths/path-matching.ts';
 import { access, constants, lstat, type Stats } from '../../paths/read-only-fs.ts';
 import { realPath } from '../../paths/real-path.ts';
 import { renamedPath } from '../../paths/relative-paths.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import { leadsOutside } from './accepted-changes.ts';
 import type { PlacingSteps } from './placing-steps.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';

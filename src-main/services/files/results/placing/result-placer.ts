@@ -15,7 +15,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
 import { succeeds } from '../../../common/succeeds.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import type { SubmissionHistory } from '../records/submission-history.ts';
 import { leadsOutside } from './accepted-changes.ts';
 import { withAppendMarks } from './appended-results.ts';

@@ -108,7 +108,7 @@ async function folderOf(
     given: (name) => difference.given(name),
     givenVersion: (name) => difference.givenVersion(name),
     sourceOf: (name) => given.sourceOf(name),
-    producersOf: (files) => context.producers.of(files, { job, run, item, index: task.index }),
+    producersOf: (files) => context.producers.of(files, { job, policy, run, item, index: task.index }),
   });
 }
 

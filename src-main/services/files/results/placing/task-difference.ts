@@ -12,7 +12,7 @@ import { readPaths } from '../../history/read-paths.ts';
 import { areSameFiles } from '../../history/same-files.ts';
 import { entryVersion, isSameVersion } from '../../history/versions.ts';
 import { foldName } from '../../manifests/portable-paths.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import { findRenames, type Renames } from './find-moves.ts';
 import { findRetyped } from './find-retyped.ts';
 import type { JobChangeLog } from './job-change-log.ts';

@@ -10,7 +10,7 @@ import { placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
 import { readDifference } from '../../manifests/manifest-codec.ts';
 import { withPosixModes } from '../../manifests/windows-modes.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
-import type { DeliveryPolicy } from '../delivery-policy.ts';
+import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import { editedInputsOf, partitionRequestedOutputs } from '../transport/requested-outputs.ts';
 import { nothingAccepted, ViewResults } from './accepted-changes.ts';
 import { GivenFiles } from './given-files.ts';

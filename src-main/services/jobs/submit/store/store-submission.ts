@@ -23,6 +23,7 @@ import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
 import { emptyingOf, type EmptyingDependencies } from '../../../files/projects/emptied-workspaces.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { deliveryPolicyOf } from '../../../../formats/delivery-policy.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import type { InputStorage } from './input-storage.ts';
 import { viewDetailsOf, type ViewDetailsDependencies } from './view-details.ts';
@@ -75,29 +76,36 @@ export async function storeSubmission(
     view,
   });
   const sentFrom = await sourcesOfInputs(plan);
-  const changesInputs = rules.apply && plan.splits === undefined && sentFrom?.folder === (await realFolder(folder));
+  const isSingle = submission.each.type === 'once' && plan.taskCount === 1;
+  const policy = deliveryPolicyOf(plan, {
+    apply: rules.apply,
+    overwrite: submission.overwrite === true,
+    isStrict: rules.isStrict,
+    isApartFromInputs: plan.splits !== undefined || sentFrom?.folder !== (await realFolder(folder)),
+    replacesEarlierResults: rules.isStrict || workspace?.resultsStayed === true,
+    mergesSameEdits: submission.isSharded === true,
+    holdsInputs: holdsInputs(plan),
+    placesFailedResults: mode.placesFailedResults,
+    keepsOriginals: rules.isStrict && submission.apply === false,
+    isOnTerminal: isOnTerminal === true,
+    isList: !isSingle,
+    hasResultQueue: submission.resultsTo !== undefined,
+  });
   const order = await peer.ledger.ordinals.next();
   await Promise.all([
     peer.submissions.write(manifest, {
       folder,
+      policy,
       perTask: plan.isPerTask,
       named: true,
       taskFolders: reuse.taskFolders?.length === plan.taskCount ? [...reuse.taskFolders] : undefined,
-      overwrite: submission.overwrite === true,
       appended: plan.destinations.appended,
-      heldInputs: holdsInputs(plan),
       linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom,
       selection: refreshesInputs ? selectionOf(plan) : undefined,
       view: plan.view?.scope,
-      apply: rules.apply,
-      keepsOriginals: rules.isStrict && submission.apply === false,
-      identity: changesInputs ? await identityOf(folder) : undefined,
-      isStrict: rules.isStrict,
-      isOnTerminal,
-      isSharded: submission.isSharded,
+      identity: policy.apply && !policy.isApartFromInputs ? await identityOf(folder) : undefined,
       outsideFolder: await outsideFolderOf(plan, selecting.roots ?? []),
-      resultsStayed: workspace?.resultsStayed,
       uncompared: workspace?.uncompared?.slice(),
       superseded: reuse.superseded?.length ? reuse.superseded.map(([task, texts]) => [task, texts]) : undefined,
       unseen: plan.unseen?.slice(),
@@ -107,7 +115,7 @@ export async function storeSubmission(
       order,
       // In both cases, the results of the tasks that were left out count as this job's.
       newOnly: newOnly || failedOf !== undefined,
-      isSingle: submission.each.type === 'once' && plan.taskCount === 1,
+      isSingle,
       umask: submission.umask,
       resultsTo: submission.resultsTo,
       sharedIn,
@@ -117,7 +125,6 @@ export async function storeSubmission(
       expectSmaller: submission.expectSmaller,
       existing,
       mount,
-      ...(mode.placesFailedResults && { isProject: true }),
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= inlineResultListsTasksMin,
     }),

@@ -14,7 +14,7 @@ import { stagedFile } from '../../../../../../src-main/formats/staged-entries.ts
 import { JobChangeLog } from '../../../../../../src-main/services/files/results/placing/job-change-log.ts';
 import { PlacingSteps } from '../../../../../../src-main/services/files/results/placing/placing-steps.ts';
 import type { SubmissionRecord } from '../../../../../../src-main/formats/job-records.ts';
-import { deliveryPolicyOf } from '../../../../../../src-main/services/files/results/delivery-policy.ts';
+import { earlierPolicyOf } from '../../../../../../src-main/formats/earlier-policy.ts';
 import { plainJob, undoStoreIn } from '../../../fakes.ts';
 
 describe('results', () => {
@@ -37,9 +37,9 @@ describe('results', () => {
   const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
 
   const policyOf = (record: Partial<SubmissionRecord>, createdFiles = false) =>
-    deliveryPolicyOf(
+    earlierPolicyOf(
       {
-        record: { folder, perTask: false, ...record },
+        record,
         spec: { ...plainJob, ...(createdFiles && { createdFiles }) },
         taskCount: 1,
       },

@@ -1,99 +1,108 @@
-/** What delivery may do in a job's results folder. Only `deliveryPolicyOf` reads the options that the job was submitted with. */
-import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
-import type { JobSpec } from '../../../../shared/domain/task.ts';
-import type { SubmissionRecord } from '../../../formats/job-records.ts';
+/** What delivery may do in a job's results folder. It is decided once, at submission, and stored in the submission record. */
+import * as z from 'zod/mini';
+import { fileModeOf } from '../../shared/domain/file-modes.ts';
+import type { JobSpec } from '../../shared/domain/task.ts';
+import { flag, ifValid } from './fields.ts';
 
-export interface DeliveryPolicy {
+export const deliveryPolicySchema = z.object({
   /** The edits, renames and deletions of the tasks are carried out without `skein apply`. */
-  readonly apply: boolean;
+  apply: flag,
   /** They are also carried out where an input was read from another folder. `--into` and `--split` leave the originals alone. */
-  readonly changesOriginals: boolean;
+  changesOriginals: flag,
   /** A result replaces any file that is older than the job. */
-  readonly overwrite: boolean;
+  overwrite: flag,
   /** The job fails if a change that the user wants is not carried out. */
-  readonly isStrict: boolean;
+  isStrict: flag,
   /** The job has a lock, so each task must build on what the holders before it have written. */
-  readonly hasLock: boolean;
+  hasLock: flag,
   /** The user has chosen `--no-apply`, and so expects results beside the files that have their names. */
-  readonly keepsExistingFiles: boolean;
+  keepsExistingFiles: flag,
   /** The results go to another folder than the inputs came from, or are joined from pieces. */
-  readonly isApartFromInputs: boolean;
+  isApartFromInputs: flag,
 
   /** Tasks return every file that they create or change, and not only those that `--output` names. */
-  readonly returnsCreatedFiles: boolean;
+  returnsCreatedFiles: flag,
   /** Tasks leave out the files that git ignores, and what they do to a repository stays on the worker. */
-  readonly followsGit: boolean;
+  followsGit: flag,
   /** New ignored results from another system or processor wait for `skein apply`. */
-  readonly holdsIgnoredResults: boolean;
+  holdsIgnoredResults: flag,
   /** So do those of a task that together exceed this size. There is a limit only if a terminal can ask about them. */
-  readonly ignoredBytesMax: number;
+  ignoredBytesMax: ifValid(z.number()),
   /** An edited input replaces the user's file even without `apply`. */
-  readonly editsInputs: boolean;
+  editsInputs: flag,
   /** The folder of `--state`, in which that holds too. */
-  readonly stateFolder: string | undefined;
+  stateFolder: ifValid(z.string()),
   /** A result that `--output` names replaces a file that was not sent. */
-  readonly replacesNamedOutputs: boolean;
+  replacesNamedOutputs: flag,
   /** An earlier result that nobody has edited is replaced. Otherwise it is renamed, as in releases up to 0.8. */
-  readonly replacesEarlierResults: boolean;
+  replacesEarlierResults: flag,
   /** Lines that tasks add to a shared input are added to the user's file, although the command line shows no append. */
-  readonly mergesAddedLines: boolean;
+  mergesAddedLines: flag,
   /**
    * Tasks that make the same edit do not conflict, because each shard repeats what one run does once, such as a build. In any other
    * list the edit may be a counter, which should have grown with every task.
    */
-  readonly mergesSameEdits: boolean;
+  mergesSameEdits: flag,
   /** The job names no log file. A `.log` result may then be one that the program appends to by itself. */
-  readonly hasUnknownLogs: boolean;
+  hasUnknownLogs: flag,
   /** The inputs were at their own paths in the results folder, so that a missing one has been deleted or moved. */
-  readonly holdsInputs: boolean;
+  holdsInputs: flag,
   /**
    * A failed task's results go into the folder, and not into a subfolder: a formatter or a shell that exits with an error has
    * still made its edits.
    */
-  readonly placesFailedResults: boolean;
+  placesFailedResults: flag,
   /** A renamed input is moved when the job has ended. The reader of a `resultsTo` message expects the result sooner. */
-  readonly movesInputs: boolean;
-}
+  movesInputs: flag,
+});
+export type DeliveryPolicy = Readonly<z.infer<typeof deliveryPolicySchema>>;
 
 const largeResultBytes = 1_024 ** 3;
 
-interface SubmittedJob {
-  readonly record: SubmissionRecord;
-  readonly spec: JobSpec;
-  readonly taskCount: number;
+/** What only the submitter knows about a job. Most of it goes into the policy as it is. */
+export interface DeliveryChoices extends Pick<
+  DeliveryPolicy,
+  | 'apply'
+  | 'overwrite'
+  | 'isStrict'
+  | 'isApartFromInputs'
+  | 'replacesEarlierResults'
+  | 'mergesSameEdits'
+  | 'holdsInputs'
+  | 'placesFailedResults'
+> {
+  /** The user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */
+  readonly keepsOriginals: boolean;
+  /** A terminal follows the job, and can ask about its results. */
+  readonly isOnTerminal: boolean;
+  /** The job has a list of files, lines or numbers, even if only of one. */
+  readonly isList: boolean;
+  readonly hasResultQueue: boolean;
 }
 
-/** `folder` is the real path of the results folder. */
-export function deliveryPolicyOf({ record, spec, taskCount }: SubmittedJob, folder: string): DeliveryPolicy {
+export function deliveryPolicyOf(
+  { spec, taskCount }: { readonly spec: JobSpec; readonly taskCount: number },
+  { keepsOriginals, isOnTerminal, isList, hasResultQueue, ...chosen }: DeliveryChoices,
+): DeliveryPolicy {
+  const { apply, isStrict, isApartFromInputs } = chosen;
   const { sendsFolder } = fileModeOf(spec);
-  const apply = record.apply === true;
-  const isStrict = record.isStrict === true;
   const returnsCreatedFiles = spec.createdFiles === true;
-  const isList = taskCount > 1 || record.isSingle === false;
-  const isApartFromInputs = record.splits !== undefined || record.sentFrom?.folder !== folder;
-  const editsProject = sendsFolder && (record.keepsOriginals !== true || isApartFromInputs);
+  const editsProject = sendsFolder && (!keepsOriginals || isApartFromInputs);
   return {
-    apply,
+    ...chosen,
     changesOriginals: isStrict && apply && !isApartFromInputs,
-    overwrite: record.overwrite === true,
-    isStrict,
     hasLock: spec.lock !== null,
     keepsExistingFiles: !apply && !isApartFromInputs,
-    isApartFromInputs,
     returnsCreatedFiles,
     followsGit: sendsFolder,
     holdsIgnoredResults: isStrict && sendsFolder && !isApartFromInputs,
-    ignoredBytesMax: record.isOnTerminal === true ? largeResultBytes : Infinity,
+    ignoredBytesMax: isOnTerminal ? largeResultBytes : undefined,
     editsInputs: sendsFolder ? editsProject : !returnsCreatedFiles,
     stateFolder: taskCount === 1 ? spec.state : undefined,
     replacesNamedOutputs: editsProject,
-    replacesEarlierResults: isStrict || record.resultsStayed === true,
     mergesAddedLines: isList && (apply || editsProject),
-    mergesSameEdits: record.isSharded === true,
     hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
-    holdsInputs: record.heldInputs === true && spec.state === undefined,
-    // `isProject` is not set for a list of tasks in a project.
-    placesFailedResults: record.isProject === true,
-    movesInputs: apply && record.resultsTo === undefined,
+    holdsInputs: chosen.holdsInputs && spec.state === undefined,
+    movesInputs: apply && !hasResultQueue,
   };
 }

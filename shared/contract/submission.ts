@@ -20,7 +20,7 @@ const listFileSchema = z.object({
 const projectSchema = z.object({
   workdir: text(4_096),
   setupDir: z.optional(text(4_096)),
-  /** Has no effect. Releases up to 0.8 stored it with every project except that of a single `skein here`. */
+  /** Only in what releases up to 0.8 have stored: the project's secrets were not sent. See `formats/stored-submission.ts`. */
   isFiltered: z.optional(z.boolean()),
   /** Every workspace of the project is emptied before it is next used. */
   isFresh: z.optional(z.boolean()),
@@ -38,6 +38,18 @@ const surroundingsSchema = z.object({
   activated: z.optional(z.object({ program: z.string(), folder: z.string(), isByPath: z.optional(z.boolean()) })),
 });
 export type Surroundings = z.infer<typeof surroundingsSchema>;
+
+const deliveryOptionsSchema = z.object({
+  /** False renames an earlier result, instead of replacing it. */
+  replacesEarlierResults: z.optional(z.boolean()),
+  /** False leaves alone the inputs that were read from another folder, even with `apply`. */
+  changesOriginals: z.optional(z.boolean()),
+  /** True writes a project's edits and named outputs over its files, even with `apply: false`. */
+  editsProject: z.optional(z.boolean()),
+  /** True leaves very large results on their worker until `results.fetch`, unless `outputs` names them. */
+  defersLargeResults: z.optional(z.boolean()),
+});
+export type DeliveryOptions = z.infer<typeof deliveryOptionsSchema>;
 
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
@@ -78,10 +90,14 @@ export const submissionSchema = z.object({
    */
   answers: z.optional(answersSchema),
   /**
-   * Set by the node for what releases up to 0.8 have stored, which asks no questions: only named files travel, or in a
-   * project those that git does not ignore.
+   * No question, remembered answer or `skein.yaml` adds to what the options select. Paths in the command that leave the folder are
+   * the worker's, and the files that git ignores in a project stay here.
    */
-  unasked: z.optional(z.object({ sendsSecrets: z.boolean() })),
+  fixedInputs: z.optional(z.boolean()),
+  /** Files that look like secrets travel without a question, except those that only the command names. */
+  sendsSecrets: z.optional(z.boolean()),
+  /** Exceptions to how results are delivered. The node sets them for what releases up to 0.8 have stored. */
+  delivery: z.optional(deliveryOptionsSchema),
   /**
    * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
    * submitting machine. A command over files or lines without a placeholder gets the element as its last argument. More

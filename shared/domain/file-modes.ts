@@ -107,7 +107,7 @@ export const workdirOf = ({
 }): string => (typeof project === 'object' ? project.workdir : '.');
 
 /**
- * Whether a task must return all its changes at once, or fail. The submitters of releases up to 0.8 do not expect that. Only a strict
+ * Whether a task must return all its changes at once, or fail. The submitters of releases up to 0.8 do not expect that. Only a
  * job that maps paths has `roots` (`FileRules.mapsPaths`).
  */
 export const expectsEveryChange = ({ roots }: Pick<JobManifest, 'roots'>): boolean => roots !== undefined;

@@ -1,5 +1,6 @@
 /** What delivery may do in a job's results folder. It is decided once, at submission, and stored in the submission record. */
 import * as z from 'zod/mini';
+import type { DeliveryOptions } from '../../shared/contract/submission.ts';
 import { fileModeOf } from '../../shared/domain/file-modes.ts';
 import type { JobSpec } from '../../shared/domain/task.ts';
 import { flag, ifValid } from './fields.ts';
@@ -11,8 +12,6 @@ export const deliveryPolicySchema = z.object({
   changesOriginals: flag,
   /** A result replaces any file that is older than the job. */
   overwrite: flag,
-  /** The job fails if a change that the user wants is not carried out. */
-  isStrict: flag,
   /** The job has a lock, so each task must build on what the holders before it have written. */
   hasLock: flag,
   /** The user has chosen `--no-apply`, and so expects results beside the files that have their names. */
@@ -54,6 +53,8 @@ export const deliveryPolicySchema = z.object({
   placesFailedResults: flag,
   /** A renamed input is moved when the job has ended. The reader of a `resultsTo` message expects the result sooner. */
   movesInputs: flag,
+  /** Very large results that `--output` does not name stay on their worker until `skein fetch`. */
+  defersLargeResults: flag,
 });
 export type DeliveryPolicy = Readonly<z.infer<typeof deliveryPolicySchema>>;
 
@@ -62,14 +63,7 @@ const largeResultBytes = 1_024 ** 3;
 /** What only the submitter knows about a job. Most of it goes into the policy as it is. */
 export interface DeliveryChoices extends Pick<
   DeliveryPolicy,
-  | 'apply'
-  | 'overwrite'
-  | 'isStrict'
-  | 'isApartFromInputs'
-  | 'replacesEarlierResults'
-  | 'mergesSameEdits'
-  | 'holdsInputs'
-  | 'placesFailedResults'
+  'apply' | 'overwrite' | 'isApartFromInputs' | 'mergesSameEdits' | 'holdsInputs' | 'placesFailedResults'
 > {
   /** The user has chosen `--no-apply`. Other options turn `apply` off too, but still let a project be edited. */
   readonly keepsOriginals: boolean;
@@ -78,31 +72,34 @@ export interface DeliveryChoices extends Pick<
   /** The job has a list of files, lines or numbers, even if only of one. */
   readonly isList: boolean;
   readonly hasResultQueue: boolean;
+  readonly exceptions?: DeliveryOptions | undefined;
 }
 
 export function deliveryPolicyOf(
   { spec, taskCount }: { readonly spec: JobSpec; readonly taskCount: number },
-  { keepsOriginals, isOnTerminal, isList, hasResultQueue, ...chosen }: DeliveryChoices,
+  { keepsOriginals, isOnTerminal, isList, hasResultQueue, exceptions = {}, ...chosen }: DeliveryChoices,
 ): DeliveryPolicy {
-  const { apply, isStrict, isApartFromInputs } = chosen;
+  const { apply, isApartFromInputs } = chosen;
   const { sendsFolder } = fileModeOf(spec);
   const returnsCreatedFiles = spec.createdFiles === true;
-  const editsProject = sendsFolder && (!keepsOriginals || isApartFromInputs);
+  const editsProject = sendsFolder && (!keepsOriginals || isApartFromInputs || exceptions.editsProject === true);
   return {
     ...chosen,
-    changesOriginals: isStrict && apply && !isApartFromInputs,
+    changesOriginals: apply && !isApartFromInputs && exceptions.changesOriginals !== false,
     hasLock: spec.lock !== null,
     keepsExistingFiles: !apply && !isApartFromInputs,
     returnsCreatedFiles,
     followsGit: sendsFolder,
-    holdsIgnoredResults: isStrict && sendsFolder && !isApartFromInputs,
+    holdsIgnoredResults: sendsFolder && !isApartFromInputs,
     ignoredBytesMax: isOnTerminal ? largeResultBytes : undefined,
     editsInputs: sendsFolder ? editsProject : !returnsCreatedFiles,
     stateFolder: taskCount === 1 ? spec.state : undefined,
     replacesNamedOutputs: editsProject,
+    replacesEarlierResults: exceptions.replacesEarlierResults !== false,
     mergesAddedLines: isList && (apply || editsProject),
     hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((argument) => argument.includes('.log')),
     holdsInputs: chosen.holdsInputs && spec.state === undefined,
     movesInputs: apply && !hasResultQueue,
+    defersLargeResults: exceptions.defersLargeResults === true,
   };
 }

@@ -3,9 +3,11 @@
  * record that replaces a lost one has neither, and so gets the policy that changes the least.
  */
 import * as z from 'zod/mini';
+import type { DeliveryOptions } from '../../shared/contract/submission.ts';
 import type { JobSpec } from '../../shared/domain/task.ts';
 import { deliveryPolicyOf, type DeliveryPolicy } from './delivery-policy.ts';
 import { ifValid } from './fields.ts';
+import { earlierDelivery } from './stored-submission.ts';
 
 const optionalFlag = ifValid(z.boolean());
 
@@ -36,16 +38,16 @@ interface EarlierJob {
   readonly taskCount: number;
 }
 
+const exceptionsOf = ({ isStrict, resultsStayed = false }: EarlierRecord): DeliveryOptions =>
+  isStrict === true ? {} : { ...earlierDelivery, replacesEarlierResults: resultsStayed };
+
 /** `folder` is the real path of the results folder. */
 export function earlierPolicyOf(job: EarlierJob, folder: string): DeliveryPolicy {
   const { record, taskCount } = job;
-  const isStrict = record.isStrict === true;
   return deliveryPolicyOf(job, {
     apply: record.apply === true,
     overwrite: record.overwrite === true,
-    isStrict,
     isApartFromInputs: record.splits !== undefined || record.sentFrom?.folder !== folder,
-    replacesEarlierResults: isStrict || record.resultsStayed === true,
     mergesSameEdits: record.isSharded === true,
     holdsInputs: record.heldInputs === true,
     placesFailedResults: record.isProject === true,
@@ -53,9 +55,11 @@ export function earlierPolicyOf(job: EarlierJob, folder: string): DeliveryPolicy
     isOnTerminal: record.isOnTerminal === true,
     isList: taskCount > 1 || record.isSingle === false,
     hasResultQueue: record.resultsTo !== undefined,
+    exceptions: exceptionsOf(record),
   });
 }
 
-export const isStrictJob = (
+/** Unlike the whole policy of an earlier record, this is known without the disk. `record` is null if it is lost. */
+export const defersLargeResults = (
   record: (EarlierRecord & { readonly policy?: DeliveryPolicy | undefined }) | null,
-): boolean => (record?.policy ?? record)?.isStrict === true;
+): boolean => (record?.policy ?? exceptionsOf(record ?? {})).defersLargeResults === true;

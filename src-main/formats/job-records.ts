@@ -1,10 +1,9 @@
 /** What a machine stores about the jobs that it has submitted or planned. */
 import * as z from 'zod/mini';
-import { namedStepsSchema, planSchema } from '../../shared/contract/plans.ts';
+import { namedStepsSchema, planSchema, workflowStepSchema } from '../../shared/contract/plans.ts';
 import { answersSchema } from '../../shared/contract/questions.ts';
 import { userTransferSchema } from '../../shared/contract/sending.ts';
 import { jobSourceSchema } from '../../shared/contract/job-views.ts';
-import { submissionSchema } from '../../shared/contract/submission.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
 import { deliveryPolicySchema } from './delivery-policy.ts';
@@ -12,6 +11,7 @@ import { earlierFlagsSchema } from './earlier-policy.ts';
 import { byName, count, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
 import { appendedTextsSchema } from './ledger.ts';
+import { storedSubmissionSchema } from './stored-submission.ts';
 import { withTexts } from './texts.ts';
 
 const optionalFlag = ifValid(z.boolean());
@@ -180,17 +180,19 @@ const seenSchema = byName(
 );
 /** The elements of a feed that need no further task: in which version they were seen, and the job that got them. */
 export type Seen = z.infer<typeof seenSchema>;
-const batchSchema = z.object({ submission: submissionSchema, seen: seenSchema });
+const batchSchema = z.object({ submission: storedSubmissionSchema, seen: seenSchema });
 /** New elements of a feed, and the job for them. */
 export type Batch = z.infer<typeof batchSchema>;
+
+const storedStepSchema = z.extend(workflowStepSchema, { submission: storedSubmissionSchema });
 
 export const storedPlanSchema = z.object({
   shown: withTexts(planSchema),
   /** The version of the plan's submissions. See `stored-submission.ts`. */
   version: z.optional(z.int()),
-  submission: submissionSchema,
+  submission: storedSubmissionSchema,
   /** For a schedule that starts a workflow. `submission` is then that of its first step. */
-  workflow: z.optional(namedStepsSchema),
+  workflow: z.optional(z.extend(namedStepsSchema, { steps: z.array(storedStepSchema) })),
   /** For a step of such a workflow: the run that it belongs to. */
   startedBy: ifValid(z.object({ plan: z.int(), dueAt: z.number() })),
   /** When the plan was created; relative times such as "tomorrow" count from here. */

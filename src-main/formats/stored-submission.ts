@@ -2,26 +2,55 @@
  * Schedules, watches, workflow steps and the requests of jobs store a submission, in which an absent field means its default.
  * A version mark says which defaults those are. This is the only place that knows those of earlier releases.
  */
-import type { Submission } from '../../shared/contract/submission.ts';
+import * as z from 'zod/mini';
+import { submissionSchema, type DeliveryOptions, type Submission } from '../../shared/contract/submission.ts';
 import { projectProgramOf } from '../../shared/domain/program-use.ts';
-import type { StoredPlan } from './job-records.ts';
 
 /** Releases up to 0.8 wrote no mark, and 0.9 wrote 1. */
 export const submissionVersion = 2;
 
 type Defaulted = Partial<Submission>;
 
+/** How releases up to 0.8 delivered results. */
+export const earlierDelivery: DeliveryOptions = {
+  replacesEarlierResults: false,
+  changesOriginals: false,
+  editsProject: true,
+  defersLargeResults: true,
+};
+
+/** Releases up to 0.8 asked nothing about files. `gitignore` does not express that, since it also filters folders and globs. */
+const withEarlierFileRules = <Stored extends Defaulted>(submission: Stored, sendsSecrets: boolean): Stored => ({
+  ...submission,
+  ...(!submission.project && { onlyNamed: true }),
+  answers: [{ subject: { type: 'git' }, travels: false }],
+  fixedInputs: true,
+  sendsSecrets,
+  delivery: earlierDelivery,
+});
+
+const unaskedSchema = z.looseObject({ unasked: z.object({ sendsSecrets: z.boolean() }) });
+
+/** Release 0.9 marked those rules with `unasked` when it stored such a submission again. */
+function fromUnasked<Stored>(stored: Stored): Stored | Defaulted {
+  const { data } = unaskedSchema.safeParse(stored);
+  if (data === undefined) return stored;
+  const { unasked, ...submission } = data;
+  return withEarlierFileRules(submission, unasked.sendsSecrets);
+}
+
+export const storedSubmissionSchema = z.pipe(z.transform<unknown, unknown>(fromUnasked), submissionSchema);
+
 /** Spells out what an unmarked submission meant. */
 function fromUnmarked<Stored extends Defaulted>(submission: Stored): Stored {
   const { apply = false, namedFiles = false, createdFiles = false, project } = submission;
   const leftOutSecrets = typeof project === 'object' ? project.isFiltered === true : project === true;
   return {
-    ...submission,
+    ...withEarlierFileRules(submission, !leftOutSecrets),
     apply,
     namedFiles,
     awaitsWriters: namedFiles,
     createdFiles: createdFiles || apply || Boolean(project),
-    unasked: { sendsSecrets: !leftOutSecrets },
   };
 }
 
@@ -66,9 +95,19 @@ const upgrade = <Stored extends Defaulted>(submission: Stored, version: unknown)
 const isCurrent = (version: unknown): boolean => typeof version === 'number' && version >= submissionVersion;
 
 export const upgradeRequest = (request: Record<string, unknown>): Record<string, unknown> =>
-  isCurrent(request['version']) ? request : upgrade(request, request['version']);
+  isCurrent(request['version']) ? request : upgrade(fromUnasked(request), request['version']);
 
-export function upgradePlan(plan: StoredPlan): StoredPlan {
+interface HasSubmission {
+  readonly submission: Defaulted;
+}
+
+interface VersionedPlan extends HasSubmission {
+  readonly version?: number | undefined;
+  readonly workflow?: { readonly steps: readonly HasSubmission[] } | undefined;
+  readonly batch?: HasSubmission | undefined;
+}
+
+export function upgradePlan<Plan extends VersionedPlan>(plan: Plan): Plan {
   const { version, submission, workflow, batch } = plan;
   if (isCurrent(version)) return plan;
   const steps = workflow?.steps.map((step) => ({ ...step, submission: upgrade(step.submission, version) })) ?? [];

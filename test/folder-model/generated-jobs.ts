@@ -24,8 +24,8 @@ export interface GeneratedJob {
   readonly sharedInputs: readonly string[];
   readonly tasks: readonly GeneratedTask[];
   readonly apply: boolean;
-  /** False for a job that a release up to 0.8 has stored. */
-  readonly isStrict: boolean;
+  /** A release up to 0.8 has stored the job. */
+  readonly isEarlier: boolean;
   readonly overwrite: boolean;
   /** The inputs were read in another folder, as with `--into`. */
   readonly isSentFromElsewhere: boolean;
@@ -86,7 +86,7 @@ export class JobGenerator {
       command: this.#pick(['make', 'make', 'convert']),
       sharedInputs: isEachFile ? [] : [...(form === 'project' ? folders : parentsOf(sent)), ...sent],
       apply: this.#chance(0.65),
-      isStrict: this.#chance(0.75),
+      isEarlier: !this.#chance(0.75),
       overwrite: this.#chance(0.2),
       isSentFromElsewhere: form === 'files' && this.#chance(0.25),
       namesOutsideFolder: this.#chance(0.1),

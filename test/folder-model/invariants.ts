@@ -69,9 +69,9 @@ export function checkWholeLines(tree: Tree): void {
   }
 }
 
-/** A strict job that is to change the folder has no excuse for a difference. */
+/** A job that is to change the folder has no excuse for a difference. */
 const mayOnlyName = ({ generated }: SubmittedJob): boolean =>
-  !generated.isStrict || !generated.apply || generated.isSentFromElsewhere;
+  generated.isEarlier || !generated.apply || generated.isSentFromElsewhere;
 
 /** Whether the summary tells the user about a path. A notice lists only its first five names, so any later name may be among the rest. */
 function isNamed(name: string, { notices, remarks }: Summary): boolean {

@@ -20,6 +20,7 @@ import { type ChangeAction, FolderChanges } from '../../src-main/services/files/
 import { ResultPlacer } from '../../src-main/services/files/results/placing/result-placer.ts';
 import type { ResultsJob } from '../../src-main/services/files/results/placing/results-job.ts';
 import { deliveryPolicyOf } from '../../src-main/formats/delivery-policy.ts';
+import { earlierDelivery } from '../../src-main/formats/stored-submission.ts';
 import { SubmissionRecords } from '../../src-main/services/files/results/records/submission-records.ts';
 import { disk } from './faulty-disk.ts';
 import { afterRunning, type GeneratedJob } from './generated-jobs.ts';
@@ -175,13 +176,12 @@ export class Submitter {
       policy: deliveryPolicyOf(job, {
         apply,
         overwrite,
-        isStrict: generated.isStrict,
         isApartFromInputs: isSentFromElsewhere,
-        replacesEarlierResults: generated.isStrict,
+        exceptions: generated.isEarlier ? earlierDelivery : undefined,
         mergesSameEdits: false,
         holdsInputs: !isSentFromElsewhere,
         placesFailedResults: form === 'project' && tasks.length === 1,
-        keepsOriginals: generated.isStrict && !apply,
+        keepsOriginals: !apply,
         isOnTerminal: false,
         isList: tasks.length > 1,
         hasResultQueue: false,

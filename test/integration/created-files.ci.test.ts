@@ -109,7 +109,9 @@ describe('without output patterns', { timeout: 60_000 }, () => {
   it('large results of a job from before 0.9 stay on the worker, across its restart, until they are fetched', async () => {
     const count = createdFilesLimits.fileCount + 1;
     const { id, delivery, endedAt } = await run(`seq ${count} | xargs touch`, {
-      unasked: { sendsSecrets: false },
+      onlyNamed: true,
+      fixedInputs: true,
+      delivery: { defersLargeResults: true },
       apply: false,
     });
     expect(delivery).toMatchObject({ delivered: 0, deferred: { tasks: 1, on: [{ name: 'ben' }] } });

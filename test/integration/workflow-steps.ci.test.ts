@@ -5,6 +5,9 @@ import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { PlanRun } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
+import { earlierDelivery } from '../../src-main/formats/stored-submission.ts';
+
+const earlierRules = { onlyNamed: true, fixedInputs: true, delivery: earlierDelivery };
 
 const waitMs = 60_000;
 let swarm: LocalSwarm;
@@ -236,7 +239,7 @@ describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
     expect,
   }) => {
     const folder = await folderWith({ 'a.mov': '1' });
-    const asked = { argv: convert('a.mov', 'a.mp4'), apply: false, unasked: { sendsSecrets: false } };
+    const asked = { argv: convert('a.mov', 'a.mp4'), apply: false, ...earlierRules };
     await folder.submit(asked);
     await folder.write({ 'a.mov': '22' });
     expect((await folder.submit(asked)).warnings).toEqual([
@@ -293,7 +296,7 @@ describe('after the jobs, their blobs and their swarm are gone', { timeout: 120_
     argv: ['sh', '-c', 'test ! -e "$0" && cat in > "$0"', 'made'],
     inputs: ['in'],
     apply: false,
-    unasked: { sendsSecrets: false },
+    ...earlierRules,
   };
   const workflow = `
     parts: { command: 'cp {file} {stem}.part', each-file: '*.txt', output: '{stem}.part', new-only: true }

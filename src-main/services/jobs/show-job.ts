@@ -1,4 +1,4 @@
-import { isStrictJob } from '../../formats/earlier-policy.ts';
+import { expectsEveryChange } from '../../../shared/domain/file-modes.ts';
 import type { JobDetail } from '../../../shared/contract/job-views.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -74,7 +74,7 @@ export async function showJob(
   const notices = [
     ...(hasCommandFailed && submitted && record ? missingInputNotices(record, submitted) : []),
     ...peer.hooks.failuresOf(job.manifest),
-    ...unreturnedNotices(job, detail.tasks, isStrictJob(submitted)),
+    ...unreturnedNotices(job, detail.tasks, manifest !== null && expectsEveryChange(manifest)),
     ...memoryNotices(record),
     ...messageNotices(record),
     ...(isBrief ? [] : repeatNotices(record, itemOf)),

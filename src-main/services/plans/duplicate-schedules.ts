@@ -33,7 +33,7 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     asWritten: _asWritten,
     ...submission
   }: CheckedSubmission): CheckedSubmission =>
-    known.submission.unasked === undefined ? submission : withoutFileRules(submission);
+    known.submission.fixedInputs === true ? withoutFileRules(submission) : submission;
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
     missed,
     overlap,
@@ -59,7 +59,9 @@ const withoutFileRules = (submission: CheckedSubmission): CheckedSubmission => (
   createdFiles: undefined,
   awaitsWriters: undefined,
   onlyNamed: undefined,
-  unasked: undefined,
+  fixedInputs: undefined,
+  sendsSecrets: undefined,
+  delivery: undefined,
 });
 
 /** Of the surroundings, only the variables that were set for the command make it another job. */

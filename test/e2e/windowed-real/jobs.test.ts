@@ -274,7 +274,12 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       const script = 'echo done > report.txt; seq 10000 | xargs mkdir';
       const asked = { argv: ['sh', '-c', script], cwd: work, onlyNamed: true, outputFolder: 'large', on: 'attic' };
       // Only the results of a job from before 0.9 are deferred.
-      const { job } = await node.api.tasks.submit({ ...asked, unasked: { sendsSecrets: false } });
+      const { job } = await node.api.tasks.submit({
+        ...asked,
+        onlyNamed: true,
+        fixedInputs: true,
+        delivery: { defersLargeResults: true },
+      });
       await window.page.setViewportSize({ width: 1_360, height: 860 });
       await window.go(`#/tasks/${job}`);
       await window.sees('are still on attic');

@@ -125,7 +125,12 @@ it('skips superseded results, but not new or named ones', async () => {
   const { sh, cwd } = await folder({ 'b.txt': 'mine\n' });
   // Only a job from before 0.9 renames an earlier result.
   for (const script of ['echo old > a.txt', 'echo new > a.txt; echo beside > b.txt']) {
-    const asBefore = { apply: false, namedFiles: false, unasked: { sendsSecrets: false } };
+    const asBefore = {
+      apply: false,
+      namedFiles: false,
+      fixedInputs: true,
+      delivery: { replacesEarlierResults: false },
+    };
     const { job } = await machine().api.tasks.submit({ argv: ['sh', '-c', script], cwd, ...asBefore });
     await sh(`skein wait ${job}`);
   }

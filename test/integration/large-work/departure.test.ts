@@ -106,7 +106,15 @@ describe('a machine that no longer belongs to the swarm', { timeout: 120_000 }, 
     const { sh, cwd } = await folder();
     const count = createdFilesLimits.fileCount + 1;
     // The results of such a job stay on the worker until somebody asks for them.
-    const deferred = { cwd, on: 'bob', outputFolder: `${cwd}/many`, unasked: { sendsSecrets: false }, apply: false };
+    const deferred = {
+      cwd,
+      on: 'bob',
+      outputFolder: `${cwd}/many`,
+      onlyNamed: true,
+      fixedInputs: true,
+      delivery: { defersLargeResults: true },
+      apply: false,
+    };
     const { job } = await machine().api.tasks.submit({ ...deferred, argv: ['sh', '-c', `seq ${count} | xargs touch`] });
     await sh(`skein wait ${job}`);
     await machine().api.swarm.revoke({ member: 'bob' });

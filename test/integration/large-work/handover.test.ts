@@ -57,7 +57,15 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
     const { sh, cwd } = await folder();
     const count = createdFilesLimits.fileCount + 1;
     // Only the results of a job from before 0.9 are deferred.
-    const old = { cwd, on: 'bob', outputFolder: `${cwd}/many`, unasked: { sendsSecrets: false }, apply: false };
+    const old = {
+      cwd,
+      on: 'bob',
+      outputFolder: `${cwd}/many`,
+      onlyNamed: true,
+      fixedInputs: true,
+      delivery: { defersLargeResults: true },
+      apply: false,
+    };
     const { job: deferred } = await machine().api.tasks.submit({
       ...old,
       argv: ['sh', '-c', `seq ${count} | xargs touch`],

@@ -96,7 +96,7 @@ it('in a home of Skein 0.8, schedules and watches keep their defaults, and their
   const { home, client } = await startWithJobs(processes, release8.jobCount);
   const before = (await client.plans.list()).view.plans.map(({ id }) => id);
   for (const selector of ['nightly', 'inbox', 'weekly'])
-    expect((await client.plans.show({ selector })).submission).toMatchObject({ apply: false, unasked: {} });
+    expect((await client.plans.show({ selector })).submission).toMatchObject({ apply: false, fixedInputs: true });
 
   const { submission, plan } = await client.plans.show({ selector: 'nightly' });
   const { name, argv, cwd, outputFolder, umask } = submission;

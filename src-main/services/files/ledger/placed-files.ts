@@ -90,18 +90,6 @@ export class PlacedFiles {
     return found;
   }
 
-  /** The newest result of each path, among the results of the jobs that delivered to exactly this folder. */
-  async inFolder(folder: string): Promise<readonly PlacedResult[]> {
-    await this.migrated;
-    const newest: PlacedResult[] = [];
-    await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
-      for (const batch of table.keys(keys.filePrefix))
-        for (const [result] of (await readResultsByKey(table, batch)).values())
-          if (result !== undefined) newest.push(result);
-    });
-    return newest;
-  }
-
   /** For each file, the newest result that has the same content. The caller supplies the hashes of small files. */
   async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
     const producers = new Map<string, PlacedResult>();

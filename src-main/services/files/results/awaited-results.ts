@@ -1,4 +1,4 @@
-import { isStrictJob } from '../../../formats/earlier-policy.ts';
+import { defersLargeResults } from '../../../formats/earlier-policy.ts';
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../../shared/domain/task.ts';
@@ -61,9 +61,9 @@ export class AwaitedResults {
     this.#timer.stop();
   }
 
-  /** Asks the workers for results that they hold back for their size. A strict job wants those like any others. */
+  /** Asks the workers for results that they hold back for their size. Most jobs want those like any others. */
   async requestLarge(job: OwnJob): Promise<void> {
-    if (!isStrictJob(job.record)) return;
+    if (defersLargeResults(job.record)) return;
     const large = this.#awaitedTasks(job).filter(({ outputs }) => isDeferred(job.spec, outputs));
     const workers = new Set(large.flatMap(({ attempts }) => attempts.at(-1)?.node ?? []));
     const { requestDeferred } = this.#options;

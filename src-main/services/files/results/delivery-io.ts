@@ -1,4 +1,4 @@
-import { isStrictJob } from '../../../formats/earlier-policy.ts';
+import { defersLargeResults } from '../../../formats/earlier-policy.ts';
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
@@ -125,7 +125,7 @@ export class DeliveryIo {
     if (!isExpected(job, task)) return { at: 'nowhere' };
     // `place` will report that these results are no longer on record.
     if (isForgotten(job, name)) return { at: 'home', bytes: 0 };
-    const waitsForFetch = !isStrictJob(job.record) && isDeferred(job.spec, task.outputs);
+    const waitsForFetch = defersLargeResults(job.record) && isDeferred(job.spec, task.outputs);
     return { at: waitsForFetch ? 'worker-until-fetched' : 'worker' };
   }
 

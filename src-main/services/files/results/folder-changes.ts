@@ -9,7 +9,6 @@
  * - A *collision* is a task writing a file that another task has written. It is a *conflict* unless both created the
  *   same content, or are shards that made the same edit.
  */
-import { isStrictJob } from '../../../formats/earlier-policy.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
@@ -231,7 +230,7 @@ export class FolderChanges {
         const open = submitted === null || isPreview ? undefined : await this.#finishJob(submitted, changeRun);
         const applied = record === null ? undefined : noLongerBeside(record, changeRun);
         await recordSettled({ notices: this.#summarize(id, changeRun), unfinished: open, applied });
-        if (isStrictJob(record)) this.#reportConflicts(id, changeRun);
+        if (record !== null) this.#reportConflicts(id, changeRun);
       }
       return outcomeOf(changeRun);
     });
@@ -263,7 +262,7 @@ export class FolderChanges {
 
     let conflicts: UnfinishedChanges | undefined;
     const failConflictsThenCheckSuccess = async (latest: FolderHistory): Promise<boolean> => {
-      conflicts = policy.apply || policy.isStrict ? this.#conflictsIn(id, latest) : undefined;
+      conflicts = this.#conflictsIn(id, latest);
       if (conflicts !== undefined) await fail(conflicts);
       return hasJobSucceeded();
     };
@@ -282,7 +281,7 @@ export class FolderChanges {
     return {
       notices: [...noticesOf('superseded', superseded), ...this.#summarize(id, changeRun)],
       applied: noLongerBeside(record, changeRun),
-      unfinished: conflicts ?? (policy.isStrict ? await findUnfinished(changeRun, policy, previewApply) : undefined),
+      unfinished: conflicts ?? (await findUnfinished(changeRun, policy, previewApply)),
     };
   }
 
@@ -394,15 +393,14 @@ export class FolderChanges {
 }
 
 /** Tells the user that the folder could not be written or, with `--no-apply`, that its files were not edited. */
-const unwritable = ({ folder, unsettledTasks }: SubmissionHistory, { apply, isStrict }: DeliveryPolicy): Settled => ({
+const unwritable = ({ folder, unsettledTasks }: SubmissionHistory, { apply }: DeliveryPolicy): Settled => ({
   notices: noticesOf(apply ? 'not-written' : 'not-edited', [folder], { reason: 'unwritable' }),
-  unfinished:
-    apply && isStrict
-      ? unfinished(
-          'apply',
-          (unsettledTasks.size > 0 ? [...unsettledTasks] : [0]).map((task) => ({ name: folder, task })),
-        )
-      : undefined,
+  unfinished: apply
+    ? unfinished(
+        'apply',
+        (unsettledTasks.size > 0 ? [...unsettledTasks] : [0]).map((task) => ({ name: folder, task })),
+      )
+    : undefined,
 });
 
 const hasSucceeded = ({ counts, taskCount }: Job): boolean => counts.succeeded === taskCount;

@@ -1,4 +1,4 @@
-/** Finds what a strict job has not carried out although the user wanted it, and which command finishes it. */
+/** Finds what a job has not carried out although the user wanted it, and which command finishes it. */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { LeftReason, Unfinished } from '../../../formats/change-log.ts';
 import type { LeftPath } from '../changes/change-report.ts';

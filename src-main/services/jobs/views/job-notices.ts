@@ -109,10 +109,13 @@ export function repeatNotices(job: MutableJob | undefined, itemOf: (index: numbe
 }
 
 /** Says where the files are that a command in a project wrote before it was cancelled or lost. */
-export function unreturnedNotices({ spec }: Job, tasks: Unrendered<JobDetail>['tasks'], isStrict: boolean): Text[] {
+export function unreturnedNotices(
+  { spec }: Job,
+  tasks: Unrendered<JobDetail>['tasks'],
+  returnsIfCancelled: boolean,
+): Text[] {
   if (!fileModeOf(spec).runsInWorkspace || !returnsFiles(spec)) return [];
-  // The cancelled tasks of a strict job return their files.
-  const stopped = tasks.filter(({ state }) => state === 'lost' || (state === 'cancelled' && !isStrict));
+  const stopped = tasks.filter(({ state }) => state === 'lost' || (state === 'cancelled' && !returnsIfCancelled));
   const machines = stopped.flatMap(({ attempts }) =>
     attempts.flatMap(({ startedAt, node }) => (startedAt === null ? [] : node.name)),
   );

@@ -189,7 +189,7 @@ async function findingsOf(
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
-    isStaleEdit: (policy.isStrict && isChangedInput) || hasMissedHolders,
+    isStaleEdit: isChangedInput || hasMissedHolders,
     apply: policy.apply && !task.hasFailed,
     overwrite: policy.overwrite,
     editsInputs: policy.editsInputs || isInStateFolder,

@@ -2,7 +2,6 @@
 import { dirname, join } from 'node:path';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
@@ -13,13 +12,11 @@ import { splitFileOf } from '../../pieces/file-format.ts';
 import { leadsOutside } from './accepted-changes.ts';
 import type { TaskDelivery } from './task-delivery.ts';
 
-/** `areDeletionsLogged` is false if the task's deletions could not be recorded, so that they will never be carried out. */
-export async function placementRemarks(delivery: TaskDelivery, areDeletionsLogged: boolean): Promise<readonly Text[]> {
+export async function placementRemarks(delivery: TaskDelivery): Promise<readonly Text[]> {
   return [
     ...partialOutput(delivery),
     ...delivery.folder.remarks,
     ...(await editsElsewhere(delivery)),
-    ...(areDeletionsLogged ? [] : deletionsOnWorker(delivery)),
     ...largerThanInput(delivery),
   ];
 }
@@ -47,11 +44,6 @@ async function editsElsewhere(delivery: TaskDelivery): Promise<readonly Text[]> 
       remarks.push(msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }));
   }
   return remarks;
-}
-
-function deletionsOnWorker({ difference }: TaskDelivery): readonly Text[] {
-  const deleted = difference.deleted.map(({ path }) => path);
-  return deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
 }
 
 /** A job that was meant to shrink its files has not. */

@@ -17,7 +17,7 @@ interface TaskChangesOptions {
   readonly job: JobChangeLog;
   readonly task: number;
   readonly attempt: string;
-  readonly policy: Pick<DeliveryPolicy, 'apply' | 'isStrict' | 'keepsExistingFiles'>;
+  readonly policy: Pick<DeliveryPolicy, 'apply' | 'keepsExistingFiles'>;
   readonly linkedInputs: readonly (readonly [string, string])[];
   /** Replaces each small result, which shares a blob with others, by an entry with the hash of its own content. */
   readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
@@ -39,7 +39,7 @@ export const contentOf = (entry: StagedEntry, origin?: Origin): Content =>
 
 /**
  * Steps go ahead even if the home has no space to log them, because delivery is what frees space there. The exceptions
- * are a file that is replaced, which must be undoable, and the lines by which a strict job may fail.
+ * are a file that is replaced, which must be undoable, and the lines by which a job may fail.
  */
 export class PlacingSteps {
   readonly #options: TaskChangesOptions;
@@ -171,20 +171,19 @@ export class PlacingSteps {
     return job.runSteps(steps, retainedBlobs);
   }
 
-  /** Logs what the task did that delivery has not carried out. Returns whether the lines were written. */
-  async report(lines: readonly ChangeLine[]): Promise<boolean> {
+  /** Logs what the task did that delivery has not carried out. Throws a FailureError if the home has no space for that. */
+  async report(lines: readonly ChangeLine[]): Promise<void> {
     const { job, onNotable } = this.#options;
-    if (lines.length === 0) return true;
+    if (lines.length === 0) return;
     await job.begin();
     await this.#announceUnsettled(lines);
-    return (await this.#log(onNotable())) && this.#log(job.log.add(lines, { sync: true }));
+    await this.#log(onNotable());
+    await this.#log(job.log.add(lines, { sync: true }));
   }
 
-  /** Returns whether the write has succeeded. For a strict job it throws instead, so that the results are placed again later. */
-  async #log(write: Promise<void>): Promise<boolean> {
-    const isWritten = await succeeds(write);
-    if (!isWritten && this.#options.policy.isStrict) throw noRoomToLog();
-    return isWritten;
+  /** Throws if the write fails, so that the results are placed again later. */
+  async #log(write: Promise<void>): Promise<void> {
+    if (!(await succeeds(write))) throw noRoomToLog();
   }
 
   async #announceUnsettled(lines: readonly ChangeLine[]): Promise<void> {
@@ -215,9 +214,8 @@ export class PlacingSteps {
 }
 
 /** See `unfinished-changes.ts` for what becomes of such lines. */
-function mayFailTask(line: ChangeLine, { apply, isStrict, keepsExistingFiles }: TaskChangesOptions['policy']): boolean {
-  if (line.kind === 'collided') return line.isConflict && (apply || isStrict);
-  if (!isStrict) return false;
+function mayFailTask(line: ChangeLine, { apply, keepsExistingFiles }: TaskChangesOptions['policy']): boolean {
+  if (line.kind === 'collided') return line.isConflict;
   if (line.kind === 'edited') return !keepsExistingFiles;
   if (line.kind === 'deleted') return apply;
   // The task that begins a file fails if the others repeat its header.

@@ -127,9 +127,9 @@ export class ResultFolder {
     entries: readonly StagedEntry[],
     paths: ResultPaths,
   ): Promise<void> {
-    const { changes, policy, hasFailed } = this.#source;
+    const { changes, hasFailed } = this.#source;
     const diverted = [...folders].filter(([path, entry]) => path !== paths.ownPathOf(entry));
-    if (!policy.isStrict || hasFailed || diverted.length === 0) return;
+    if (hasFailed || diverted.length === 0) return;
     const filled = parentsOf(entries.map(({ path }) => path));
     const lines = diverted
       .filter(([, entry]) => !filled.has(entry.path))
@@ -141,8 +141,8 @@ export class ResultFolder {
 
   /** A link that leads out of the folder is created only by `skein apply`. */
   async #logSkippedLink(link: StagedEntry, path: string): Promise<void> {
-    const { changes, policy, hasFailed, store } = this.#source;
-    if (!policy.isStrict || hasFailed) return;
+    const { changes, hasFailed, store } = this.#source;
+    if (hasFailed) return;
     const [found] = await readPaths(store.userFiles, [path]);
     const given = found?.version ?? null;
     const reason = isSavedSince(found?.stat, this.#source.submittedAt) ? 'changed' : 'link-outside';

@@ -62,13 +62,13 @@ export class ResultPlacer {
     await this.#logRetry(delivery);
     const held = await holdIgnoredResults(this.#context, delivery);
     await this.#writeAllExcept(delivery, held);
-    const isLogged = await this.#logDeletionsAndMoves(delivery);
-    await this.#postponeRenamedInputs(delivery, isLogged);
+    await this.#logDeletionsAndMoves(delivery);
+    await this.#postponeRenamedInputs(delivery);
     await this.#noteSupersededLines(delivery);
     await this.#addToLedger(delivery);
     return {
       contents: filesOf(results.entries).map((file) => file.hash),
-      remarks: await placementRemarks(delivery, isLogged),
+      remarks: await placementRemarks(delivery),
     };
   }
 
@@ -119,17 +119,16 @@ export class ResultPlacer {
     if (!wouldCreateEmptySubfolder) await folder.place(wanted, subfolder, difference.movable);
   }
 
-  /** They are carried out from the change log when the job has ended. Returns false if the home has no space to log them. */
-  #logDeletionsAndMoves({ changes, difference, folder }: TaskDelivery): Promise<boolean> {
+  /** They are carried out from the change log when the job has ended. */
+  #logDeletionsAndMoves({ changes, difference, folder }: TaskDelivery): Promise<void> {
     return changes.report(difference.lines(folder));
   }
 
   /** Renamed inputs can only wait for their moves if those are on record. Otherwise they are written now. */
-  async #postponeRenamedInputs(delivery: TaskDelivery, areMovesLogged: boolean): Promise<void> {
+  async #postponeRenamedInputs(delivery: TaskDelivery): Promise<void> {
     const { job, task, subfolder, folder } = delivery;
     if (folder.postponed.size === 0) return;
-    const isRecorded =
-      areMovesLogged && (await succeeds(this.#context.records.recordPostponed(job.manifest, task.name)));
+    const isRecorded = await succeeds(this.#context.records.recordPostponed(job.manifest, task.name));
     if (!isRecorded) await folder.place(entriesAt(delivery, folder.postponed), subfolder);
   }
 

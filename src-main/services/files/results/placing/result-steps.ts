@@ -120,7 +120,7 @@ export class ResultSteps {
   async #displacedLines(findings: Findings, { action }: ResultFate): Promise<readonly ChangeLine[]> {
     const { entry, facts, path, isDiverted } = findings;
     const { policy, changes, hasFailed, hasSubfolder, namedOutputs } = this.#rules;
-    if (!policy.isStrict || hasFailed || (action !== 'write' && action !== 'replace')) return [];
+    if (hasFailed || (action !== 'write' && action !== 'replace')) return [];
     if (isDiverted) return [await this.#divertedLine(findings, path)];
     const original = this.#rules.sourceOf(entry.path);
     const given = this.#rules.givenVersion(entry.path);
@@ -189,7 +189,7 @@ export class ResultSteps {
     beside: string,
     reason: BesideReason | 'no-room',
   ): Promise<readonly ChangeLine[]> {
-    const { changes, policy, hasFailed } = this.#rules;
+    const { changes, hasFailed } = this.#rules;
     const { entry, path, isDiverted, facts } = findings;
     const given = this.#rules.givenVersion(entry.path);
     const isEditOfInput =
@@ -200,7 +200,7 @@ export class ResultSteps {
     }
 
     const isConflict = this.#collisionLines(findings, { action: 'beside', reason }).length > 0;
-    if (!policy.isStrict || hasFailed || isConflict) return [];
+    if (hasFailed || isConflict) return [];
     if (isDiverted) return [await this.#divertedLine(findings, beside)];
     const { version } = await this.#withVersion(findings);
     const isAppend = reason === 'old-lines' && version?.type === 'file';
@@ -266,11 +266,10 @@ export class ResultSteps {
     return [...steps, changes.appending(path, { part, createMode, metadata }, logged)];
   }
 
-  /** A strict job fails by such lines, so its step waits until they can be logged. */
+  /** A job fails by such lines, so its step waits until they can be logged. */
   #withLines(step: Step, lines: readonly ChangeLine[]): Step {
     if (lines.length === 0) return step;
-    const isUndoOptional = step.isUndoOptional === true && !this.#rules.policy.isStrict;
-    return { ...step, lines: [...lines, ...step.lines], isUndoOptional };
+    return { ...step, lines: [...lines, ...step.lines], isUndoOptional: false };
   }
 
   #creating(findings: Findings, path: string) {

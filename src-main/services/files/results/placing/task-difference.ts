@@ -202,7 +202,6 @@ export class TaskDifference {
     if (task.failed && !policy.placesFailedResults) return [];
 
     const inFolder = absent.filter(({ type, place }) => type === 'withheld' && place === undefined);
-    const withheld = inFolder.map(({ path }) => path);
     const outputs = inFolder.flatMap(({ path, isCache }) => (isCache === true ? [] : path));
     // The summary mentions withheld files other than caches. Outside a project, it mentions only withheld inputs.
     const mentioned = policy.followsGit ? outputs : outputs.filter((path) => given.get(path) !== undefined);
@@ -224,7 +223,7 @@ export class TaskDifference {
       files: this.#deletedFiles(),
       results: [...results, ...this.#unchangedAliases(), ...this.#survivingTwins],
       // A cache, such as Python's compiled files, is no reason to fail a job.
-      withheld: policy.isStrict ? outputs : withheld,
+      withheld: outputs,
       hasFailed: task.failed,
       ...(moves.length > 0 && { moves, attempt: task.name }),
       ...(this.#retyped.length > 0 && { retyped: [...this.#retyped] }),

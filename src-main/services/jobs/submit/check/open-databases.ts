@@ -27,8 +27,7 @@ export async function checkOpenDatabases(
   const outdated: SelectedFile[] = [];
   for (const database of open)
     if (!sent.has(`${database.path}-wal`) && (await hasCommitsInLog(database.absolute))) outdated.push(database);
-  // A plan that an earlier release has stored keeps its meaning.
-  if (outdated.length > 0 && tasks.job.submission.unasked === undefined)
+  if (outdated.length > 0)
     throw usageError(msg('submit.databaseLacksLog', { names: namesOf(outdated) }), msg('submit.closeDatabase'));
   return [msg('submit.databaseOpen', { names: namesOf(open) })];
 }

@@ -10,7 +10,7 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { findUpstreamSteps } from '../record/upstream-steps.ts';
-import { isStrict } from '../resolve/file-rules.ts';
+import { infersInputs } from '../resolve/file-rules.ts';
 import { findRepository } from '../select/project-files.ts';
 
 /** Throws `results-pending`. The steps of a workflow are submitted only when they are due, and so need no check. */
@@ -18,7 +18,7 @@ export async function requireResultsArrived(
   peer: ResultLookupDependencies,
   submission: CheckedSubmission,
 ): Promise<void> {
-  if (submission.workflow !== undefined || !isStrict(submission)) return;
+  if (submission.workflow !== undefined || !infersInputs(submission)) return;
   // A job that runs because another has failed needs none of its results.
   const after = submission.after?.filter((text) => unwrapResult(parseAfterOption(text)).end !== 'failed') ?? [];
   if (after.length === 0) return;

@@ -122,8 +122,7 @@ async function readCommandOf(
     },
     selecting,
   );
-  const sendsFolders =
-    !isOnDemand && rules.isStrict && !rules.declaresInputs && !(await keepsFoldersHere(submission, folder.root));
+  const sendsFolders = !isOnDemand && !rules.declaresInputs && !(await keepsFoldersHere(submission, folder.root));
   const named = sendsNamedFiles
     ? await findNamedFiles({ ...command, entries, written, sendsFolders, isOnDemand }, selecting)
     : noNamedFiles;

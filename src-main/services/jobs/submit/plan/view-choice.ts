@@ -3,7 +3,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { needsOnlyNamedFiles, rulesOutFolder } from '../questions/folder-question.ts';
-import { isStrict } from '../resolve/file-rules.ts';
+import { infersInputs } from '../resolve/file-rules.ts';
 import type { PossibleWorker } from './possible-workers.ts';
 
 export interface ViewChoice {
@@ -46,7 +46,7 @@ const storedAnswerOf = ({ answers }: CheckedSubmission): boolean | undefined =>
 
 function allowsView(submission: CheckedSubmission): boolean {
   const { uses, realHome, each, state, port } = submission;
-  if (!isStrict(submission) || rulesOutFolder(submission) || uses !== undefined) return false;
+  if (!infersInputs(submission) || rulesOutFolder(submission) || uses !== undefined) return false;
   if (realHome === true || each.type === 'machines') return false;
   // These run for so long that the files will change meanwhile.
   if (traitsOf({ ...submission, lock: null }).isService || port !== undefined || state !== undefined) return false;

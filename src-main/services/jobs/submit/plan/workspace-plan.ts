@@ -14,7 +14,8 @@ import { withLinkedFolders, withPortableLinks } from '../select/project-links.ts
 import type { RequestedInputs } from './requested-inputs.ts';
 import { setupFilesAmong, setupFilesInFolder, setupKeyOf } from './setup-files.ts';
 import { because, filesOfItem, type ResolvedJob, type SharedInput, type WorkspacePlan } from './submission-plan.ts';
-import { emptyingFor, selectWholeFolder, type WholeFolderDependencies } from '../questions/whole-folder.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import { selectWholeFolder, type WholeFolderDependencies } from '../questions/whole-folder.ts';
 import { type Replica } from '../../../replica/replica.ts';
 
 const unsentMax = 1_000;
@@ -77,7 +78,7 @@ async function planMirror(
   const linked = await withPortableLinks(
     folder.root,
     lastOfEachPath([...because('folder', project.entries), ...added]),
-    !isOnDemand && job.rules.isStrict && !job.rules.declaresInputs,
+    !isOnDemand && !job.rules.declaresInputs,
   );
   const details = {
     root: submission.cwd,
@@ -87,7 +88,7 @@ async function planMirror(
   };
   // Many builds ask git for their version, and go on without one.
   const gitRemarks = project.lacksGit && job.rules.mapsPaths ? [msg('question.gitStays')] : [];
-  const emptying = await emptyingFor(submission, submission.project?.isFresh === true);
+  const emptying = { root: await realFolder(submission.cwd), isFresh: submission.project?.isFresh === true };
   const unsent = project.ignored.filter((path) => !addedPaths.has(path)).slice(0, unsentMax);
   return {
     workspace: {
@@ -121,13 +122,13 @@ async function placeInProject(
   ];
 }
 
-/** Nobody has said which ignored files travel for a job that is not strict. Those that its command appends to come back as outputs. */
+/** With `fixedInputs`, nobody was asked which ignored files travel. Those that its command appends to come back as outputs. */
 function ignoredAppendTargets(
   { submission, rules, mode, requestedSpec }: ResolvedJob,
   { destinations }: RequestedInputs,
   ignored: readonly string[],
 ): readonly string[] {
-  if (rules.isStrict || mode.sharesTaskFiles || submission.noOutput === true) return [];
+  if (rules.infersInputs || mode.sharesTaskFiles || submission.noOutput === true) return [];
   const { kept = [] } = destinations.appended ?? {};
   return kept.filter((path) => isAtOrBelowAny(path, ignored) && !requestedSpec.outputs.includes(path));
 }

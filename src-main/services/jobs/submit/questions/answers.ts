@@ -28,14 +28,14 @@ export class Answers {
   }
 
   /**
-   * The answers that a stored plan carries count before the remembered ones, unless the user has since withdrawn a secret. A plan
-   * of a release that asked nothing is not changed by any answer. Throws a FailureError.
+   * The answers that a stored plan carries count before the remembered ones, unless the user has since withdrawn a secret. With
+   * `fixedInputs`, the remembered ones do not count. Throws a FailureError.
    */
   static async for(peer: AnswerDependencies, submission: CheckedSubmission): Promise<Answers> {
-    const { cwd, answers = [], unasked } = submission;
+    const { cwd, answers = [], fixedInputs } = submission;
     const folder = await realFolder(await projectRootOf(submission));
     const workdir = await realFolder(resolve(cwd, workdirOf(submission)));
-    const remembered = unasked === undefined ? await peer.answers.of(folder) : [];
+    const remembered = fixedInputs === true ? [] : await peer.answers.of(folder);
     const keptSecrets = remembered.filter(({ subject, travels }) => subject.type === 'secret' && !travels);
     return new Answers(folder, workdir, [...remembered, ...answers, ...keptSecrets]);
   }

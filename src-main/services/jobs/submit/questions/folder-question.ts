@@ -190,14 +190,14 @@ export const needsOnlyNamedFiles = ({ argv, setup }: CheckedSubmission): boolean
   setup === undefined && readsOnlyNamedFiles(argv);
 
 export function rulesOutFolder(submission: CheckedSubmission): boolean {
-  const { namedFiles, onlyNamed, unasked, recipe, uses, split, isPiece } = submission;
+  const { namedFiles, onlyNamed, recipe, uses, split, isPiece } = submission;
   // A saved job has a `recipe` too, but may be any command.
   const isRecipe = isRecipeOrPool(submission) || (recipe !== undefined && uses !== undefined);
   return (
     namedFiles === false ||
     onlyNamed === true ||
     isRecipe ||
-    [unasked, split, isPiece, projectProgramOf(submission)].some((option) => option !== undefined)
+    [split, isPiece, projectProgramOf(submission)].some((option) => option !== undefined)
   );
 }
 

@@ -36,8 +36,8 @@ export async function stayingSecrets(
 ): Promise<StayingSecrets> {
   // A stored file is a result that is on the workers already.
   const local = files.filter(({ stored, path }) => stored === undefined && path !== stdinStagingPath);
-  const candidates = submission.unasked?.sendsSecrets === true ? local.filter(({ path }) => guessed.has(path)) : local;
-  const jobFileNames = submission.unasked === undefined ? jobFileNamesFor(submission.webhook !== undefined) : undefined;
+  const candidates = submission.sendsSecrets === true ? local.filter(({ path }) => guessed.has(path)) : local;
+  const jobFileNames = jobFileNamesFor(submission.webhook !== undefined);
   const found = await findSecrets(candidates, guessed, jobFileNames);
   if (found.length === 0) return { paths: new Set(), remarks: [] };
 
@@ -58,7 +58,7 @@ export async function stayingSecrets(
 
   // A secret that has appeared since an answer must not stop a script or a stored plan.
   const answeredAt = Math.max(...answers.all.map(({ subject, at = 0 }) => (subject.type === 'secret' ? at : 0)), 0);
-  const isStored = (submission.answers ?? submission.unasked) !== undefined;
+  const isStored = submission.answers !== undefined || submission.fixedInputs === true;
   const isWanted = ({ path }: SelectedFile): boolean =>
     onDemand === undefined || onDemand.taskFiles.has(path) || guessed.has(path);
   const open = unanswered.filter(([, file]) => isWanted(file) && (answeredAt === 0 || file.changedMs < answeredAt));

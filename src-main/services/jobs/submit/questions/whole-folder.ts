@@ -23,14 +23,11 @@ import {
   type GitRules,
 } from '../../../files/inputs/ignore-rules.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
-import { realFolder } from '../../../files/paths/real-path.ts';
 import { isInGitFolder } from '../../../files/paths/relative-paths.ts';
 import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
 import type { ProjectLogs } from '../../../files/projects/project-logs.ts';
 import { tooManyFiles, type TreeScan } from '../../../files/workspaces/tree-index.ts';
-import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
 import { selectInputs } from '../select/input-files.ts';
-import { gitIgnoredIn } from '../select/input-warnings.ts';
 import { Answers, isGitDeclined, type AnswerDependencies } from './answers.ts';
 import { LocalFiles } from './local-files.ts';
 import {
@@ -80,7 +77,6 @@ export async function selectWholeFolder(
   // Without a repository, the ignore files alone decide.
   const git = isRepository ? await readGitRules(peer.runTool, [root]) : undefined;
   const outer = {
-    // In a plan that release 0.8 has stored, every task would otherwise return its own Python bytecode.
     exclude: ['__pycache__/', ...(submission.exclude ?? [])].map((pattern) => asIgnorePattern(pattern, root)),
     git: patternsOutside(root, git),
   };
@@ -90,10 +86,9 @@ export async function selectWholeFolder(
   const requestedGit = new Set([...namedGit, ...(sendsGit ? ['.git'] : [])]);
   const lacksGit = isRepository && !isDeclined && !requestedGit.has('.git');
 
-  const { scan, staying, links } =
-    submission.unasked === undefined
-      ? await scanTravelling(peer, submission, { root, answers, git, outer, named, lacksGit, sentBefore, isOnDemand })
-      : { scan: await peer.projectIndexes.scan(root, { ignore: outer, git }), staying: undefined, links: [] };
+  const gitignore = submission.gitignore === true || submission.fixedInputs === true;
+  const project = { root, answers, git, outer, named, lacksGit, sentBefore, isOnDemand };
+  const { scan, staying, links } = await scanTravelling(peer, { ...submission, gitignore }, project);
   if (scan.found.size > tasksPerJobMax) throw tooManyFiles();
 
   const tracked = git?.repositories.get(root);
@@ -116,22 +111,15 @@ export async function selectWholeFolder(
   const ignored = [...scan.ignored.keys()];
   return {
     entries,
-    ignore: { ...outer, ...(nested.length > 0 && { nested }), ...(staying && { staying }) },
+    ignore: { ...outer, ...(nested.length > 0 && { nested }), staying },
     ignored,
-    kept: keptPaths(scan, staying ?? []),
+    kept: keptPaths(scan, staying),
     // The topmost `.git` includes those of the submodules.
     gitFolders: ignored.filter((path) => isInGitFolder(path) && (requestedGit.has('.git') || requestedGit.has(path))),
     lacksGit,
     dependencies: lackingDependencies(submission, answers, scan, named),
     remarks: git?.warnings ?? [],
   };
-}
-
-/** What decides whether the workspaces of a project are emptied before this job. */
-export async function emptyingFor({ cwd, unasked }: CheckedSubmission, isFresh: boolean): Promise<ProjectToEmpty> {
-  const isMirrored = unasked === undefined;
-  const isIgnored = gitIgnoredIn(resolve(cwd));
-  return { root: await realFolder(cwd), isFresh, mayKeep: isMirrored ? undefined : (path) => isIgnored(path, false) };
 }
 
 interface Project {

@@ -11,8 +11,8 @@ export interface FileRules {
   readonly createdFiles: boolean;
   /** The tasks' edits, renames and deletions are carried out here. */
   readonly apply: boolean;
-  /** The job fails unless its tasks saw what the command would see here, and all their changes were carried out. */
-  readonly isStrict: boolean;
+  /** Skein adds to the options whatever the command would see here, so that it gives the same result. */
+  readonly infersInputs: boolean;
   /** The task's folder is a copy of the job's folder, so an absolute path into the one means the other. */
   readonly mapsPaths: boolean;
   /** The user or a recipe has said which files the tasks need, so nothing is concluded from those that stay here. */
@@ -33,15 +33,15 @@ export function fileRulesOf(submission: CheckedSubmission, isRecipe: boolean): F
     namedFiles,
     createdFiles: createdFiles || apply === true,
     apply: appliesChanges(submission),
-    isStrict: isStrict(submission),
-    mapsPaths: isStrict(submission) && !isRearranged(submission) && !usesNoFiles(submission),
-    declaresInputs: isRecipe || inputs.length > 0 || !namedFiles,
-    sendsOwnResults: isStrict(submission) && !makesResultsAnew,
+    infersInputs: infersInputs(submission),
+    mapsPaths: infersInputs(submission) && !isRearranged(submission) && !usesNoFiles(submission),
+    declaresInputs: isRecipe || inputs.length > 0 || !namedFiles || !infersInputs(submission),
+    sendsOwnResults: infersInputs(submission) && !makesResultsAnew,
   };
 }
 
-export const isStrict = (submission: CheckedSubmission): boolean =>
-  submission.unasked === undefined && !isPool(submission);
+export const infersInputs = (submission: CheckedSubmission): boolean =>
+  submission.fixedInputs !== true && !isPool(submission);
 
 /** The Python package checks and returns the files of each call itself. */
 const isPool = ({ interactive, createdFiles }: CheckedSubmission): boolean =>

@@ -1,6 +1,6 @@
 /**
  * When a project runs a list of tasks, every machine gets the whole project. This planning step finds the files that `newOnly` does
- * not compare. For a job that is not strict, it also takes out the tasks' own files and earlier results if they are too large.
+ * not compare. For a job whose inputs Skein does not infer, it also takes out the tasks' own files and earlier results if they are too large.
  */
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -43,11 +43,11 @@ export async function limitSharedFiles(peer: ResultLookupDependencies, plan: Inp
   for (const step of upstream) for (const { run } of (await step.results()).producers) upstreamRuns.add(run.id);
   const earlierResults = await ResultIndex.of(peer, others, ({ id }) => !upstreamRuns.has(id));
   const results = others.filter((file) => earlierResults.find(file) !== undefined && !earlierResults.wasAppended(file));
-  // A task of a strict job sees every earlier result, and the items of the others.
-  const largeResults = rules.isStrict ? [] : beyondLimits(results);
+  // Run here, a task would see every earlier result, and the items of the others.
+  const largeResults = rules.infersInputs ? [] : beyondLimits(results);
   const areItemsLarge = itemPaths.size > 1 && beyondLimits(items).length > 0;
   const resultsStayed = largeResults.length > 0;
-  const unsent = new Set<SelectedEntry>([...(areItemsLarge && !rules.isStrict ? items : []), ...largeResults]);
+  const unsent = new Set<SelectedEntry>([...(areItemsLarge && !rules.infersInputs ? items : []), ...largeResults]);
 
   // For `newOnly`, a change of another task's item or of this command's own results does not make a task outdated.
   const { command } = identityOf(plan.spec);
@@ -61,7 +61,7 @@ export async function limitSharedFiles(peer: ResultLookupDependencies, plan: Inp
     .map(({ path }) => path);
 
   const remarks = [
-    ...(areItemsLarge ? [rules.isStrict ? msg('submit.itemsGoEverywhere') : msg('submit.itemsStayApart')] : []),
+    ...(areItemsLarge ? [rules.infersInputs ? msg('submit.itemsGoEverywhere') : msg('submit.itemsStayApart')] : []),
     ...(resultsStayed
       ? [msg('submit.resultsStay', { names: formatNameList(largeResults.map(({ path }) => path)) })]
       : []),

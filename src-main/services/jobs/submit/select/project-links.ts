@@ -12,13 +12,13 @@ import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
 
 /**
- * Makes the links within a project work in its copy, and names those whose target is not sent. If `isStrict`, it throws `bad-input`
+ * Makes the links within a project work in its copy, and names those whose target is not sent. If `refusesOutward`, it throws `bad-input`
  * for a link out of the project, about whose target nobody was asked.
  */
 export async function withPortableLinks<Entry extends SelectedEntry>(
   cwd: string,
   selected: readonly Entry[],
-  isStrict: boolean,
+  refusesOutward: boolean,
 ): Promise<{ readonly entries: readonly Entry[]; readonly remarks: readonly Text[] }> {
   if (!selected.some(({ type }) => type === 'link')) return { entries: selected, remarks: [] };
   const root = await realFolder(cwd);
@@ -49,7 +49,7 @@ export async function withPortableLinks<Entry extends SelectedEntry>(
     if (targetInProject === null) outwardLinks.push(entry.path);
   }
 
-  if (isStrict && outwardLinks.length > 0)
+  if (refusesOutward && outwardLinks.length > 0)
     throw usageError(
       msg('submit.linksLeadOut', { names: formatNameList(outwardLinks) }),
       msg('submit.sendOrExcludeLinks', { flags: flagsFor('--input', outwardLinks) }),

@@ -14,7 +14,7 @@ import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { withCurrentList } from '../reuse/current-inputs.ts';
 import { containsHome } from '../../../files/paths/contains-home.ts';
 import { findProjectRoot, projectRootOf, refuseHome } from '../select/project-files.ts';
-import { isStrict } from '../resolve/file-rules.ts';
+import { infersInputs } from '../resolve/file-rules.ts';
 import { readProjectDefaults, withDefaults, type ProjectDefaults } from '../resolve/project-defaults.ts';
 import { rebased } from '../resolve/project-paths.ts';
 
@@ -52,7 +52,7 @@ function withStdinLocated(submission: CheckedSubmission): CheckedSubmission {
 }
 
 async function defaultsFor(submission: CheckedSubmission): Promise<ProjectDefaults | null> {
-  if (!isStrict(submission) || (await containsHome(submission.cwd))) return null;
+  if (!infersInputs(submission) || (await containsHome(submission.cwd))) return null;
   return readProjectDefaults(await projectRootOf(submission));
 }
 

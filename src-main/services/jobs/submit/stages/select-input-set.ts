@@ -112,7 +112,7 @@ async function completeInputs(
 ): Promise<InputSet> {
   const { submission, selecting, table, packages } = job;
   const requested = scope === 'assumed' ? named : await readNamedFolders(job, named);
-  const isUnasked = scope !== 'named' && job.rules.isStrict && !job.rules.declaresInputs;
+  const isUnasked = scope !== 'named' && !job.rules.declaresInputs;
   // A set-up may create such a path, as it does `.venv/bin/python`.
   if (isUnasked && named.unreachable !== undefined && submission.setup === undefined)
     throw failureError('bad-input', named.unreachable);

@@ -80,16 +80,16 @@ export async function storeSubmission(
   const policy = deliveryPolicyOf(plan, {
     apply: rules.apply,
     overwrite: submission.overwrite === true,
-    isStrict: rules.isStrict,
     isApartFromInputs: plan.splits !== undefined || sentFrom?.folder !== (await realFolder(folder)),
-    replacesEarlierResults: rules.isStrict || workspace?.resultsStayed === true,
     mergesSameEdits: submission.isSharded === true,
     holdsInputs: holdsInputs(plan),
     placesFailedResults: mode.placesFailedResults,
-    keepsOriginals: rules.isStrict && submission.apply === false,
+    keepsOriginals: submission.apply === false,
     isOnTerminal: isOnTerminal === true,
     isList: !isSingle,
     hasResultQueue: submission.resultsTo !== undefined,
+    // Results that were too large to travel are too large to keep in every version.
+    exceptions: { ...submission.delivery, ...(workspace?.resultsStayed === true && { replacesEarlierResults: true }) },
   });
   const order = await peer.ledger.ordinals.next();
   await Promise.all([

@@ -67,7 +67,7 @@ export function submit(tasks: Tasks, { failedTask, ...options }: JobOptions = {}
     sharedInputs: [...tree.keys()],
     appendsTo: [],
     apply: false,
-    isStrict: false,
+    isEarlier: true,
     overwrite: false,
     isSentFromElsewhere: false,
     namesOutsideFolder: false,

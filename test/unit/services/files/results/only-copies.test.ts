@@ -8,7 +8,7 @@ import { change, files, restart, run, save, submitter, useFolder, write } from '
 useFolder();
 
 const runOn = (sharedInputs: string[], operations: Operation[], overwrite = false) =>
-  run([operations], { apply: true, isStrict: true, sharedInputs, overwrite });
+  run([operations], { apply: true, isEarlier: false, sharedInputs, overwrite });
 const moveIntoZip = (name: string, overwrite = false) => runOn([name], [write('zip', name), remove(name)], overwrite);
 
 it('keeps a result whose task deleted its inputs, and the inputs of the task that did not see it', async () => {

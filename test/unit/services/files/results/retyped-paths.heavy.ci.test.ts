@@ -19,7 +19,7 @@ import {
 
 useFolder();
 
-const strict = { form: 'project', apply: true, isStrict: true } as const;
+const strict = { form: 'project', apply: true, isEarlier: false } as const;
 const listing = (tree: Tree = readTree(folder)): string[] => formatTree(tree).split('\n').sort();
 
 const makeFolder = (name: string): Operation => ({

@@ -18,7 +18,7 @@ import {
 useFolder();
 
 describe('a strict job', () => {
-  const strict = { apply: true, isStrict: true };
+  const strict = { apply: true, isEarlier: false };
   const unsent = { ...strict, sharedInputs: [] };
   const outcomeOf = async (job: SubmittedJob) => {
     const { isSuccess, unfinished } = await submitter.summaryOf(job);
@@ -67,7 +67,7 @@ describe('a strict job', () => {
 
   it('does not fail for the files that --no-apply keeps', async () => {
     await save({ in: 'input\n', out: 'mine\n' });
-    const job = await run([[write('out', 'new\n'), remove('in')]], { isStrict: true, sharedInputs: ['in'] });
+    const job = await run([[write('out', 'new\n'), remove('in')]], { isEarlier: false, sharedInputs: ['in'] });
     expect([await outcomeOf(job), files()['out']]).toEqual(['success', 'mine\n']);
   });
 
@@ -75,7 +75,7 @@ describe('a strict job', () => {
     const before = { edited: 'old\n', deleted: 'gone\n', renamed: 'moves\n' };
     await save(before);
     const changes = [write('edited', 'new\n'), remove('deleted'), remove('renamed'), write('target', 'moves\n')];
-    const job = await run([changes], { isStrict: true, form: 'project' });
+    const job = await run([changes], { isEarlier: false, form: 'project' });
     expect([await outcomeOf(job), files()]).toEqual(['success', expect.objectContaining(before)]);
     expect([await change(job, 'apply'), files()]).toEqual([[], { edited: 'new\n', target: 'moves\n' }]);
   });
@@ -127,8 +127,8 @@ describe('a strict job', () => {
 
   it('applies only one of two equal edits that --no-apply has kept', async () => {
     await save({ counter: '100\n' });
-    const first = await run([[write('counter', '101\n')]], { isStrict: true });
-    const second = await run([[write('counter', '101\n')]], { isStrict: true });
+    const first = await run([[write('counter', '101\n')]], { isEarlier: false });
+    const second = await run([[write('counter', '101\n')]], { isEarlier: false });
     expect([await change(first, 'apply'), await change(second, 'apply')]).toEqual([[], ['counter changed']]);
   });
 

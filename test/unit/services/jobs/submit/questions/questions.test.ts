@@ -76,7 +76,6 @@ const resultAt = (path: string, wasInput = false) =>
 /** The ledger lists these paths as results. */
 function deliver(paths: readonly string[], wasInput = false): void {
   const results = paths.map((path) => resultAt(path, wasInput));
-  vi.spyOn(peer.ledger.files, 'inFolder').mockResolvedValue(results);
   vi.spyOn(peer.ledger.files, 'resultsAt').mockResolvedValue(
     new Map(results.map((result) => [join(cwd, result.entry.path), [result]])),
   );
@@ -158,7 +157,6 @@ describe('the project, or only what is named', () => {
     { isHarmless: true },
     { repeatable: true, interactive: 'pipe' },
     { recipe: { name: 'r', title: 'R', values: {} }, uses: ['ffmpeg'] },
-    { unasked: { sendsSecrets: true } },
   ])('asks nothing if the inputs are declared: %j', async (options) => {
     await write(clutter);
     expect(await scope('./run.sh', options)).toBe('named');
@@ -381,7 +379,7 @@ describe('which ignored patterns travel', () => {
     [{ exclude: ['data', '*.log'] }, [], []],
     [{ answers: [pattern('data/', false), pattern('*.log', true)] }, ['run.log'], ['data/']],
     [{ inputs: ['data'], answers: [pattern('build/', false)] }, ['data/a.csv', 'data/b.csv'], ['*.log', 'build/']],
-    [{ unasked: { sendsSecrets: false } }, [], undefined],
+    [{ fixedInputs: true }, [], ['*.log', '.env', 'build/', 'data/', 'node_modules/']],
   ])('takes %j as an answer', async (options, sent, staying) => {
     vi.stubEnv('XDG_CONFIG_HOME', top);
     await write('data/a.csv data/b.csv run.log');
@@ -468,26 +466,24 @@ describe('whether secrets travel', () => {
     await peer.answers.add(cwd, answer(false));
     expect((await select({ answers: answer(true) })).sent).toEqual([]);
     await peer.answers.add(cwd, answer(true));
-    expect((await select({ unasked: { sendsSecrets: false } })).sent).toEqual([]);
+    expect((await select({ fixedInputs: true })).sent).toEqual([]);
   });
 
   it('never asks for a stored plan', async () => {
     await write('.env');
     expect(await select({ answers: [] })).toMatchObject({ sent: [], remarks: [expect.stringContaining('.env')] });
-    expect((await select({ unasked: { sendsSecrets: false } })).sent).toEqual([]);
-    expect((await select({ unasked: { sendsSecrets: true } })).sent).toEqual(['.env']);
+    expect((await select({ fixedInputs: true })).sent).toEqual([]);
+    expect((await select({ sendsSecrets: true })).sent).toEqual(['.env']);
   });
 });
 
 describe('when workspaces are emptied', () => {
-  it('is once for --fresh, and once for a deleted result that an older worker would keep', async () => {
-    const emptiedAt = async (isFresh: boolean, mayKeep?: () => boolean) =>
-      (await emptyingOf(peer, { root: cwd, isFresh, mayKeep }))?.emptiedAt;
-    deliver(['build/a.o']);
+  it('is once for --fresh', async () => {
+    const emptiedAt = async (isFresh: boolean) => (await emptyingOf(peer, { root: cwd, isFresh }))?.emptiedAt;
     expect(await emptiedAt(false)).toBeUndefined();
-    const first = await emptiedAt(false, () => true);
+    const first = await emptiedAt(true);
     expect(first).toBeGreaterThan(0);
-    expect(await emptiedAt(false, () => true)).toBe(first);
+    expect(await emptiedAt(false)).toBe(first);
     expect(await emptiedAt(true)).toBeGreaterThan(first ?? Infinity);
   });
 });

@@ -112,7 +112,7 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
       { ${start}; skein init own; skein submit --every 1d --into ~/usb/out -- cp in/a.txt copy
       umount ~/usb; skein plan now 1; eventually sh -c 'skein show 1 2>&1 | grep "is missing"'; test ! -e ~/usb/out
       mount --bind ~/disk ~/usb; skein wait 1; cmp in/a.txt ~/disk/out/copy
-      skein here --real-home -- sh -c 'mkdir lib; mount --bind ~/disk lib'; rm -r lib; ! skein here -- true 2>&1
+      skein here --real-home -- sh -c 'mkdir lib; mount --bind ~/disk lib'; rm -r lib; ! skein here --real-home -- true 2>&1
       skein uninstall --delete-data; cp ~/disk/out/copy kept; } < /dev/null\nEND`);
       expect(said).toContain('Unmount it');
       expect(await readdir(cwd)).toContain('kept');

@@ -34,6 +34,10 @@ const changedOriginalSchema = z.object({
 });
 export type ChangedOriginal = z.infer<typeof changedOriginalSchema>;
 
+/** Whether the task has only made new hard links to it, which is no change to the entry itself. */
+export const isOnlyLinked = ({ name, to, content, links, mode, modifiedMs }: ChangedOriginal): boolean =>
+  links !== undefined && to === name && content === 'kept' && mode === undefined && modifiedMs === undefined;
+
 export const reportedChangesSchema = z.object({
   originals: listOf(changedOriginalSchema),
   /** The new entries outside the job's folder, and those inside that may belong to a repository, dependencies or a cache. */
@@ -63,6 +67,8 @@ export const acceptedChangesSchema = z.object({
   kept: entriesField(Infinity),
   /** The name of that original, for each of `kept`. */
   keptFrom: z.array(z.string()),
+  /** The real paths of those originals that the task has only linked to. They are not among `given`, so delivery only reads them. */
+  linked: z.optional(z.array(z.tuple([z.string(), z.string()]))),
   /** The originals that were deleted or renamed. A result may have taken the name. */
   vacated: z.array(z.string()),
   appended: z.array(z.string()),

@@ -49,7 +49,8 @@ export async function showJob(
   const manifest = takesPart ? await peer.manifests.read(job.manifest) : null;
   const ownValues = job.submitter === peer.self && manifest ? peer.jobVariables.read(peer.self, manifest) : null;
   const variables = visibleVariables({ ...job.spec.env, ...ownValues?.env });
-  const files = job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer.submissions, job.manifest) : {};
+  const { notices: withheldNotices = [], ...files } =
+    job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer.submissions, job.manifest) : {};
   const detail = {
     ...jobDetail(peer, job, page, manifest),
     unreadable,
@@ -72,6 +73,7 @@ export async function showJob(
     return item && (item.file ?? lineOf(item));
   };
   const notices = [
+    ...withheldNotices,
     ...(hasCommandFailed && submitted && record ? missingInputNotices(record, submitted) : []),
     ...peer.hooks.failuresOf(job.manifest),
     ...unreturnedNotices(job, detail.tasks, manifest !== null && expectsEveryChange(manifest)),

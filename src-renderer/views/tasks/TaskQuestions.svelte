@@ -41,7 +41,7 @@
 
 <div aria-live="polite">
   {#each questions.slice(0, shownMax) as question (question.id)}
-    {const { id, job, text, access, folder, isWide, root } = $derived(question)}
+    {const { id, job, text, path, folder, isWide, root } = $derived(question)}
     <section class="ask" aria-label={t('jobs.waitsForAnswer', { id: job })}>
       <FileLock size={17} />
       <div class="ask-about wrap-anywhere">
@@ -64,7 +64,7 @@
             disabled={answering === id}
             onclick={() => void answer(question, 'folder')}
           >
-            {access === 'list' ? t('jobs.allowFiles') : t('jobs.allowFolder')}
+            {folder === path ? t('jobs.allowFiles') : t('jobs.allowFolder')}
           </button>
         {/if}
         <button

@@ -1,4 +1,5 @@
 /** Tasks that open files which nobody has named. The right result is that of the same command on the user's machine. */
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -67,6 +68,57 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     await sh(`git init -q .; git add a; ${commit} first; echo 2 > a; ! skein here --on bob -- ${commit} second`);
     expect(await sh('skein here --on bob -- git log --format=%s')).toBe('first');
   });
+
+  it.each(['true', 'false'])("leaves the user's edits in place after `git stash; %s`", async (last) => {
+    const { sh } = await folder({ a: '1\n' });
+    const git = 'git -c user.name=ada -c user.email=ada@example.invalid';
+    await sh(`git init -q .; git add a; ${git} commit -qm first; echo 2 > a`);
+    const said = await sh(`skein here --on bob -- sh -c '${git} stash -q; ${last}' 2>&1 || echo "code $?"`);
+    expect(said).toMatch(/nothing was changed here.*git repository.*code 125$/s);
+    expect(await sh('skein here --on bob -- cat a; cat a; ls')).toBe('2\n2\na');
+  });
+
+  it('fails if all it does to dependencies is to delete them', async () => {
+    const { sh } = await folder({ 'node_modules/a/index.js': '' });
+    const said = await sh('git init -q .; skein here --on bob -- rm -rf node_modules 2>&1 || echo "code $?"');
+    expect(said).toMatch(/as they were: node_modules.*code 125$/s);
+  });
+
+  it('lacks a key only on another machine, and says so', async () => {
+    const { sh } = await folder({ 'keys/id_rsa': 'private', 'keys/id_rsa.pub': 'public' });
+    const said = await sh('skein run --on bob -- tar cf bob.tar keys 2>&1');
+    expect(said).toContain('keys/id_rsa (a private key)');
+    expect(await sh(`cd keys; skein run --on ada -- sh -c 'cat id_"$(echo rsa)"'`)).toBe('private');
+  });
+
+  it('clones a repository, whose objects git links to', async () => {
+    const { sh } = await folder({ 'shop/a': '1\n' });
+    await sh(
+      'cd shop; git init -q .; git add a; git -c user.name=ada -c user.email=a@example.invalid commit -qm first',
+    );
+    await sh('mkdir work; cd work; skein run --on bob -- git clone -q ../shop copy');
+    expect(await sh('cd work/copy; git fsck; git log --format=%s; git status --short')).toBe('first');
+  });
+
+  it('returns links out of its folder that were typed or copied, or made on the user’s machine', async () => {
+    const { sh, cwd } = await folder({ 'data/a': '', 'work/old/b': '', 'work/job.sh': 'ln -s "$HOME/other" "$1"' });
+    await sh(`cd work; ln -s /usr/bin/env old/env
+      skein run --on cy -- sh -c 'ln -s ../data typed; ln -s ${cwd}/data absolute; cp -a old new'
+      skein run --on ada -- sh job.sh own; ! skein run --on bob -- sh job.sh chosen`);
+    expect(await sh('cd work; test ! -L chosen; readlink typed absolute new/env own')).toBe(
+      `../data\n${cwd}/data\n/usr/bin/env\n${await sh('echo ~')}/other`,
+    );
+  });
+
+  it.skipIf(!existsSync('/usr/bin/python3')).each(['run --on bob', 'here --on cy'])(
+    'runs the Python of an environment in its folder: %s',
+    async (command) => {
+      const { sh } = await folder();
+      await sh(`git init -q .; /usr/bin/python3 -m venv --without-pip .venv
+        echo 'print(7)' > "$(echo .venv/lib/*/site-packages)/mylib.py"`);
+      expect(await sh(`skein ${command} -- .venv/bin/python -c 'import mylib'`)).toBe('7');
+    },
+  );
 
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });

@@ -12,6 +12,7 @@ export const fuse = {
   'fuse.works': 'Tasks on this machine can fetch files on demand.',
   'fuse.onlyOwnTasks':
     'Only your own tasks fetch files on demand here, because you allow others only certain commands.',
+  'fuse.withheldNotice': 'Not sent, so the command ran without it: {names} ({reason}).',
   'fuse.withheldKey': 'a private key',
   'fuse.withheldExcluded': 'excluded',
   'fuse.withheldDeclined': 'you chose not to send it',

@@ -75,6 +75,8 @@ export const results = {
   'results.recoveredInto': 'This machine has lost its record of where the results should go, so they are in {folder}.',
   'results.largerThanInput': '{path} ({size}) is larger than its original ({original}).',
   'results.cannotChange': 'The task changed {path}, which cannot be changed on this machine.',
+  'results.keyChangeRefused':
+    'The task changed or moved {path}, which is a private key. Run that step on your own machine.',
   'results.changeRefused': 'The task changed {path}, which this job may not change.',
   'results.changesStayed': 'Changes to dependencies and settings do not come back, so these are as they were: {names}',
   'results.moveStays': 'The task moved a file to or from {path}, and changes there do not come back.',

@@ -14,6 +14,7 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.works': 'Aufgaben auf diesem Rechner können Dateien bei Bedarf holen.',
   'fuse.onlyOwnTasks':
     'Nur deine eigenen Aufgaben holen hier Dateien bei Bedarf, weil du anderen nur bestimmte Befehle erlaubst.',
+  'fuse.withheldNotice': 'Nicht gesendet, daher lief der Befehl ohne: {names} ({reason}).',
   'fuse.withheldKey': 'ein privater Schlüssel',
   'fuse.withheldExcluded': 'ausgeschlossen',
   'fuse.withheldDeclined': 'du wolltest das nicht senden',

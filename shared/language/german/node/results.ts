@@ -80,6 +80,8 @@ export const results: Record<keyof typeof english, string> = {
     'Dieser Rechner weiß nicht mehr, wohin die Ergebnisse sollten, daher liegen sie in {folder}.',
   'results.largerThanInput': '{path} ({size}) ist größer als das Original ({original}).',
   'results.cannotChange': 'Die Aufgabe hat {path} geändert, was sich auf diesem Rechner nicht ändern lässt.',
+  'results.keyChangeRefused':
+    'Die Aufgabe hat {path} geändert oder verschoben, und das ist ein privater Schlüssel. Führe diesen Schritt auf deinem eigenen Rechner aus.',
   'results.changeRefused': 'Die Aufgabe hat {path} geändert, was dieser Auftrag nicht ändern darf.',
   'results.changesStayed':
     'Änderungen an Abhängigkeiten und Einstellungen kommen nicht zurück, daher ist unverändert: {names}',

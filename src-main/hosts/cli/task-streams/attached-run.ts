@@ -137,7 +137,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
     if (!(await canceller.close({ hasEnded })))
       context.note(
         terminal === undefined
-          ? `Detached from job ${id}. To follow it again: skein logs ${id} --follow`
+          ? `Job ${id} has been told to stop. To see whether it has: skein show ${id}`
           : `Disconnected from job ${id}.`,
       );
     return exitCodes.interrupted;

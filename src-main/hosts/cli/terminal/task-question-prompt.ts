@@ -74,10 +74,10 @@ interface Choice {
   readonly label: string;
 }
 
-function choicesOf({ access, folder, isWide }: TaskQuestion): Choice[] {
+function choicesOf({ access, path, folder, isWide }: TaskQuestion): Choice[] {
   const file = { list: 'only the names in it', open: 'this file', change: 'only this' }[access];
-  const all = `its folder, ${folder}${isWide ? ', for this job only' : ''}`;
-  const folderLabel = access === 'list' ? `also its files${isWide ? ', for this job only' : ''}` : all;
+  const all = folder === path ? 'also its files' : `the folder ${folder}`;
+  const folderLabel = isWide ? `${all}, for this job only` : all;
   const choices: Choice[] = [
     { reply: 'file', key: 'y', words: ['yes', 'file'], label: file },
     { reply: 'folder', key: 'a', words: ['all', 'folder'], label: folderLabel },
@@ -86,9 +86,10 @@ function choicesOf({ access, folder, isWide }: TaskQuestion): Choice[] {
   return choices.filter(({ reply }) => reply !== 'folder' || folder !== null);
 }
 
-async function send(context: CliContext, { id, isWide }: TaskQuestion, reply: Reply): Promise<void> {
+async function send(context: CliContext, { id, isWide, root }: TaskQuestion, reply: Reply): Promise<void> {
   const isRemembered = reply !== 'folder' || !isWide;
-  if (isRemembered) context.note(context.paint('quiet', 'Remembered for this folder. To change it: skein answers'));
+  const confirmation = `This answer also holds for later jobs in ${sanitizeCell(root)}. To change it: skein answers`;
+  if (isRemembered) context.note(context.paint('quiet', confirmation));
   try {
     await (await context.node()).client.files.answerQuestion({ id, reply });
   } catch (error) {

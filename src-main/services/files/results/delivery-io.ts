@@ -193,6 +193,7 @@ export class DeliveryIo {
         list,
         isFromWindows,
         isForeign: worker !== undefined && this.#isForeign(worker),
+        isOnSubmitter: worker === replica.self,
         hadView: worker !== undefined && job.record.view !== undefined && this.#hasView(worker),
         retainedBlobs: () => retainedBlobsExcept({ manifest, name }),
       });

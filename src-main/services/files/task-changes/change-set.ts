@@ -45,6 +45,8 @@ export interface ChangeSet extends Difference {
   readonly selected: readonly SelectedEntry[];
   /** Why some matches of the output patterns cannot be returned. */
   readonly unreturnableOutputs: readonly Text[];
+  /** The task has changed the state of a repository, which does not come back. */
+  readonly hasChangedRepository?: boolean;
   /** What the task has written where each side has its own files. */
   readonly staying: readonly AbsentEntry[];
   /** What the submitter must know about a result besides its content. */

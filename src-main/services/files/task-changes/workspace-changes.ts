@@ -114,6 +114,7 @@ export class WorkspaceChanges {
       touched: difference.touched,
       detailsOf: (file) => ({ modifiedMs: originalTimeOf(file), leftover: leftoverOf(file) }),
       relocation,
+      hasChangedRepository: hasChangedRepository(difference),
       unreturnableOutputs: matches.unreturnable,
       unreturnable: [
         ...difference.unreturnable,

@@ -157,6 +157,11 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     return verdict.action === 'absent' ? verdict.reason : 'declined';
   }
 
+  /** Like `open`, for content that is copied on this machine. */
+  async mayRead(file: FileVersion, signal: AbortSignal): Promise<boolean> {
+    return (await this.#grant(file, { program: this.#options.program, signal })) !== null;
+  }
+
   get consent(): JobConsent {
     return this.#options.consent;
   }
@@ -283,8 +288,13 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const name = readableName(program.slice(0, programCharsMax)).replace(/\p{C}/gu, '?');
     const question = { job: consent.scope.job, machine: worker.node, program: name, access, reason, path: local };
     const isFolderListed = this.served.listed.has(dirname(local));
+    const wideFolder = consent.places.wideFolderAround(path);
     try {
-      await consent.questions.settle({ ...question, isFolderListed }, () => judge().action === 'ask', ended);
+      await consent.questions.settle(
+        { ...question, isFolderListed, wideFolder },
+        () => judge().action === 'ask',
+        ended,
+      );
     } catch (error) {
       // The user has left meanwhile. A task does without a settings file then.
       const isUnanswered = error instanceof FailureError && error.failure.code === 'needs-answer';

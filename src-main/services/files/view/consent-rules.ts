@@ -87,8 +87,9 @@ export const consentRules: readonly Rule[] = [
     verdict: absent('node-state'),
   },
   {
-    when: 'it is a key, unless the task creates it, or changes one that was typed',
-    holds: (facts) => facts.isKey && !(facts.access === 'change' && (facts.isNew || facts.isTyped)),
+    when: 'it is a key, unless the task runs on the submitter, creates it, or changes one that was typed',
+    holds: (facts) =>
+      facts.isKey && !facts.isOnSubmitter && !(facts.access === 'change' && (facts.isNew || facts.isTyped)),
     verdict: absent('key'),
   },
   {

@@ -68,15 +68,20 @@ export class FileQuestions {
 
   /**
    * The job has one question at a time, and each is asked only if `isOpen` still holds at its turn. So equal questions of several
-   * tasks are asked once, and an answer for a folder settles those that wait. Throws as `Questioner.ask` does.
+   * tasks are asked once, and an answer for a folder settles those that wait. `wideFolder` is offered instead of the path's own folder.
+   * Throws as `Questioner.ask` does.
    */
-  settle(asked: Omit<FileQuestion, 'folder'>, isOpen: () => boolean, signal: AbortSignal): Promise<void> {
+  settle(
+    { wideFolder, ...asked }: Omit<FileQuestion, 'folder'> & { readonly wideFolder?: string | undefined },
+    isOpen: () => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
     return this.#oneAtATime.run(async () => {
       signal.throwIfAborted();
       if (!isOpen()) return;
       const { path, access, reason } = asked;
       const isAboutItself = reason === 'secret' || reason === 'setting';
-      const folder = isAboutItself ? null : access === 'list' ? path : dirname(path);
+      const folder = isAboutItself ? null : (wideFolder ?? (access === 'list' ? path : dirname(path)));
       const reply = await this.#questioner.ask({ ...asked, folder }, signal);
       if (typeof reply === 'object') await this.#adopt(reply, path);
       else if (reply === 'folder' && folder !== null) await this.#sendFolder(folder);

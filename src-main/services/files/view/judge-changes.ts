@@ -11,6 +11,7 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { resultEntriesMax } from '../../../formats/staged-entries.ts';
 import {
+  isOnlyLinked,
   isOutsideName,
   outsidePrefix,
   type AcceptedChanges,
@@ -62,11 +63,12 @@ class ChangeJudge {
   readonly #reported: ReadonlySet<string>;
   readonly #outside = new Map<string, string>();
   readonly #examined: Examined[] = [];
+  readonly #linked: (Examined & { readonly found: Found })[] = [];
 
   constructor(changes: ReportedChanges, options: JudgeOptions) {
     this.#changes = changes;
     this.#options = options;
-    this.#reported = new Set(changes.originals.map(({ name }) => name));
+    this.#reported = new Set(changes.originals.flatMap((each) => (isOnlyLinked(each) ? [] : each.name)));
     const vacated = changes.originals.flatMap(({ name, to }) => (to === name ? [] : name));
     this.#staying = new StayingChanges(options.source.consent, new Set(vacated), (name) => this.#pathOf(name));
   }
@@ -84,6 +86,7 @@ class ChangeJudge {
 
   async #judgeOriginal(original: ChangedOriginal): Promise<void> {
     const { name, type, isSent, to } = original;
+    if (!isSent && isOnlyLinked(original)) return this.#judgeLinks(original);
     const isFolder = type === 'folder';
     const isMoved = to !== null && to !== name;
     // The user has sent it, so its changes in the job's folder need no consent.
@@ -110,12 +113,27 @@ class ChangeJudge {
     if (found !== null && isFolder && isMoved) await this.#addEntriesOf(found, name, to);
   }
 
+  /** The links arrive as copies, so the task only needs to be allowed to read the original. */
+  async #judgeLinks(original: ChangedOriginal): Promise<void> {
+    const { source, signal } = this.#options;
+    const { name, type, version } = original;
+    const links: string[] = [];
+    for (const link of original.links ?? [])
+      if (!(await this.#staying.has(link)) && (await this.#accept(link, false))) links.push(link);
+    if (links.length === 0) return;
+    const found = type === 'folder' ? null : await this.#unchanged(original);
+    if (found === null) throw source.files.changed(this.#localOf(name));
+    if (type === 'file' && !(await source.mayRead({ path: found.path, version: version ?? '' }, signal)))
+      throw failureError('not-authorised', msg('files.notSent', { path: readableName(found.local) }));
+    this.#linked.push({ ...original, links, found });
+  }
+
   /** A key that is recognised by its content would be sent to later tasks if it had a name with an extension. */
   async #checkNewNames({ name, type, version, to, links = [], content }: ChangedOriginal, found: Found): Promise<void> {
     const hasNewName = [to ?? name, ...links].some((other) => nameOf(other) !== nameOf(name));
     if (type !== 'file' || content !== 'kept' || !hasNewName) return;
     if ((await this.#options.source.secretKindOf(found, version ?? '')) === 'key')
-      throw this.#refusal('results.changeRefused', name);
+      throw this.#refusal('results.keyChangeRefused', name);
   }
 
   /** A renamed folder takes all its entries along, also those that the task could not see. Each must be allowed to move. */
@@ -145,6 +163,7 @@ class ChangeJudge {
       this.#staying.addSetting(name);
       return false;
     }
+    if (destination === 'key') throw this.#refusal('results.keyChangeRefused', name);
     if (typeof destination === 'string') throw this.#refusal('results.changeRefused', name);
     if (!isOutsideName(name)) return true;
 
@@ -172,7 +191,7 @@ class ChangeJudge {
   async #describe(): Promise<AcceptedChanges> {
     const appended = this.#examined.filter(({ content }) => content === 'appended');
     const originals = this.#examined.filter(({ content }) => content !== 'appended');
-    const hashes = await this.#hashesOf(originals.flatMap(({ found }) => found ?? []));
+    const hashes = await this.#hashesOf([...originals, ...this.#linked].flatMap(({ found }) => found ?? []));
     const given: StagedEntry[] = [];
     const kept: StagedEntry[] = [];
     const keptFrom: string[] = [];
@@ -187,10 +206,16 @@ class ChangeJudge {
         keptFrom.push(name);
       }
     }
+    for (const original of this.#linked)
+      for (const path of original.links ?? []) {
+        kept.push({ ...entryOf(original, hashes.get(original.found)), path });
+        keptFrom.push(original.name);
+      }
     return {
       given,
       kept,
       keptFrom,
+      linked: this.#linked.map(({ name, found }) => [name, found.local]),
       vacated: originals.flatMap(({ name, to }) => (to === name ? [] : name)),
       appended: appended.flatMap(({ name, found }) => (found === null ? [] : name)),
       outside: [...this.#outside],
@@ -225,7 +250,10 @@ class ChangeJudge {
     return isOutsideName(name) ? name.slice(outsidePrefix.length) : toViewPath(join(this.#options.folder, name));
   }
 
-  #refusal(id: 'results.changeRefused' | 'results.moveStays' | 'results.cannotChange', name: string): FailureError {
+  #refusal(
+    id: `results.${'changeRefused' | 'keyChangeRefused' | 'moveStays' | 'cannotChange'}`,
+    name: string,
+  ): FailureError {
     return failureError('not-authorised', msg(id, { path: readableName(this.#localOf(name)) }));
   }
 

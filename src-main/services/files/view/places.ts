@@ -29,6 +29,8 @@ export class Places {
   readonly #jobFolders = new Set<string>();
   /** The job's folders and the typed ones. A typed path that does not exist may become a folder. */
   readonly #namedFolders = new Map<string, 'narrow' | 'wide'>();
+  /** The real paths of those that are wide by their place. */
+  readonly #wideFolders = new Map<string, string>();
   readonly #jobLineage = new Set<string>();
   readonly #onTheWay = new Set<string>();
   readonly #fonts = new Set<string>();
@@ -64,6 +66,12 @@ export class Places {
 
   isOnTheWay(path: string): boolean {
     return this.#onTheWay.has(path);
+  }
+
+  /** The real path of the nearest wide folder around a path that is the job's or was typed, unless that holds the home. */
+  wideFolderAround(path: string): string | undefined {
+    const folder = lineageOf(path).find((each) => this.#wideFolders.has(each));
+    return folder === undefined || lineageOf(this.#home).includes(folder) ? undefined : this.#wideFolders.get(folder);
   }
 
   /** The folders of the user's fonts. */
@@ -146,7 +154,7 @@ export class Places {
     if (real === dirname(real)) return;
     const stats = await statOrNull(real);
     if (stats === null) this.#namedFolders.set(path, 'narrow');
-    else if (stats.isDirectory()) this.#namedFolders.set(path, (await this.#isWide(real)) ? 'wide' : 'narrow');
+    else if (stats.isDirectory()) this.#namedFolders.set(path, await this.#widthOf(real));
   }
 
   async #addJobFolders({ folder, root, isOnlyNamed = false }: JobScope): Promise<void> {
@@ -159,7 +167,8 @@ export class Places {
       if (local === common && lineageOf(path).some((above) => this.#jobFolders.has(above))) continue;
       this.localPaths.push(real);
       this.#jobFolders.add(path);
-      this.#namedFolders.set(path, isOnlyNamed || (await this.#isWide(real)) ? 'wide' : 'narrow');
+      const width = await this.#widthOf(real);
+      this.#namedFolders.set(path, isOnlyNamed ? 'wide' : width);
       if (local === folder) for (const above of lineageOf(path)) this.#jobLineage.add(above);
     }
   }
@@ -198,6 +207,12 @@ export class Places {
       this.#linkedSettings.add(target);
       for (const folder of lineageOf(parentOf(target))) this.#onTheWay.add(folder);
     }
+  }
+
+  async #widthOf(real: string): Promise<'narrow' | 'wide'> {
+    if (!(await this.#isWide(real))) return 'narrow';
+    this.#wideFolders.set(toViewPath(real), real);
+    return 'wide';
   }
 
   #isWide(folder: string): Promise<boolean> {

@@ -17,6 +17,7 @@ const pathCharsMax = 16_000_000;
 /** Keeps what must outlast the attempt. */
 export interface ServedListener {
   fetched(file: Found): void;
+  sawLink?(target: string): void;
   /** `names` include those that were hidden from the task. */
   listed(folder: Location, names: string[]): void;
 }
@@ -48,7 +49,9 @@ export class ServedFiles {
   }
 
   addSeen({ local, entry, stamp }: Found): void {
-    if (this.#admits(this.seen, local)) this.seen.set(local, { type: entry.type, version: entry.version, stamp });
+    if (!this.#admits(this.seen, local)) return;
+    this.seen.set(local, { type: entry.type, version: entry.version, stamp });
+    if (entry.type === 'link') this.#listener?.sawLink?.(entry.target);
   }
 
   /** Never dropped, so that a worker cannot hide what it reads. The disk limits their number. */

@@ -16,7 +16,7 @@ import { acceptChanges } from './accept-changes.ts';
 export interface JobViewsOptions extends Omit<SourceServerOptions, 'sourceOf'> {
   readonly self: NodeId;
   readonly records: Pick<SubmissionRecords, 'read' | 'acceptedOf' | 'recordAccepted'>;
-  readonly served: Pick<ServedRecords, 'addFetched' | 'addListing'>;
+  readonly served: Pick<ServedRecords, 'addFetched' | 'addListing' | 'addLinkTo'>;
   readonly store: ContentStore;
   /** Throws a FailureError. */
   readonly consentOf: (job: Job, view: ViewScope) => Promise<JobConsent>;
@@ -139,6 +139,7 @@ export class JobViews {
       logger.warn('could not record what a task has fetched', { job: id, reason: String(error) });
     return {
       fetched: ({ local, stamp }) => void served.addFetched(manifest, { path: local, bytes: stamp.bytes }).catch(warn),
+      sawLink: (target) => void served.addLinkTo(manifest, target).catch(warn),
       listed: (folder, names) => void served.addListing(manifest, folder, names).catch(warn),
     };
   }

@@ -61,9 +61,20 @@ export function checkActivatedEnvironment({ surroundings, with: packages = [], s
   const activated = surroundings?.activated;
   if (activated === undefined || setup !== undefined) return;
   const { isByPath, ...names } = activated;
+  if (isByPath !== true && packages.length === 0)
+    throw usageError(msg('submit.activatedEnvironment', names), msg('submit.namePackages'));
+}
+
+/** Whether the command has a path into an environment that its tasks must fetch. Throws `bad-input` if they cannot. */
+export function needsLocalEnvironment(
+  { surroundings, with: packages, setup }: CheckedSubmission,
+  canFetch: boolean,
+): boolean {
+  if (surroundings?.activated?.isByPath !== true || setup !== undefined) return false;
   // `--with` puts no program at that path.
-  if (isByPath === true) throw usageError(msg('submit.localEnvironment', names), msg('submit.installEnvironment'));
-  if (packages.length === 0) throw usageError(msg('submit.activatedEnvironment', names), msg('submit.namePackages'));
+  if (canFetch && packages === undefined) return true;
+  const { program, folder } = surroundings.activated;
+  throw usageError(msg('submit.localEnvironment', { program, folder }), msg('submit.installEnvironment'));
 }
 
 const isFile = (path: string): Promise<boolean> =>

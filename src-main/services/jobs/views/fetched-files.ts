@@ -1,7 +1,8 @@
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
-import type { Unrendered } from '../../../../shared/language/message.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
@@ -14,17 +15,27 @@ const reasonTexts = {
   setting: msg('fuse.withheldSetting'),
 };
 
+const noticeNamesMax = 5;
+
 /** What the tasks of one of this machine's jobs have fetched on demand, and what was kept from them. */
 export async function fetchedFilesOf(
   submissions: Pick<SubmissionRecords, 'read' | 'served'>,
   manifest: ContentHash,
-): Promise<Pick<Unrendered<JobDetail>, 'fetched' | 'withheld'>> {
-  const folder = (await submissions.read(manifest))?.view?.folder;
-  if (folder === undefined) return {};
-  const { fetched, withheld } = await submissions.served.summaryOf(manifest);
-  const shown = (path: string): string => readableName(pathWithin(folder, path) ?? path);
+): Promise<Pick<Unrendered<JobDetail>, 'fetched' | 'withheld'> & { readonly notices?: readonly Text[] }> {
+  const view = (await submissions.read(manifest))?.view;
+  if (view === undefined) return {};
+  const { fetched, withheld, withheldFor } = await submissions.served.summaryOf(manifest);
+  const shown = (path: string): string => readableName(pathWithin(view.folder, path) ?? path);
+  // The user knows what they have excluded, declined, or replaced by a set-up.
+  const unchosen = ['key', 'setting', ...(view.hasOwnDependencies === true ? [] : ['dependencies' as const])] as const;
+  const notices = unchosen.flatMap((reason) => {
+    const { paths = [], count = 0 } = withheldFor.get(reason) ?? {};
+    const names = formatNameList(paths.slice(0, noticeNamesMax).map(shown), count);
+    return count === 0 ? [] : [msg('fuse.withheldNotice', { names, reason: reasonTexts[reason] })];
+  });
   const hidden = withheld.files.map(({ path, reason }) => ({ path: shown(path), reason: reasonTexts[reason] }));
   return {
+    notices,
     ...(fetched.count > 0 && {
       fetched: { paths: fetched.files.map(({ path }) => shown(path)), count: fetched.count, bytes: fetched.bytes },
     }),

@@ -28,6 +28,8 @@ export class ViewResults {
   readonly outside = new Map<string, string>();
   /** The originals whose results have only the bytes to append. */
   readonly appended: ReadonlySet<string>;
+  /** The real paths of the originals to which the task has only made hard links, by name. */
+  readonly linked: ReadonlyMap<string, string>;
   readonly #accepted: AcceptedChanges;
   readonly #names = new Map<string, string>();
 
@@ -40,6 +42,7 @@ export class ViewResults {
       this.outside.set(name, local);
     }
     this.given = this.#renamed(accepted.given);
+    this.linked = new Map(accepted.linked?.map(([name, local]) => [this.#nameOf(name), local]));
     this.appended = new Set(accepted.appended.map(this.#nameOf));
   }
 

@@ -139,7 +139,7 @@ export class ResultFolder {
     await changes.report(lines);
   }
 
-  /** A link that leads out of the folder is created only by `skein apply`. */
+  /** Such a link is created only by `skein apply`. */
   async #logSkippedLink(link: StagedEntry, path: string): Promise<void> {
     const { changes, hasFailed, store } = this.#source;
     if (hasFailed) return;

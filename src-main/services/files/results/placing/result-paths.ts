@@ -52,6 +52,8 @@ export interface PathRules {
   readonly interimNames?: ReadonlyMap<string, string> | undefined;
   /** The names of the folders among the results. Outside the results folder, no others are created. */
   readonly resultFolders?: ReadonlySet<string> | undefined;
+  /** Whether a link that leads out of the results folder may be created at this path. */
+  readonly mayLeadOutside?: (link: StagedLink, path: string) => Promise<boolean>;
 }
 
 /** A result, and where it would go if nothing were in the way. */
@@ -118,10 +120,11 @@ export class ResultPaths {
     return found?.isDirectory() === true && !this.#isProtected(wanted) ? wanted : this.#ensureFolder(name);
   }
 
-  /** Creates the result's parent folders. Returns null for a link that would lead out of the results folder. */
+  /** Creates the result's parent folders. Returns null for a link that leads out of the results folder, and may not. */
   async locate(returned: StagedFile | StagedLink): Promise<LocatedResult | null> {
-    const { platform } = this.#rules;
-    if (returned.type === 'link' && !this.#staysInside(returned)) {
+    const { platform, mayLeadOutside } = this.#rules;
+    const leadsOut = returned.type === 'link' && !this.#staysInside(returned);
+    if (leadsOut && (await mayLeadOutside?.(returned, this.ownPathOf(returned))) !== true) {
       this.#remarks.push(msg('results.linkSkipped', { path: readableName(returned.path) }));
       return null;
     }

@@ -30,6 +30,7 @@ export interface EndedTask {
   readonly isForeign?: boolean;
   /** It ran in a view, which has shown where its files went. */
   readonly hadView?: boolean;
+  readonly isOnSubmitter?: boolean;
   /** The blobs that must stay in the store. Any other large blob may be moved into the folder instead of being copied. */
   readonly retainedBlobs?: () => Promise<RetainedBlobs>;
 }

@@ -3,6 +3,7 @@ import { english } from '../../../../../shared/language/message.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { formatProducer } from '../../ledger/runs.ts';
 import type { Appends } from './file-facts.ts';
+import { mayLeadOutside } from './outward-links.ts';
 import type { PlacingContext } from './placing-context.ts';
 import { ResultFolder } from './result-folder.ts';
 import { PlacingSteps } from './placing-steps.ts';
@@ -98,9 +99,12 @@ async function folderOf(
     appends: task.failed && hasSubfolder ? undefined : appendsOf(context, results),
 
     // Look-ups for single files.
+    mayLeadOutside: (link, path) => mayLeadOutside(context, results, link, path),
     originOf: (name) => difference.originOf(name),
     keptFrom: (result) => {
       const name = kept.get(result);
+      const linked = name === undefined ? undefined : results.view.linked.get(name);
+      if (linked !== undefined && result.type === 'file') return { file: result, path: linked };
       const file = name === undefined ? undefined : given.get(name);
       const path = file && given.sourceOf(file.path);
       return file?.type === 'file' && path ? { file, path } : undefined;

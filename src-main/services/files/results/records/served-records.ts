@@ -17,6 +17,8 @@ type Withheld = z.infer<typeof withheldSchema>;
 export interface ServedSummary {
   readonly fetched: { files: Fetched[]; count: number; bytes: number };
   readonly withheld: { files: Withheld[]; count: number };
+  /** The same by reason, so that many excluded files do not crowd out a key. */
+  readonly withheldFor: Map<WithheldReason, { paths: string[]; count: number }>;
   /** How many attempts have their observations on record. */
   attempts: number;
 }
@@ -43,6 +45,7 @@ const keys = {
   set: (hash: string): string => `s${hash}`,
   listing: (path: string): string => `l${shortHash(path)}`,
   fetched: (path: string): string => `f${shortHash(path)}`,
+  link: (target: string): string => `k${shortHash(target)}`,
   withheld: (path: string): string => `w${shortHash(path)}`,
 };
 
@@ -73,6 +76,16 @@ export class ServedRecords {
     return this.#use(manifest, async ({ table, summary }) => {
       if (await putIfNew(table, keys.withheld(path), { path, reason })) countWithheld(summary, { path, reason });
     });
+  }
+
+  /** A task has been shown a link with this target. */
+  addLinkTo(manifest: ContentHash, target: string): Promise<void> {
+    return this.#use(manifest, async ({ table }) => void (await putIfNew(table, keys.link(target), target)));
+  }
+
+  hasLinkTo(manifest: ContentHash, target: string): Promise<boolean> {
+    const key = keys.link(target);
+    return this.#use(manifest, async ({ table }) => (await table.get([key], z.string())).get(key) === target);
   }
 
   /** Keeps the job's first listing of a folder. If a later task gets other names, the folder counts as changed for it too. */
@@ -134,6 +147,7 @@ export class ServedRecords {
     const summary: ServedSummary = {
       fetched: { files: [], count: 0, bytes: 0 },
       withheld: { files: [], count: 0 },
+      withheldFor: new Map(),
       attempts: 0,
     };
     for (const batch of table.keys('a')) summary.attempts += batch.length;
@@ -154,7 +168,9 @@ function countFetched({ fetched }: ServedSummary, file: Fetched): void {
   fetched.bytes += file.bytes;
 }
 
-function countWithheld({ withheld }: ServedSummary, file: Withheld): void {
+function countWithheld({ withheld, withheldFor }: ServedSummary, file: Withheld): void {
+  const alike = withheldFor.getOrInsert(file.reason, { paths: [], count: 0 });
+  if (alike.count++ < shownFilesMax) alike.paths.push(file.path);
   if (withheld.count++ < shownFilesMax) withheld.files.push(file);
 }
 

@@ -1,5 +1,8 @@
 /** Turns the changes of a task whose command has ended into stored results. */
+import { makeFailure } from '../../../../../shared/domain/failure.ts';
+import { expectsEveryChange } from '../../../../../shared/domain/file-modes.ts';
 import type { AbsentEntry, JobManifest, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -10,7 +13,7 @@ import type { VerifiedExit } from '../execute/verified-run.ts';
 import type { TaskFolder } from '../prepare/folder/task-folder.ts';
 import { strayInLastingPlaces } from '../attempt/stray-files.ts';
 import type { FinishContext } from './finish-context.ts';
-import { ViewChanges } from './view-changes.ts';
+import { ChangesRefusedError, ViewChanges } from './view-changes.ts';
 
 export interface EndedCommand {
   readonly manifest: JobManifest;
@@ -23,7 +26,7 @@ export interface EndedCommand {
   readonly startedAt: number;
 }
 
-/** Throws a FailureError, or a `ChangesRefusedError` for a task that has succeeded. */
+/** Throws a FailureError, or a `ChangesRefusedError`. */
 export async function collectResults(
   { spec, taskCount }: AttemptWork,
   { manifest, item, own, folder, exit, hold, startedAt }: EndedCommand,
@@ -54,6 +57,14 @@ export async function collectResults(
   if (hasSucceeded && spec.handOn !== 'only') await view?.report(signal);
   else if (!hasSucceeded && mode.placesFailedResults) await view?.reportIfAccepted(signal);
   const changes = (await view?.addTo(scanned)) ?? scanned;
+  // `git stash` would take the user's edits away, and keep them on this machine.
+  if (
+    changes.hasChangedRepository === true &&
+    returnsCreated &&
+    mode.placesFailedResults &&
+    expectsEveryChange(manifest)
+  )
+    throw new ChangesRefusedError(makeFailure('not-authorised', msg('results.gitChangesStay')));
 
   // A file that was left in the home may be an input that the task has moved there.
   const deleted = exit.leftInHome === undefined ? changes.deleted : [];

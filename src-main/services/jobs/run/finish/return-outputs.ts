@@ -52,8 +52,8 @@ export async function returnOutputs(
     // A broken attempt that another one will follow returns nothing.
     const isLast = outcome.type !== 'broken' || !outcome.retryable || stopped.reason instanceof Cancellation;
     const isWanted = mustReturnAll || outcome.type !== 'broken' || (keepsChangesOfFailure && !outcome.retryable);
-    if (isLast && isWanted) await returnPartialResults(work, ended, context, signal);
-    return end;
+    const refusal = isLast && isWanted ? await returnPartialResults(work, ended, context, signal) : null;
+    return refusal !== null && outcome.type === 'exited' ? endRefused(ended, refusal) : end;
   }
   if (!returnsFiles(work.spec) && work.spec.handOn === undefined) return end;
 
@@ -133,15 +133,15 @@ async function deliver(
   return summary;
 }
 
-/** Uploads whatever a task that has not succeeded has left. Errors here do not change the outcome. */
+/** Uploads whatever a task that has not succeeded has left. Ignores errors, and returns the reason if its changes are refused. */
 async function returnPartialResults(
   work: AttemptWork,
   ended: EndedProcess,
   context: FinishContext,
   signal: AbortSignal,
   collected?: TaskResults,
-): Promise<void> {
-  if (!returnsFiles(work.spec)) return;
+): Promise<Failure | null> {
+  if (!returnsFiles(work.spec)) return null;
   const { folder, manifest, hold } = ended;
   const isAwaited = expectsEveryChange(manifest);
   try {
@@ -149,13 +149,15 @@ async function returnPartialResults(
     const { entries, remarks, unreturnable, isReported } =
       collected ?? (await collectResults(work, ended, context, { hasSucceeded: false, signal }));
     await folder.resultsStored();
-    if (!isAwaited && isDeferred(work.spec, summarizeEntries(entries))) return;
+    if (!isAwaited && isDeferred(work.spec, summarizeEntries(entries))) return null;
     const hasTimeout = !isAwaited && !folder.mode.keepsChangesOfFailure;
     const uploadSignal = hasTimeout ? AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]) : signal;
     const outputs = { entries, remarks: collected ? remarks : [...unreturnable, ...remarks], isAwaited };
     if (entries.length > 0 || isReported === true) await context.uploader.deliver(work, outputs, hold, uploadSignal);
     await folder.markReturned();
   } catch (error) {
+    if (error instanceof ChangesRefusedError) return error.failure;
     context.logger.info('could not return the files of a failed task', { job: work.key.job, reason: String(error) });
   }
+  return null;
 }

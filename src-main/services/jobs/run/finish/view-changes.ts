@@ -9,7 +9,7 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { isOutsideName, type Staying } from '../../../../formats/view-changes.ts';
+import { isOnlyLinked, isOutsideName, type Staying } from '../../../../formats/view-changes.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { succeeds } from '../../../common/succeeds.ts';
@@ -21,7 +21,7 @@ import type { ResultRules } from '../../../files/task-changes/store-results.ts';
 import { isRepositoryState } from '../../../files/task-changes/workspace-changes.ts';
 import type { ClosedView } from '../prepare/folder/closed-view.ts';
 
-/** The submitter has not accepted a task's changes, so none of them is returned. */
+/** A change of a task cannot be made, so none of them is returned. */
 export class ChangesRefusedError extends Error {
   readonly failure: Failure;
 
@@ -111,11 +111,15 @@ export class ViewChanges {
     const isLeftToScan = ({ path }: { readonly path: string }): boolean => travels(path) && !editedNames.has(path);
     const outside = await this.#entriesAt(newOutside.filter(travels));
     const isAppend = (name: string): boolean => this.#options.isList && onlyAppended.has(name);
-    const { remarks, unreturnable } = this.#describeStaying();
+    const { remarks, unreturnable, hasChangedRepository } = this.#describeStaying();
     return {
       ...scanned,
-      created: [...scanned.created.filter(isLeftToScan), ...outside],
-      edited: [...scanned.edited.filter(isLeftToScan), ...(await this.#entriesAt([...editedNames].filter(travels)))],
+      hasChangedRepository: hasChangedRepository === true || scanned.hasChangedRepository === true,
+      created: [...scanned.created.filter(isLeftToScan), ...outside].map((entry) => this.#withOwnTarget(entry)),
+      edited: [
+        ...scanned.edited.filter(isLeftToScan),
+        ...(await this.#entriesAt([...editedNames].filter(travels))),
+      ].map((entry) => this.#withOwnTarget(entry)),
       deleted: [...new Set([...scanned.deleted, ...vacated])].filter(travels),
       staying: scanned.staying.filter(isLeftToScan),
       detailsOf: (file) => ({
@@ -137,6 +141,13 @@ export class ViewChanges {
     };
   }
 
+  /** Outside the sandbox, the task's absolute paths begin with the view's folder. */
+  #withOwnTarget(entry: SelectedEntry): SelectedEntry {
+    const { prefix } = this.#view;
+    const leadsIntoView = entry.type === 'link' && prefix !== '' && entry.target.startsWith(`${prefix}/`);
+    return leadsIntoView ? { ...entry, target: entry.target.slice(prefix.length) } : entry;
+  }
+
   /** Without an answer of the submitter's, as for a task that has failed, nothing in a tool's folder is returned. */
   #stays(name: string): boolean {
     if (this.isReported) return topAmong(this.#staying, name) !== undefined;
@@ -145,22 +156,34 @@ export class ViewChanges {
   }
 
   /** Reading commands refresh git's index, and tools keep their caches among the dependencies, under hidden names. */
-  #describeStaying(): Pick<ChangeSet, 'remarks' | 'unreturnable'> {
-    const { originals, created } = this.#journal;
+  #describeStaying(): Pick<ChangeSet, 'remarks' | 'unreturnable' | 'hasChangedRepository'> {
+    const { created } = this.#journal;
+    const originals = this.#journal.originals.filter((original) => !isOnlyLinked(original));
+    const deleted = new Set(originals.flatMap(({ name, to }) => (to === null && !created.has(name) ? name : [])));
+    const written = new Set<string>();
     const lost = new Set<string>();
     let hasChangedRepository = false;
     for (const name of [...originals.map((original) => original.name), ...created.keys()]) {
       const top = topAmong(this.#staying, name);
       if (top === undefined) continue;
       const kind = this.#staying.get(top);
+      if (!deleted.has(name)) written.add(top);
       hasChangedRepository ||= kind === 'repository' && isRepositoryState(name);
       if (kind === 'dependencies' && !name.startsWith(`${top}/.`) && !isBytecode(name)) lost.add(top);
       if (kind === 'setting' && originals.some((original) => original.name === name)) lost.add(top);
     }
-    const names = formatNameList([...lost].map((name) => this.#shown(name)));
+    const describe = (tops: ReadonlySet<string>): Text[] => {
+      const names = formatNameList([...tops].map((name) => this.#shown(name)));
+      return tops.size === 0 ? [] : [msg('results.changesStayed', { names })];
+    };
+    // What a command installs may serve only itself, but a deletion alone is its result.
     return {
-      remarks: lost.size === 0 ? [] : [msg('results.changesStayed', { names })],
-      unreturnable: hasChangedRepository ? [msg('results.gitChangesStay')] : [],
+      remarks: describe(lost.intersection(written)),
+      unreturnable: [
+        ...(hasChangedRepository ? [msg('results.gitChangesStay')] : []),
+        ...describe(lost.difference(written)),
+      ],
+      hasChangedRepository,
     };
   }
 

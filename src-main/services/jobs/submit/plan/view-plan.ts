@@ -78,18 +78,21 @@ export async function planView(
   return { scope, spellings: [folder.root, ...(selecting.roots ?? []), ...typed.spellings] };
 }
 
+/** Whether a machine with a view has another system or processor, so that it gets no installed dependencies. */
+export const hasOtherSystem = (workers: readonly PossibleWorker[]): boolean =>
+  workers
+    .filter(hasView)
+    .some(({ attributes }) => attributes.os !== process.platform || attributes.arch !== process.arch);
+
 /** Restricts a job to the machines that have a view, and says which of `workers` that leaves out. */
 export function onlyInViews(plan: SubmissionPlan, workers: readonly PossibleWorker[]): SubmissionPlan {
   const leftOut = workers.filter((worker) => !hasView(worker)).map(({ name }) => name);
-  const hasOtherSystem = workers
-    .filter(hasView)
-    .some(({ attributes }) => attributes.os !== process.platform || attributes.arch !== process.arch);
   const { workspace } = plan;
   return {
     ...plan,
     spec: { ...plan.spec, needsView: true },
     // What is not sent ahead still comes on demand, apart from dependencies that were installed for another system.
-    workspace: workspace && { ...workspace, unsent: undefined, ...(!hasOtherSystem && { dependencies: [] }) },
+    workspace: workspace && { ...workspace, unsent: undefined, ...(!hasOtherSystem(workers) && { dependencies: [] }) },
     remarks: [
       ...(leftOut.length === 0 ? [] : [msg('submit.leftOutWithoutView', { names: formatNameList(leftOut) })]),
       ...plan.remarks,

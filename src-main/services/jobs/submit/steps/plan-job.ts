@@ -1,10 +1,11 @@
 /** The first step of a submission, which previews and dry runs share. `plan/submission-plan.ts` describes its stages. */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError } from '../../../../../shared/domain/failure.ts';
+import { needsLocalEnvironment } from '../../variables/activated-environment.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
-import { onlyInViews, planView, typedPathsOf } from '../plan/view-plan.ts';
+import { hasOtherSystem, onlyInViews, planView, typedPathsOf } from '../plan/view-plan.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -26,6 +27,8 @@ export async function planJob(
   const job = await resolveJob(peer, submission, messages);
   const workers = possibleWorkersFor(peer, job.requestedSpec);
   const choice = job.rules.mapsPaths ? viewChoiceFor(peer, job.submission, workers) : null;
+  if (needsLocalEnvironment(job.submission, choice !== null && !hasOtherSystem(workers)))
+    return planOnDemand(peer, job, workers, submitting);
   if (choice === null) return runStages(peer, job, submitting);
   const forAll = choice.isRequired ? null : await planForEveryMachine(peer, job, choice, submitting);
   return forAll ?? planOnDemand(peer, job, workers, submitting);

@@ -21,7 +21,7 @@ const cases: readonly (readonly [string, ConsentFacts, string])[] = [
   ['a typed file of a node', { ...open, isNodeState: true, isTyped: true, answer: 'yes' }, 'absent node-state'],
   ['a change to a node', { ...change, isNodeState: true, within: 'narrow' }, 'absent node-state'],
   ['a typed key', { ...open, ...key, isTyped: true }, 'absent key'],
-  ['a key on the submitter', { ...exists, ...key, isOnSubmitter: true }, 'absent key'],
+  ['a key on the submitter', { ...exists, ...key, isOnSubmitter: true }, 'send'],
   ['a new key', { ...change, ...key, isNew: true, within: 'narrow' }, 'send'],
   ['a change to a typed key', { ...change, ...key, isTyped: true }, 'send'],
   ['a change to another key', { ...change, ...key, within: 'narrow' }, 'absent key'],
@@ -92,7 +92,8 @@ it('no facts make the rules ask about a name, on the submitter or after an answe
     fc.property(anyFacts, (facts) => {
       const { action } = verdictOf(facts);
       const mustNotAsk = facts.access === 'exists' || facts.isOnSubmitter || facts.answer !== undefined;
-      const mustHide = facts.isNodeState || facts.isExcluded || (facts.isKey && facts.access !== 'change');
+      const mustHide =
+        facts.isNodeState || facts.isExcluded || (facts.isKey && !facts.isOnSubmitter && facts.access !== 'change');
       expect(mustHide ? ['absent'] : mustNotAsk ? ['absent', 'send'] : ['absent', 'send', 'ask']).toContain(action);
     }),
     { numRuns: 3_000 },

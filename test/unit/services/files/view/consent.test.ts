@@ -74,12 +74,12 @@ describe('without a question, a task gets', () => {
     expect([await task.ls('../tmp'), disk.questions()]).toEqual(['denied', []]);
   });
 
-  it('everything but keys if it runs on the submitter', async () => {
+  it('everything if it runs on the submitter', async () => {
     const disk = await submitterDisk({ '.gitconfig': 'a', 'project/.env': 'b', 'Mail/c': 'c', 'project/id_rsa': 'd' });
     disk.user.isThere = false;
     const task = await disk.run({}, { worker: { ...worker, isSubmitter: true } });
     const names = ['.gitconfig', 'project/.env', 'Mail/c', 'project/id_rsa'];
-    expect([await Promise.all(names.map(task.cat)), disk.questions()]).toEqual([['a', 'b', 'c', null], []]);
+    expect([await Promise.all(names.map(task.cat)), disk.questions()]).toEqual([['a', 'b', 'c', 'd'], []]);
   });
 
   it('dependencies, unless they do not fit the worker', async () => {
@@ -272,6 +272,18 @@ describe('a question', () => {
     expect(disk.questions()).toEqual(['Downloads/a', 'c.txt', 'Mail/e'].map((name) => `open elsewhere ${name}`));
     expect(disk.user.remembered).toEqual([{ type: 'folder', path: disk.local('Mail'), travels: true }]);
   });
+
+  it.each([{ folder: 'Documents' }, { folder: '.', typed: ['Documents'] }])(
+    'deep in a wide folder that is the job’s or was typed offers all of it for one job: %j',
+    async (scope) => {
+      const files = ['Documents/tax/2026/a', 'Documents/letters/b', 'Documents/c', 'Mail/old/d'];
+      const disk = await submitterDisk(Object.fromEntries(files.map((name) => [name, ''])));
+      disk.user.reply = () => 'folder';
+      await Array.fromAsync(files.values().map((await disk.run(scope)).cat));
+      expect(disk.user.asked.map(({ folder }) => folder)).toEqual(['Documents', 'Mail/old'].map(disk.local));
+      expect(disk.user.remembered.map(({ path }) => path)).toEqual([disk.local('Mail/old')]);
+    },
+  );
 
   it('about a settings file is asked once, and only if somebody is there', async () => {
     const disk = await submitterDisk({

@@ -77,6 +77,14 @@ describe('the changes that a worker reports', () => {
     await expect(task.judge([{ name: 'node_modules/.cache/a', to: 'a' }])).rejects.toMatchObject(refused);
   });
 
+  it('may link to a file that the task may read, and get no right to change it', async () => {
+    const task = await taskOver({ 'project/.git/objects/a': 'a', 'project/.env': 'b' });
+    const linked = (name: string) => task.judge([{ name, to: name, links: ['copy'] }]);
+    expect(await linked('.git/objects/a')).toMatchObject({ given: [], kept: [{ path: 'copy' }], staying: [] });
+    await expect(linked('.env')).rejects.toMatchObject(refused);
+    expect(task.questions()).toEqual(['open secret project/.env']);
+  });
+
   it('cannot move a key, or give it a name under which it would be sent', async () => {
     const task = await taskOver({ 'project/d/id_rsa': privateKey, 'project/deploy': privateKey });
     for (const original of [

@@ -21,7 +21,7 @@ const labels: Readonly<Record<string, MessageId>> = {
   '--gather': 'newJob.resultsOfJob',
   '--gpus': 'newJob.gpus',
   '--input': 'newJob.sharedInputs',
-  '--into': 'newJob.localFolder',
+  '--into': 'newJob.putResultsIn',
   '--keep-running': 'newJob.keepRunning',
   '--lock': 'common.lock',
   '--needs': 'newJob.itNeeds',

@@ -115,6 +115,8 @@ describe('the surroundings of a task', slow, () => {
   it('include idle processes, which are stopped, and endless writers, which fail it', async () => {
     const { sh } = await folder();
     expect(await sh(run('sleep 1000 > log & echo done'))).toBe('done');
-    expect(await sh(failureOf(run('while sleep 0.2; do date; done > dates &', '--only-named')))).toContain('was still writing');
+    expect(await sh(failureOf(run('while sleep 0.2; do date; done > dates &', '--only-named')))).toContain(
+      'was still writing',
+    );
   });
 });

@@ -1,7 +1,7 @@
 /** Tasks that open files which nobody has named. The right result is that of the same command on the user's machine. */
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { hasFuse } from '../view/has-fuse.ts';
@@ -119,6 +119,12 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
       expect(await sh(`skein ${command} -- .venv/bin/python -c 'import mylib'`)).toBe('7');
     },
   );
+
+  it('fails if a result that its command names stays in the private part of /tmp', async () => {
+    const { sh, cwd } = await folder({ 'job.sh': 'mkdir -p "${1%/*}"; echo made > "$1"' });
+    const result = `/tmp/${basename(cwd)}/new/result`;
+    expect(await sh(`! skein run --on bob -- sh job.sh ${result} 2>&1`)).toContain(`the command wrote ${result}`);
+  });
 
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });

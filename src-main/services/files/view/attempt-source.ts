@@ -83,8 +83,10 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
 
   async lookUp(path: string): Promise<SourceEntry | null> {
     const found = await this.#find(path);
-    if (found !== null) this.served.addSeen(found);
-    return found?.entry ?? null;
+    if (found === null) return null;
+    this.files.checkLink(found);
+    this.served.addSeen(found);
+    return found.entry;
   }
 
   async list(path: string, program: string, signal: AbortSignal): Promise<readonly ListedEntry[] | 'denied'> {

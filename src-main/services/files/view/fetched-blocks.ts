@@ -31,6 +31,8 @@ const copiesMax = 256;
 const bytesMax = 16 * 1_024 ** 3;
 /** The copies also never take more than they leave free. */
 const freeBytesMin = 1_024 ** 3;
+/** After this long, a task no longer waits for another one's fetch. Only with its own can it say what it waits for. */
+const patienceMs = 30_000;
 const idleMs = 10 * 60_000;
 
 export class FetchedBlocks {
@@ -65,7 +67,7 @@ export class FetchedBlocks {
       const blocks = blocksOf(start, length);
       // Deciding must not wait, or tasks that start together would all fetch.
       if (!blocks.every(({ number }) => copy.blocks.has(number))) return this.#keep(copy, start, blocks, fetch());
-      const kept = await unlessAborted(readKept(copy, start, length), signal);
+      const kept = await unlessAborted(this.#unlessLate(readKept(copy, start, length)), signal);
       return kept ?? this.#keep(copy, start, blocks, fetch());
     };
   }
@@ -74,6 +76,12 @@ export class FetchedBlocks {
   clear(): void {
     this.#cancelExpiry();
     for (const key of this.#copies.keys()) this.#drop(key);
+  }
+
+  async #unlessLate(reading: Promise<Uint8Array | null>): Promise<Uint8Array | null> {
+    const late = Promise.withResolvers<null>();
+    const cancel = this.#options.clock.setTimer(patienceMs, () => late.resolve(null));
+    return Promise.race([reading, late.promise]).finally(cancel);
   }
 
   #copyOf(submitter: NodeId, { path, version }: FileVersion, length: number): Copy | undefined {

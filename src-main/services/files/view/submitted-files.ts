@@ -47,6 +47,11 @@ export class SubmittedFiles {
     return ownChanges === null ? now : withReadFailure(folder.local, () => ownChanges.entriesBefore(folder, now));
   }
 
+  /** A link that was made since the submission may lead to other files, which are older than that themselves. */
+  checkLink(found: Found): void {
+    if (found.entry.type === 'link' && this.#isNewer(found)) throw this.changed(found.local);
+  }
+
   /** Returns the file, if it has this version and had it at the submission. */
   async unchanged(file: Found, version: string): Promise<Found> {
     if (this.#isUnchanged(file, version)) return file;
@@ -84,12 +89,14 @@ export class SubmittedFiles {
   }
 
   #isUnchanged(file: Found, version: string): boolean {
-    const { asOf, clock } = this.#options;
-    const { changedMs } = file.stamp;
-    // A time in the future comes from another clock, such as a camera's, and would fail every later run too.
-    const isNewer = Math.floor(changedMs) > asOf && changedMs <= clock.wall() + roundingMs;
     const isSame = file.original === undefined ? file.entry.version === version : isOriginalOf(file, version);
-    return file.entry.type === 'file' && isSame && !isNewer;
+    return file.entry.type === 'file' && isSame && !this.#isNewer(file);
+  }
+
+  /** A time in the future comes from another clock, such as a camera's, and would fail every later run too. */
+  #isNewer({ stamp: { changedMs } }: Found): boolean {
+    const { asOf, clock } = this.#options;
+    return Math.floor(changedMs) > asOf && changedMs <= clock.wall() + roundingMs;
   }
 
   /** Null unless the job itself has changed the file from this version. */

@@ -405,7 +405,7 @@ export class TaskExecutor {
         const onWritten = isPoolWorker(work.spec) ? memory.callEnded : undefined;
         const endFollowing = progress.follow({ key: work.key, folder, argv, onWritten, waitsFor });
         if (isOwn) return endFollowing;
-        const endLending = this.#waiting.track(work);
+        const endLending = this.#waiting.track(work, () => stop.abort(new PlannedMove(msg('run.filesUnreachable'))));
         const leave = (why: Text): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
         const untrack = this.#suspender.track(work, program, leave);
         const endEnforcing = this.#admission.enforce(work, leave);

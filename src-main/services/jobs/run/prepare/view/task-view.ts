@@ -11,6 +11,7 @@ import type { ViewSource } from '../../../../../ports/view-source.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
 import { lineageOf } from '../../../../files/view/view-paths.ts';
+import { namedResultsOf } from '../../attempt/named-results.ts';
 import type { ClosedView } from '../folder/closed-view.ts';
 import type { HomeRunner } from '../home/task-home.ts';
 import { HomeInView, type Caches } from './home-in-view.ts';
@@ -143,7 +144,10 @@ export class TaskView implements AsyncDisposable {
     }
     // A program takes the errors of a failed view for missing files, and goes on.
     void view.failed.then(() => started.value.kill(0));
-    return ok({ ...started.value, exit: started.value.exit.then((exit) => this.#close(open, taskFolder, exit)) });
+    return ok({
+      ...started.value,
+      exit: started.value.exit.then((exit) => this.#close(open, taskFolder, request.argv, exit)),
+    });
   }
 
   /** The view moves files between this folder and the task's. */
@@ -188,6 +192,7 @@ export class TaskView implements AsyncDisposable {
   async #close(
     { view, fixed, home, localPathOf }: OpenView,
     taskFolder: string,
+    argv: readonly string[],
     exit: ProcessExit,
   ): Promise<ProcessExit> {
     const { details, places, isSingleTask, receiver } = this.#options;
@@ -203,7 +208,10 @@ export class TaskView implements AsyncDisposable {
     await home?.keep(inCaches, localPathOf);
     const journal = { ...closed.value, changes: returned };
     this.closed = { details, journal, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
-    return strays.length === 0 ? exit : { ...exit, leftInTemporary: [...strays, ...(exit.leftInTemporary ?? [])] };
+    if (strays.length === 0) return exit;
+    const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
+    const leftInTemporary = [...strays, ...(exit.leftInTemporary ?? [])];
+    return { ...exit, leftInTemporary, ...(lostResult !== undefined && { lostResult }) };
   }
 
   async #closeUnlessStopped(view: FileView): ReturnType<FileView['close']> {

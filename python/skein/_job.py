@@ -15,7 +15,8 @@ from . import _worker
 FIELDS = """
     after allowDamaged answers apply argv asWritten assign atOnce awaitsWriters batch callerEnv canAsk cores createdFiles cutFirst cwd delivery
     download each eachResult env exclude expectSmaller failedOf firstOnly fixedInputs fresh gather gitignore gpus inheritsOutputs inputs interactive
-    isAwaited isFollowed isHarmless isOnTerminal isPiece isSharded keepRunning list listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles
+    isAwaited isFollowed isHarmless isOnTerminal isPiece isProjectImplied
+    isSharded keepRunning list listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles
     needs newOnly noCopy noOutput notOn on onEnd once onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project
     public race realHome recipe repeatable replicas resultsTo retries sendsSecrets setup setupFiles shards skipOwnResults skipResults slots solveAgain
     split state stdin stdoutTo stopAfter surroundings ticket timeoutMs timeoutUsual umask uses verify webhook with workflow

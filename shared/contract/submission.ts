@@ -235,6 +235,8 @@ export const submissionSchema = z.object({
   isFollowed: z.optional(z.boolean()),
   /** The caller waits for the job. Unless it `canAsk`, a task that needs the user's answer about a file fails instead of waiting. */
   isAwaited: z.optional(z.boolean()),
+  /** The user has not asked for `project` in so many words, so it is refused in a folder such as Downloads. */
+  isProjectImplied: z.optional(z.boolean()),
   /**
    * The caller can ask the user. Otherwise a job that has a question only because of the machines without a view runs on the
    * others.

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -31,6 +31,7 @@ export class UserShell {
   static async create(at?: string): Promise<UserShell> {
     const home = at ?? (await mkdtemp(join(tmpdir(), 'skein-user-')));
     await mkdir(join(home, 'bin'), { recursive: true });
+    await rm(join(home, 'bin', 'skein'), { force: true });
     await symlink(launcher, join(home, 'bin', 'skein'));
     return new UserShell(home);
   }

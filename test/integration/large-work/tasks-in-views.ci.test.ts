@@ -126,6 +126,12 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh(`! skein run --on bob -- sh job.sh ${result} 2>&1`)).toContain(`the command wrote ${result}`);
   });
 
+  it('is refused by `here` in Downloads, all of which would travel', async () => {
+    const { sh } = await folder();
+    const said = await sh('mkdir -p ~/Downloads; cd ~/Downloads; touch letter; ! skein here -- true 2>&1');
+    expect(said).toContain('skein run --project');
+  });
+
   it('starts from the files as they were submitted', async () => {
     const { sh } = await folder({ 'n.txt': '1\n', 'job.sh': 'cat n.txt; echo made > "out-$1"; ls out-* | wc -l' });
     const run = `skein submit -k --on bob --slots 2 --each n=a,b,c -- sh job.sh {n}`;

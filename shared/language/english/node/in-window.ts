@@ -212,6 +212,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'To read the files once its results are there, enter {job} under --gather instead of --after.',
   'submit.stateFolderExample': 'Give a relative path, such as: checkpoints',
   'submit.serviceNameExample': 'Use letters, digits and dashes, such as: wiki',
+  'submit.runInWideFolder': 'Choose a folder that holds only the project.',
   'submit.changeToProject': 'Choose the project’s folder.',
   'submit.useNoCopy': 'Free some space, or choose fewer files.',
   'swarm.allowSavedJob': 'Allow it as well.',

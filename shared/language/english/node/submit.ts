@@ -190,6 +190,9 @@ export const submit = {
   'submit.noCommand': 'There is no command to run.',
   'submit.giveCommand': 'Put it after “--”, such as: skein here -- make',
   'submit.notAProject': '{folder} is not a project: all of your files would be sent',
+  'submit.wideProject': '{folder} collects unrelated files, and all of them would be sent',
+  'submit.runInWideFolder':
+    'Use skein run, which sends what the command needs. To send everything: skein run --project',
   'submit.changeToProject': 'Change to the project’s folder, or use: skein run',
   'submit.copyDoesNotFit': 'There is not enough free space on this machine for a copy of the input ({size}).',
   'submit.useNoCopy':

@@ -211,6 +211,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.noCommand': 'Es gibt keinen Befehl, der ausgeführt werden könnte.',
   'submit.giveCommand': 'Gib einen ein.',
   'submit.notAProject': '{folder} ist kein Projekt: Alle eigenen Dateien würden gesendet',
+  'submit.wideProject': 'In {folder} sammeln sich Dateien, die nicht zusammengehören, und alle würden gesendet',
+  'submit.runInWideFolder': 'Wähle einen Ordner, der nur das Projekt enthält.',
   'submit.changeToProject': 'Wähle den Ordner des Projekts.',
   'submit.copyDoesNotFit': 'Auf diesem Rechner ist nicht genug Platz frei für eine Kopie der Eingabe ({size}).',
   'submit.useNoCopy': 'Gib Speicherplatz frei, oder wähle weniger Dateien.',

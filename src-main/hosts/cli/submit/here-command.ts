@@ -58,6 +58,7 @@ async function here(context: CliContext, flags: HereFlags): Promise<number> {
     umask: process.umask(),
     ...given,
     project: true,
+    isProjectImplied: true,
     isAwaited: true,
     ...(shards !== undefined && { shards }),
     ...(flags.fresh === true && { fresh: true }),

@@ -7,6 +7,7 @@ import type { CheckedSubmission, Project, ResolvedSubmission } from '../../../..
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { isWideFolder } from '../../../files/paths/wide-folders.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { withListFileRead } from '../../../job-files/read-task-list.ts';
 import { checkFirstOnly } from '../plan/first-task-only.ts';
@@ -65,12 +66,15 @@ function decideScope(submission: CheckedSubmission, defaults: ProjectDefaults | 
 
 /** Turns `project: true` into the object that it stands for, and adds the project's defaults. */
 async function inProject(
-  { project = false, fresh, ...given }: CheckedSubmission,
+  { project = false, fresh, isProjectImplied, ...given }: CheckedSubmission,
   defaults: ProjectDefaults | null,
 ): Promise<ResolvedSubmission> {
   if (project === false) return given;
   await refuseHome(given.cwd);
   const located = project === true ? await locateProject(given) : { submission: given, project };
+  const { cwd: folder } = located.submission;
+  if (isProjectImplied === true && (await isWideFolder(folder)))
+    throw usageError(msg('submit.wideProject', { folder }), msg('submit.runInWideFolder'));
   return {
     ...withDefaults(located.submission, await defaults?.jobFor(given.argv)),
     project: { ...located.project, ...(fresh === true && { isFresh: true }) },

@@ -28,7 +28,7 @@ export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- swarm [OPTIONS]
        npm run bench -- tasks|split|here [OPTIONS]
        npm run bench -- talk [OPTIONS]
-       npm run bench -- view [--rounds N]
+       npm run bench -- view|on-demand [--rounds N]
        npm run bench -- window [OPTIONS]
   --quick               a swarm alone, in a minute or two; window: each row for 5 s; household: a fixed slice of 90 s
   --rows LIST           breadth: of ${breadthRowNames.join(', ')}
@@ -158,7 +158,7 @@ export type BenchRequest =
   | { readonly bench: 'speedup'; readonly options: SpeedupOptions }
   | { readonly bench: 'tasks'; readonly options: TasksOptions }
   | { readonly bench: 'talk'; readonly options: TalkOptions }
-  | { readonly bench: 'view'; readonly rounds: number }
+  | { readonly bench: 'view' | 'on-demand'; readonly rounds: number }
   | { readonly bench: 'window'; readonly options: WindowOptions };
 
 /** Throws a UsageError for invalid arguments. */
@@ -186,7 +186,7 @@ export function parseBenchArguments(args: readonly string[]): BenchRequest {
     };
   if (what === 'speedup') return { bench: 'speedup', options: speedupOptions(values) };
   if (what === 'talk') return { bench: 'talk', options: talkOptions(values) };
-  if (what === 'view') return { bench: what, rounds: count(values, 'rounds') };
+  if (what === 'view' || what === 'on-demand') return { bench: what, rounds: count(values, 'rounds') };
   if (what === 'window') return { bench: 'window', options: windowOptions(values) };
   throw new UsageError(`there is no bench “${what}”`);
 }

@@ -16,6 +16,7 @@
  * - `reconnect`: how soon members reconnect after network faults.
  * - `placement`: placement strategies, compared in simulated time.
  * - `view`: programs in a file system that fetches on demand, compared with a plain folder.
+ * - `on-demand`: jobs that fetch their files, against rsync and ssh and against the last release.
  * - `window`: UI responsiveness with a lot of data.
  * - `desktop`: the app in the tray, compared with an empty Electron app.
  */
@@ -27,6 +28,7 @@ import { runDesktop } from './desktop/run.ts';
 import { runFiles } from './files/run.ts';
 import { runHousehold } from './household/run.ts';
 import { runLoadBench } from './load/run.ts';
+import { runOnDemand } from './on-demand.ts';
 import { runPlacement } from './placement/run.ts';
 import { runReconnect } from './reconnect.ts';
 import { runSpeedup } from './speedup/run.ts';
@@ -71,6 +73,8 @@ async function main(): Promise<number> {
       return runSpeedup(request.options);
     case 'view':
       return runView(request.rounds);
+    case 'on-demand':
+      return runOnDemand(request.rounds);
     case 'talk':
       return runTalk(request.options);
     case 'window':

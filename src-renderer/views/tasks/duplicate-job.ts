@@ -36,6 +36,7 @@ function fillFromDetail({ draft }: App, detail: JobDetail, template: JobTemplate
         : detail.argv,
     inputs,
     after: undefined,
+    delivery: undefined,
     cwd: inputs.length === 0 ? draft.cwd : '',
     noOutput: detail.outputs.length === 0 && detail.createdFiles !== true,
     lock: detail.job.lock ?? undefined,

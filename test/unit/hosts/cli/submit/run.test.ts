@@ -288,7 +288,7 @@ describe('skein run', () => {
     running.interrupt();
     const { code, err } = await running.result;
     expect(code).toBe(130);
-    expect(err).toContain('skein logs 81 --follow');
+    expect(err).toContain('skein show 81');
   });
 
   it.each([[['run']], [['run', '--on', 'all']], [['here', '--shards', '2']]])(

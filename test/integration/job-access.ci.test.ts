@@ -183,6 +183,7 @@ const withoutRow = {
     'tasks.feed',
     'tasks.inputWanted',
   ],
+  'show the questions of the caller’s own jobs, which only its machine holds': ['files.watchQuestions'],
   'decide whether the caller’s machine runs a job': ['policy.answer'],
   'select one of the caller’s schedules': ['show', 'edit', 'pause', 'resume', 'now', 'retry', 'remove'].map(
     (name) => `plans.${name}`,

@@ -27,6 +27,7 @@ export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: W
 
 /** A member that may run a job. One that is offline counts, since it may return while the job runs. */
 export interface PossibleWorker {
+  readonly node: NodeId;
   readonly name: string;
   readonly attributes: MachineAttributes;
 }
@@ -61,6 +62,6 @@ function findWorkers(
   return workerMembersOf(peer).flatMap((node) => {
     const attributes = inventory.attributesOf(node);
     if (attributes === null || !mayRun(node, attributes)) return [];
-    return { name: nodeRef(peer.membership, node).name, attributes };
+    return { node, name: nodeRef(peer.membership, node).name, attributes };
   });
 }

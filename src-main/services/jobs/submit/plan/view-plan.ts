@@ -1,6 +1,7 @@
 /** Plans what a job's tasks may have in a view. */
 import { join, resolve } from 'node:path';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { requirementsMax } from '../../../../../shared/domain/job-requirements.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { wordsOfTasks } from '../../../common/command-words/task-words.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
@@ -83,6 +84,15 @@ export const hasOtherSystem = (workers: readonly PossibleWorker[]): boolean =>
   workers
     .filter(hasView)
     .some(({ attributes }) => attributes.os !== process.platform || attributes.arch !== process.arch);
+
+/** A program that gets only the named files may miss others without failing. In a view it cannot, so those machines come first. */
+export function preferringViews(plan: SubmissionPlan, workers: readonly PossibleWorker[]): SubmissionPlan {
+  const { view, scope, job, spec } = plan;
+  const mayMissFiles = view !== undefined && scope === 'named' && !job.mode.sendsFolder && !workers.every(hasView);
+  if (!mayMissFiles || spec.prefer !== undefined) return plan;
+  const prefer = workers.filter(hasView).map(({ node }) => node);
+  return { ...plan, spec: { ...spec, prefer: prefer.slice(0, requirementsMax) } };
+}
 
 /** Restricts a job to the machines that have a view, and says which of `workers` that leaves out. */
 export function onlyInViews(plan: SubmissionPlan, workers: readonly PossibleWorker[]): SubmissionPlan {

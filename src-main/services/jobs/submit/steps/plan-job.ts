@@ -5,7 +5,7 @@ import { needsLocalEnvironment } from '../../variables/activated-environment.ts'
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
-import { hasOtherSystem, onlyInViews, planView, typedPathsOf } from '../plan/view-plan.ts';
+import { hasOtherSystem, onlyInViews, planView, preferringViews, typedPathsOf } from '../plan/view-plan.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -31,7 +31,7 @@ export async function planJob(
     return planOnDemand(peer, job, workers, submitting);
   if (choice === null) return runStages(peer, job, submitting);
   const forAll = choice.isRequired ? null : await planForEveryMachine(peer, job, choice, submitting);
-  return forAll ?? planOnDemand(peer, job, workers, submitting);
+  return forAll === null ? planOnDemand(peer, job, workers, submitting) : preferringViews(forAll, workers);
 }
 
 /** Plans for workers with and without a view. Returns null if only those with one can give the right result. */

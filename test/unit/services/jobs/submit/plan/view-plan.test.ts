@@ -174,6 +174,11 @@ describe('where only some machines have a view', () => {
     expect(planned.spec.needsView).toBe(true);
   });
 
+  it('a job that gets only the named files prefers those machines', async () => {
+    const { spec } = await plan(['python3', 'fit.py'], { inputs: ['a.txt'] }, { withView: ['n2'] });
+    expect([spec.needsView, spec.prefer]).toEqual([undefined, ['n2']]);
+  });
+
   it('a job without a question runs on all of them', async () => {
     const planned = await plan(['tool', 'a.txt'], { inputs: ['a.txt'] }, mixed);
     expect([planned.view !== undefined, planned.spec.needsView]).toEqual([true, undefined]);

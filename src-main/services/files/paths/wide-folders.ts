@@ -22,7 +22,13 @@ const iCloudDrive = 'Library/Mobile Documents/com~apple~CloudDocs';
  */
 export async function isWideFolder(path: string, env: Variables = process.env, home = homedir()): Promise<boolean> {
   const folder = await realFolder(path);
-  if (folder === dirname(folder) || (await isMountPoint(folder).catch(() => false))) return true;
+  const isTopOfDisk = folder === dirname(folder) || (await isMountPoint(folder).catch(() => false));
+  return isTopOfDisk || collectsFiles(folder, env, home);
+}
+
+/** Whether a folder is wide for another reason than being the top of a disk, which may hold a single project. */
+export async function collectsFiles(path: string, env: Variables = process.env, home = homedir()): Promise<boolean> {
+  const folder = await realFolder(path);
   // A browser is easily told to save to another disk, and the system does not know of that.
   if (basename(folder) === 'Downloads') return true;
   const personal = await Promise.all((await personalFolders(env, home)).map(realFolder));

@@ -7,7 +7,7 @@ import type { CheckedSubmission, Project, ResolvedSubmission } from '../../../..
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { isWideFolder } from '../../../files/paths/wide-folders.ts';
+import { collectsFiles } from '../../../files/paths/wide-folders.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { withListFileRead } from '../../../job-files/read-task-list.ts';
 import { checkFirstOnly } from '../plan/first-task-only.ts';
@@ -73,7 +73,7 @@ async function inProject(
   await refuseHome(given.cwd);
   const located = project === true ? await locateProject(given) : { submission: given, project };
   const { cwd: folder } = located.submission;
-  if (isProjectImplied === true && (await isWideFolder(folder)))
+  if (isProjectImplied === true && (await collectsFiles(folder)))
     throw usageError(msg('submit.wideProject', { folder }), msg('submit.runInWideFolder'));
   return {
     ...withDefaults(located.submission, await defaults?.jobFor(given.argv)),

@@ -74,8 +74,16 @@ export const files = {
   answerQuestion: procedure
     .input(z.object({ id: z.string().check(z.maxLength(100)), reply: replySchema }))
     .output(z.object({ isAnswered: z.boolean() })),
-  /** Forgets a folder's answers, or only the one about `path`, so that Skein asks again. */
-  forgetAnswers: procedure.input(z.object({ folder: pathSchema, path: z.optional(pathSchema) })).output(z.object({})),
+  /** Forgets a folder's answers, or only the one about `path` or `program`, so that Skein asks again. */
+  forgetAnswers: procedure
+    .input(
+      z.object({
+        folder: pathSchema,
+        path: z.optional(pathSchema),
+        program: z.optional(z.string().check(z.maxLength(4_096))),
+      }),
+    )
+    .output(z.object({})),
   /**
    * Turns a browser upload (see `uploads.ts`) into a folder that jobs can be submitted from. The folder is retained for
    * a week after its last use. Results that would be written into it go to `results` instead.

@@ -22,6 +22,11 @@ export type Subject = z.infer<typeof subjectSchema>;
 const answerSchema = z.object({
   subject: subjectSchema,
   travels: z.boolean(),
+  /**
+   * Which workers run a program whose project stays. `on-demand`: only those that fetch files on demand. `all`: the others too,
+   * with only the named files. If it is absent, the others run only a job that none of the former may run.
+   */
+  workers: z.optional(z.enum(['on-demand', 'all'])),
   /** When the node stored the answer. */
   at: z.optional(z.number()),
 });
@@ -58,6 +63,8 @@ export const questionSchema = z.object({
    * submitting with `project: true`.
    */
   isWide: z.optional(z.boolean()),
+  /** Some of the job's machines fetch files on demand, so the answer that the project stays should name its `workers`. */
+  offersOnDemand: z.optional(z.boolean()),
 });
 export type Question = z.infer<typeof questionSchema>;
 

@@ -26,6 +26,15 @@ export function answersTo(
     .filter((answer) => answer.travels || answer.subject.type !== 'git');
 }
 
+export type FolderChoice = 'on-demand' | 'project' | 'named';
+
+/** "Only the named files" overrules the machines that fetch on demand only if the user could have chosen those. */
+export function answersToFolder({ items, offersOnDemand }: Question, choice: FolderChoice): Answer[] {
+  const answers = answersTo(items, () => choice === 'project');
+  if (choice === 'project' || offersOnDemand !== true) return answers;
+  return answers.map((answer) => ({ ...answer, workers: choice === 'named' ? 'all' : choice }));
+}
+
 export const sendsWholeFolder = ({ subject, travels }: Answer): boolean => subject.type === 'folder' && travels;
 
 /** Whether the answers hold only for the submission that raised the question. They are then given by `withWholeFolder`. */

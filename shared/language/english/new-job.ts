@@ -276,6 +276,11 @@ export const newJob = {
   'newJob.moreThan': 'more than {size}',
   'newJob.sendWholeFolder': 'Send the project',
   'newJob.sendOnlyNamed': 'Only the named files',
+  'newJob.useOnDemand': 'Only machines that fetch on demand',
+  'newJob.riskOfNamed':
+    'With only the named files, a command that needs another may give a wrong result without any error.',
+  'newJob.machinesAreRemembered': 'Your choice of machines or files is remembered for {program} in this folder.',
+  'newJob.answeredOnDemand': 'Use only machines that fetch on demand for {names}.',
   'newJob.sendTicked': '{count, plural, =0 {Send none} one {Send this one} other {Send these #}}',
   'newJob.answerIsRemembered': 'Skein remembers your answer for this folder.',
   'newJob.wholeIsRemembered': 'The project is then sent from now on.',

@@ -286,6 +286,12 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.moreThan': 'mehr als {size}',
   'newJob.sendWholeFolder': 'Projekt mitschicken',
   'newJob.sendOnlyNamed': 'Nur die genannten Dateien',
+  'newJob.useOnDemand': 'Nur Rechner, die bei Bedarf holen',
+  'newJob.riskOfNamed':
+    'Bekommt ein Befehl nur die genannten Dateien und braucht eine weitere, liefert er womöglich ohne Fehlermeldung ein falsches Ergebnis.',
+  'newJob.machinesAreRemembered':
+    'Deine Wahl der Rechner oder Dateien merkt sich Skein für {program} in diesem Ordner.',
+  'newJob.answeredOnDemand': 'Für {names} nur Rechner verwenden, die Dateien bei Bedarf holen.',
   'newJob.sendTicked':
     '{count, plural, =0 {Nichts davon mitschicken} one {Auswahl mitschicken} other {Diese # mitschicken}}',
   'newJob.answerIsRemembered': 'Skein merkt sich deine Antwort für diesen Ordner.',

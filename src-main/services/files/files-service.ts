@@ -59,9 +59,10 @@ export function createFilesService(
         return skipUnchanged(frames, ({ questions }) => questions.map((question) => question.id));
       }),
     answerQuestion: async ({ id, reply }) => ({ isAnswered: requirePeer(holder).taskQuestions.answer(id, reply) }),
-    forgetAnswers: async ({ folder, path }) => {
+    forgetAnswers: async ({ folder, path, program }) => {
       const { answers } = requirePeer(holder);
-      if (path === undefined) await answers.forget(absolutePath(folder));
+      if (program !== undefined) await answers.forgetProgram(absolutePath(folder), program);
+      else if (path === undefined) await answers.forget(absolutePath(folder));
       else await answers.forgetPath(absolutePath(folder), absolutePath(path));
       return {};
     },

@@ -1,6 +1,6 @@
 /** Finds the questions that a submission still has, for `tasks.questions` and for plans, which must ask before they run. */
 import type { Question } from '../../../shared/contract/questions.ts';
-import type { CheckedSubmission, ResolvedSubmission } from '../../../shared/contract/submission.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { gitRulesFor } from '../files/inputs/git-rules.ts';
@@ -46,10 +46,6 @@ function viewChoiceOf(peer: TasksDependencies, submission: CheckedSubmission): V
   }
 }
 
-/** Whether the job would run on the machines that have a view, rather than stop for a question. */
-const fallsBackOnViews = (peer: TasksDependencies, submission: CheckedSubmission): boolean =>
-  viewChoiceOf(peer, submission)?.asks === false;
-
 /** Null if there is none. Whatever else is wrong with the submission is reported when it is submitted. */
 async function findOpenQuestion(
   peer: TasksDependencies,
@@ -71,8 +67,13 @@ async function findOpenQuestion(
 async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission): Promise<void> {
   requireAbsolute(given.cwd);
   const located = expandOnAll(peer, await locateSubmission(given));
-  if (fallsBackOnViews(peer, located)) return;
-  const project = located.project ?? (await sendsProject(peer, located));
+  const choice = viewChoiceOf(peer, located);
+  // The job then runs on the machines that have a view, rather than stop for a question.
+  if (choice?.asks === false) return;
+  const job = { argv: located.argv, tasks: [], paths: () => [], mayUseViews: choice !== null };
+  const scope = located.project === undefined ? await scopeOf(peer, located, job) : 'project';
+  if (scope === 'on-demand') return;
+  const project = located.project ?? scope === 'project';
   const submission = await locateSubmission({ ...located, project });
   const { entries: inputs } = await selectInputs(submission.inputs, 'shared', {
     statReader: peer.store.statReader,
@@ -84,8 +85,4 @@ async function askWithoutTasks(peer: TasksDependencies, given: CheckedSubmission
   const folder = project === false ? [] : (await selectWholeFolder(peer, submission, inputs)).entries;
   const files = [...inputs, ...folder].filter((entry) => entry.type === 'file');
   await stayingSecrets(peer, submission, files, new Set());
-}
-
-async function sendsProject(peer: TasksDependencies, submission: ResolvedSubmission): Promise<boolean> {
-  return (await scopeOf(peer, submission, { argv: submission.argv, tasks: [], paths: () => [] })) === 'project';
 }

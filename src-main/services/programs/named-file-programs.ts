@@ -1,6 +1,7 @@
 /**
  * The programs that ordinarily read only the files that their arguments name. A program does not belong here if it looks for
- * settings beside its files, as formatters do, or follows references in them, as Pandoc and FFmpeg do.
+ * settings beside its files, as formatters do, or follows references in them, as Pandoc and FFmpeg do. Nor does
+ * one whose own language opens files: `sed 'r other'` goes on silently if that file is missing.
  */
 import { tokenizeScript, type CommandWord } from '../common/command-words/command-tokenizer.ts';
 import { isPosixShell, shellOperand } from '../common/shell-scripts.ts';
@@ -17,7 +18,7 @@ const programs: ReadonlySet<string> = new Set([
     // Compression.
     'gzip gunzip zcat pigz bzip2 bunzip2 bzcat xz unxz xzcat zstd unzstd zstdcat lz4 brotli',
     // Text.
-    'cat tac head tail sort uniq cut paste join comm tr wc nl rev fold fmt shuf sed jq cmp diff tee',
+    'cat tac head tail sort uniq cut paste join comm tr wc nl rev fold fmt shuf jq cmp diff tee',
     'base64 od xxd iconv dos2unix unix2dos file stat',
     // Files.
     'cp mv rm mkdir rmdir touch chmod',

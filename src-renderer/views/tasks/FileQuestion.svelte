@@ -1,5 +1,5 @@
 <script lang="ts" module>
-  import type { Question, QuestionItem } from '../../../shared/contract/questions.ts';
+  import type { Answer, Question, QuestionItem } from '../../../shared/contract/questions.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   export const questionTitle = ({ kind }: Question): string =>
@@ -8,7 +8,13 @@
 
 <script lang="ts">
   import { SvelteSet } from 'svelte/reactivity';
-  import { answersTo, holdsOnce, subjectKey, subjectLabel } from '../../../shared/contract/subjects.ts';
+  import {
+    answersTo,
+    answersToFolder,
+    holdsOnce,
+    subjectKey,
+    subjectLabel,
+  } from '../../../shared/contract/subjects.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -32,20 +38,22 @@
     else ticked.delete(subjectKey(subject));
   }
 
-  async function answer(travels: (item: QuestionItem) => boolean): Promise<void> {
-    const answers = answersTo(question.items, travels);
+  async function answer(answers: Answer[]): Promise<void> {
     if (holdsOnce(question, answers)) return onanswered('once');
     if (!(await operation.run(() => app.client.files.storeAnswers({ folder: question.folder, answers })))) return;
     app.questions.revision += 1;
     onanswered('remembered');
   }
 
-  function whatIsRemembered({ kind, isWide, items: [first] }: Question): string {
+  function whatIsRemembered({ kind, isWide, offersOnDemand, items: [first] }: Question): string {
     if (kind !== 'folder' || first === undefined) return t('newJob.answerIsRemembered');
     const program = subjectLabel(first.subject);
-    if (!first.canTravel) return t('newJob.namedIsRemembered', { program });
+    const named = offersOnDemand
+      ? t('newJob.machinesAreRemembered', { program })
+      : t('newJob.namedIsRemembered', { program });
+    if (!first.canTravel) return named;
     const whole = isWide === true ? t('newJob.wholeHoldsOnce') : t('newJob.wholeIsRemembered');
-    return `${whole} ${t('newJob.namedIsRemembered', { program })}`;
+    return `${whole} ${named}`;
   }
 </script>
 
@@ -76,18 +84,32 @@
       </li>
     {/each}
   </ul>
+  {#if question.kind === 'folder'}<p>{t('newJob.riskOfNamed')}</p>{/if}
   {#if operation.failure}<FailureCard title={t('newJob.answerFailed')} failure={operation.failure} />{/if}
   <div class="flex flex-wrap items-center justify-end gap-2">
     <p class="hint me-auto">{whatIsRemembered(question)}</p>
     {#if question.kind === 'folder'}
-      <button type="button" class="button" disabled={operation.busy} onclick={() => void answer(() => false)}>
+      {#if question.offersOnDemand}<button
+          type="button"
+          class="button button-primary"
+          disabled={operation.busy}
+          onclick={() => void answer(answersToFolder(question, 'on-demand'))}
+        >
+          {t('newJob.useOnDemand')}
+        </button>{/if}
+      <button
+        type="button"
+        class="button"
+        disabled={operation.busy}
+        onclick={() => void answer(answersToFolder(question, 'named'))}
+      >
         {t('newJob.sendOnlyNamed')}
       </button>
       {#if question.items.every(({ canTravel }) => canTravel)}<button
           type="button"
-          class="button button-primary"
+          class={['button', !question.offersOnDemand && 'button-primary']}
           disabled={operation.busy}
-          onclick={() => void answer(() => true)}
+          onclick={() => void answer(answersToFolder(question, 'project'))}
         >
           {t('newJob.sendWholeFolder')}
         </button>{/if}
@@ -96,7 +118,7 @@
         type="button"
         class="button button-primary"
         disabled={operation.busy}
-        onclick={() => void answer(isTicked)}
+        onclick={() => void answer(answersTo(question.items, isTicked))}
       >
         {t('newJob.sendTicked', { count: question.items.filter(isTicked).length })}
       </button>

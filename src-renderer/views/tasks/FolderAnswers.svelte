@@ -16,6 +16,10 @@
     );
     const forPrograms = aboutFolder.filter(({ subject }) => 'program' in subject);
     const whole = aboutFolder.find((answer) => !forPrograms.includes(answer));
+    const { true: onDemand, false: onlyNamed } = Object.groupBy(
+      forPrograms,
+      ({ workers }) => `${workers === 'on-demand'}` as const,
+    );
     const names = (some: readonly Answer[]): string =>
       formatNameSummary(some.map(({ subject }) => subjectLabel(subject)));
     const labelled = [
@@ -29,7 +33,8 @@
     const labels = (some: typeof labelled): string => formatNameSummary(some.map(({ label }) => label));
     return [
       ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredAskEach')] : []),
-      ...(forPrograms.length > 0 ? [t('newJob.answeredOnlyNamed', { names: names(forPrograms) })] : []),
+      ...(onDemand ? [t('newJob.answeredOnDemand', { names: names(onDemand) })] : []),
+      ...(onlyNamed ? [t('newJob.answeredOnlyNamed', { names: names(onlyNamed) })] : []),
       ...(travelling ? [t('newJob.answeredTravels', { names: labels(travelling) })] : []),
       ...(staying ? [t('newJob.answeredStays', { names: labels(staying) })] : []),
     ].join(' ');

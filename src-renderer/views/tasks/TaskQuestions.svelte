@@ -4,6 +4,7 @@
   import type { Reply, TaskQuestion } from '../../../shared/contract/questions.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { LiveView } from '../../state/live-view.svelte.ts';
 
   /** Shows the questions for which this machine's jobs wait, on every page, until they are answered or gone. */
   const app = useApp();
@@ -13,17 +14,20 @@
   let visibility = $state<DocumentVisibilityState>();
   let answering = $state('');
 
-  /** Tasks ask for settings files only while somebody can see the question. */
-  async function attend(client: SkeinClient, signal: AbortSignal): Promise<void> {
-    for await (const _ of await client.files.watchQuestions({ isAttended: true }, { signal })) continue;
+  /**
+   * Tasks ask for settings files only while somebody can see the question. The questions themselves come with the overview, so
+   * this subscription only says that somebody is there. Like any live view, it starts again after an error.
+   */
+  const attendance = new LiveView<null>();
+  async function* attend(client: SkeinClient, signal: AbortSignal): AsyncGenerator<never> {
+    for await (const _ of await client.files.watchQuestions({ isAttended: true }, { signal })) yield* [];
   }
 
   $effect(() => {
     const { client } = app.connection;
-    const abort = new AbortController();
-    // It fails with the connection, and the next one starts it again.
-    if (client !== null && visibility === 'visible' && !app.paused) attend(client, abort.signal).catch(() => undefined);
-    return () => abort.abort();
+    if (client !== null && visibility === 'visible' && !app.paused)
+      void attendance.follow(async (signal) => attend(client, signal));
+    return () => attendance.stop();
   });
 
   async function answer({ id }: TaskQuestion, reply: Reply): Promise<void> {

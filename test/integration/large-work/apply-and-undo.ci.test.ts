@@ -128,7 +128,7 @@ describe('a deletion', slow, () => {
 
   it('edits an input where it was read from, unless the originals are kept', async () => {
     const { sh, said, list } = await workIn({ keep: '', '../other/x.txt': 'x' });
-    const edit = '--wait --each-file ../other/x.txt -- sed -i s/x/y/ {file}';
+    const edit = '--wait --only-named --each-file ../other/x.txt -- sed -i s/x/y/ {file}';
     expect(await said(`submit --no-apply ${edit}`)).toMatch(/other\/x\.txt stays as it was/);
     await sh(`rm x.txt; skein submit ${edit}`);
     expect([await sh('cat ../other/x.txt'), await list()]).toEqual(['y', ['keep']]);
@@ -404,7 +404,7 @@ describe('a list of tasks in a project', slow, () => {
 describe('the files that a plain job does not get', slow, () => {
   it('are named after a failure, but not by a run that succeeds in a script', async () => {
     const { said } = await workIn({ 'named.txt': '', 'other.txt': '' });
-    const hint = /do not see other\.txt\. .*--project/;
+    const hint = /do not see other\.txt\. .*--input FILE.*--project/;
     expect(await said('run -- cat named.txt')).not.toMatch(hint);
     expect(await said('run -- grep x named.txt')).not.toMatch(hint);
     expect(await said('run -- grep -f missing named.txt')).toMatch(hint);

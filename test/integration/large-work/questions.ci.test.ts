@@ -70,6 +70,8 @@ describe('the questions about which files travel', slow, () => {
       /does not remember.*the project +none yet\n\.\/list\.sh .*only the named files/s,
     );
     expect(await sh(`cd Downloads; ${list} 2> /dev/null`)).toBe('./list.sh');
+    expect(await sh('cd Downloads; skein answers --on-demand list.sh')).toContain('only machines that fetch on demand');
+    expect(await sh('cd Downloads; skein answers --forget list.sh')).not.toContain('list.sh');
   });
 
   it('send no folder that the user has declined, or that the command only prints', async () => {

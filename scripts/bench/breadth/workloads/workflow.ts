@@ -37,7 +37,7 @@ export const workflowOf = (trial: Trial): Workflow => ({
   steps: chainOf(trial).map(({ name, after, argv, result }) => ({
     name,
     after,
-    submission: { argv, cwd: workFolder(trial), on: trial.reader.name, stdoutTo: result },
+    submission: { argv, cwd: workFolder(trial), on: trial.reader.name, onlyNamed: true, stdoutTo: result },
   })),
 });
 

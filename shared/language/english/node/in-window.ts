@@ -287,5 +287,9 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.fetchFirst': 'Fetch them first.',
   'status.sendFolderAhead': 'A job that sends its folder as a project has those files.',
   'submit.unseenFiles':
-    'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',
+    'Tasks get only the files that are named, and do not see {names}. Add those that they need to the job’s files, or send the folder as a project.',
+  'submit.unseenInWideFolder':
+    'Tasks get only the files that are named, and do not see {names}. Add those that they need to the job’s files.',
+  'submit.leftOutWithoutView':
+    'The command may need files that are not sent ahead. These machines cannot fetch files on demand, and are left out: {names}.',
 };

@@ -5,9 +5,9 @@ export const question = {
   'question.folderSize': 'The project is {folder} ({size}).',
   'question.folderIsHome': '{folder} is never sent as a project, since it is a home folder or a whole disk.',
   'question.folderFlags':
-    'Add --project to send the project, or --only-named to send only the files that the command names. To have it remembered for this folder: skein answers --send . (or skein answers {flag})',
+    'Add --project to send the project, or --only-named to send only the files that the command names. If it needs another, it may then give a wrong result without any error. To have it remembered for this folder: skein answers --send . (or skein answers {flag})',
   'question.wideFolderFlags':
-    'Add --project to send the project this time, or --only-named to send only the files that the command names. To have the latter remembered: skein answers {flag}',
+    'Name the files that the command needs with --input, or add --only-named if it needs no others. If it misses one, it may give a wrong result without any error. To have the latter remembered: skein answers {flag}',
   'question.folderIsWide': '{folder} collects unrelated files, so Skein does not remember to send it as a project.',
   'question.sendWideFolder':
     'Add --project to a job that needs it, or move the job’s files into a folder of their own.',

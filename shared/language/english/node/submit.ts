@@ -226,7 +226,7 @@ export const submit = {
   'submit.upstreamBeside':
     'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
   'submit.leftOutWithoutView':
-    'The command may need files that are not sent ahead. These machines cannot fetch files on demand, and are left out: {names}.',
+    'The command may need files that are not sent ahead. These machines cannot fetch files on demand, and are left out: {names}. If it needs only the named files, add --only-named.',
   'submit.sendingFolder': 'Sending the folder {folder} ({size}).',
   'submit.itemsGoEverywhere':
     'The items are large or many, and every machine gets all of them. If a task needs only its own, this is faster: skein submit --only-named',
@@ -234,7 +234,9 @@ export const submit = {
   'submit.resultsStay':
     'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
   'submit.unseenFiles':
-    'Tasks get only the files that are named, and do not see {names}. To send the project, add --project.',
+    'Tasks get only the files that are named, and do not see {names}. Name each that they need with --input FILE, or send the project with --project.',
+  'submit.unseenInWideFolder':
+    'Tasks get only the files that are named, and do not see {names}. Name each that they need with --input FILE.',
   'submit.secretInCommand': 'The command seems to contain a password or token, and every member can read commands.',
   'submit.passSecretAsVariable':
     'Put it in a variable, as in: skein run --env TOKEN -- sh -c \'login "$TOKEN"\'. If all may read it, add --public.',

@@ -255,7 +255,9 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.resultsStay':
     'Frühere Ergebnisse sind groß oder zahlreich und werden nicht gesendet: {names}. Was die Aufgaben davon brauchen, gehört unter --input.',
   'submit.unseenFiles':
-    'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
+    'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Füge die benötigten den Dateien des Auftrags hinzu, oder sende den Ordner als Projekt.',
+  'submit.unseenInWideFolder':
+    'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Füge die benötigten den Dateien des Auftrags hinzu.',
   'submit.secretInCommand':
     'Der Befehl scheint ein Passwort oder Token zu enthalten, und jedes Mitglied kann Befehle lesen.',
   'submit.passSecretAsVariable':

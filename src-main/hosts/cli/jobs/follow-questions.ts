@@ -1,4 +1,5 @@
 /** The questions of running tasks, for the commands that do not wait for a job's outcome. */
+import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { resumingClient } from '../connection/reconnect.ts';
 import { TaskQuestionPrompt } from '../terminal/task-question-prompt.ts';
@@ -25,8 +26,15 @@ export async function whileAsking<Value>(
         context.note(`Job ${job.id} waits for your answer: ${text}\nTo allow it, run this in ${root}: ${command}`);
     }
   };
-  // `work` meets the same errors, and reports them.
-  follow().catch(() => undefined);
+  follow().catch((error: unknown) => {
+    const { code, message } = context.failureOf(error);
+    // `work` reports itself that there is no node, or no such job.
+    if (stop.signal.aborted || !context.hasConnected() || code === 'not-found') return;
+    prompt.show(undefined);
+    context.note(
+      `skein: the job’s questions cannot be shown here: ${english(message)}\nIf it waits for one: skein answers`,
+    );
+  });
   try {
     return await work();
   } finally {

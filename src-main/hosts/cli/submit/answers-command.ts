@@ -32,8 +32,9 @@ A folder is sent with its subfolders, but only what a task opens travels, and
 secrets need their own answer. Keys are never sent. A kept path does not exist
 for a task, unless the command names it or it is sent with a project.
 
-“Only the named files” holds for one program or script. --keep . stops sending
-the project, and Skein then asks for each program that may need it. A
+--on-demand and --only-named hold for one program or script. With only the named
+files, one that needs another may give a wrong result without any error.
+--keep . stops sending the project, and Skein then asks for each program. A
 folder that collects unrelated files, such as Downloads, is sent as a project
 only for one job at a time.
 
@@ -43,6 +44,7 @@ workflow keeps the answers that it was created with.`;
 interface AnswerFlags {
   readonly send?: readonly string[];
   readonly keep?: readonly string[];
+  readonly onDemand?: readonly string[];
   readonly onlyNamed?: readonly string[];
   readonly sendSecret?: readonly string[];
   readonly forget?: true | string;
@@ -56,9 +58,10 @@ export function addAnswersCommand(program: Command, run: ActionFactory): void {
     .addHelpText('after', help)
     .option('--send <name>', 'send this from now on; repeatable', collect)
     .option('--keep <name>', 'leave this here from now on; repeatable', collect)
+    .option('--on-demand <program>', 'use only machines that fetch on demand; repeatable', collect)
     .option('--only-named <program>', 'send only the files that it names; repeatable', collect)
     .option('--send-secret <file>', 'send this secret, even if it is not listed', collect)
-    .option('--forget [path]', 'forget all answers, or the one about a path')
+    .option('--forget [name]', 'forget all answers, or one about a path or program')
     .action(run(answers));
 }
 
@@ -67,10 +70,11 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
   const cwd = await realpath(context.world.cwd);
   // A home folder is no project, but may have answers.
   const { root: folder } = await client.tasks.findProject({ cwd }).catch(() => ({ root: cwd }));
-  const isChanging = (flags.send ?? flags.keep ?? flags.onlyNamed ?? flags.sendSecret ?? flags.forget) !== undefined;
+  const isChanging =
+    (flags.send ?? flags.keep ?? flags.onDemand ?? flags.onlyNamed ?? flags.sendSecret ?? flags.forget) !== undefined;
   if (!isChanging) await askOpenQuestions(context);
   if (flags.forget === true) await client.files.forgetAnswers({ folder });
-  else if (flags.forget !== undefined) await forgetPath(context, folder, pathNamed(cwd, flags.forget));
+  else if (flags.forget !== undefined) await forgetOne(context, { folder, cwd }, flags.forget);
 
   const store = (subject: Subject, travels: boolean) =>
     client.files.storeAnswers({ folder, answers: [{ subject, travels }] });
@@ -86,8 +90,12 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
       context.note(context.paint('warn', `${english(message)} ${english(hint)}`));
     });
   for (const name of flags.keep ?? []) await answer(name, false);
-  for (const name of flags.onlyNamed ?? [])
-    await store({ type: 'folder', program: await programNamed(folder, cwd, name) }, false);
+  const runOn = async (name: string, workers: 'on-demand' | 'all'): Promise<unknown> => {
+    const subject = { type: 'folder', program: await programNamed(folder, cwd, name) } as const;
+    return client.files.storeAnswers({ folder, answers: [{ subject, travels: false, workers }] });
+  };
+  for (const name of flags.onDemand ?? []) await runOn(name, 'on-demand');
+  for (const name of flags.onlyNamed ?? []) await runOn(name, 'all');
   for (const file of flags.sendSecret ?? [])
     await store({ type: 'secret', path: relative(folder, resolve(cwd, file)).replaceAll(sep, '/') }, true);
 
@@ -109,7 +117,7 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
       ...open.map((item) => rowOf(item.subject, `none yet (${formatSize(item)})`)),
     ],
   );
-  if (!isChanging) context.note('To change one: skein answers --send NAME, --keep NAME, or --only-named PROGRAM');
+  if (!isChanging) context.note('To change one: skein answers --send NAME, --keep NAME, or --forget NAME');
   for (const { job, text, root, command } of questions)
     context.note(`Job ${job} waits for your answer: ${text}\nTo allow it, run this in ${root}: ${command}`);
   return exitCodes.done;
@@ -146,13 +154,23 @@ async function answerPath(
     );
 }
 
-async function forgetPath(context: CliContext, folder: string, given: string): Promise<void> {
-  const { paths = [] } = await storedAnswers(context, folder);
+async function forgetOne(
+  context: CliContext,
+  { folder, cwd }: { readonly folder: string; readonly cwd: string },
+  name: string,
+): Promise<void> {
+  const { client } = await context.node();
+  const { answers: stored, paths = [] } = await storedAnswers(context, folder);
+  const program = await programNamed(folder, cwd, name);
+  if (stored.some(({ subject }) => subject.type === 'folder' && subject.program === program))
+    return void (await client.files.forgetAnswers({ folder, program }));
+
+  const given = pathNamed(cwd, name);
   const real = await realpath(given).catch(() => given);
   const { path } = paths.find((answer) => answer.path === given || answer.path === real) ?? {};
   if (path === undefined)
     throw failureError('not-found', `there is no answer about ${given} in ${folder}`, 'List them: skein answers');
-  await (await context.node()).client.files.forgetAnswers({ folder, path });
+  await client.files.forgetAnswers({ folder, path });
 }
 
 const kinds: Readonly<Record<Subject['type'], string>> = {
@@ -165,10 +183,12 @@ const kinds: Readonly<Record<Subject['type'], string>> = {
 const kindOf = (subject: Subject): string =>
   subject.type === 'folder' && subject.program !== undefined ? 'a program or script' : kinds[subject.type];
 
-function stateOf({ subject, travels }: Answer): string {
+function stateOf({ subject, travels, workers }: Answer): string {
   if (travels) return 'send';
   if (subject.type !== 'folder') return 'keep here';
-  return subject.program === undefined ? 'ask for each program' : 'only the named files';
+  if (subject.program === undefined) return 'ask for each program';
+  if (workers === 'on-demand') return 'only machines that fetch on demand';
+  return workers === 'all' ? 'only the named files' : 'only the named files, if no machine fetches on demand';
 }
 
 /** A script goes by its path from the top of the folder. */

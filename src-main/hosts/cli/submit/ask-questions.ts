@@ -1,6 +1,13 @@
 /** Asks the node's questions about which files travel on the terminal, and has the node remember the answers. */
 import type { Answer, Question, QuestionItem } from '../../../../shared/contract/questions.ts';
-import { answersTo, holdsOnce, subjectLabel, withWholeFolder } from '../../../../shared/contract/subjects.ts';
+import {
+  answersTo,
+  answersToFolder,
+  holdsOnce,
+  subjectLabel,
+  withWholeFolder,
+  type FolderChoice,
+} from '../../../../shared/contract/subjects.ts';
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
@@ -59,31 +66,17 @@ async function askQuestions(context: CliContext, asked: readonly Step[]): Promis
   } finally {
     terminal.close();
   }
-  if (hasRemembered) context.note(context.paint('quiet', 'Remembered for this folder. To change it: skein answers'));
+  if (hasRemembered)
+    context.note(context.paint('quiet', 'This answer also holds for later jobs here. To change it: skein answers'));
   return hasAnswered ? steps : null;
 }
 
 async function ask(context: CliContext, terminal: Terminal, question: Question): Promise<Answer[]> {
-  const { kind, folder, reason, items, isWide } = question;
-  const askYesOrNo = (prompt: string): Promise<boolean> =>
-    askUntilClear(terminal, `${prompt} [y/n]`, 'Type y or n.', parseYesOrNo);
+  const { kind, reason, items } = question;
   const [first] = items;
   context.note(reason);
-
-  if (first?.canTravel === false) {
-    context.note(`${folder} is never sent as a project, since it is a home folder or a whole disk.`);
-    if (await askYesOrNo('Send only the files that the command names?')) return answersTo(items, () => false);
-    throw failureError('bad-input', 'nothing was submitted', 'Name the files that the command needs with --input.');
-  }
-  if (first !== undefined && kind === 'folder') {
-    const when = isWide === true ? 'for this job only' : 'from now on';
-    context.note(`  y  send the project ${folder} (${formatSize(first)}), ${when}`);
-    context.note(
-      `  n  send only the files that the command names, whenever you run ${subjectLabel(first.subject)} here`,
-    );
-    const travels = await askYesOrNo('Send the project?');
-    return answersTo(items, () => travels);
-  }
+  if (first !== undefined && kind === 'folder')
+    return answersToFolder(question, await askAboutFolder(context, terminal, question, first));
 
   const rows = items.map((item, index) => [
     ...(items.length === 1 ? [] : [String(index + 1)]),
@@ -94,7 +87,7 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   const style = { paint: context.paint, headers: false, columns: (context.world.stderr.columns || 80) - 2 };
   for (const line of await formatTable(rows[0]?.map(() => '') ?? [], rows, style)) context.note(`  ${line}`);
   if (items.length === 1) {
-    const travels = await askYesOrNo(`Send ${first?.files === 1 ? 'it' : 'them'}?`);
+    const travels = await askYesOrNo(terminal, `Send ${first?.files === 1 ? 'it' : 'them'}?`);
     return answersTo(items, () => travels);
   }
   const help = `Type numbers from 1 to ${items.length}, such as “1 2”, or all or none.`;
@@ -104,7 +97,42 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   return answersTo(items, (_, index) => chosen.includes(index + 1));
 }
 
-/** There is no default: the answer is remembered, so a stray Enter must not give it. */
+const riskOfNamedFiles = 'If the command needs another file, it may then give a wrong result without any error.';
+
+async function askAboutFolder(
+  context: CliContext,
+  terminal: Terminal,
+  { folder, isWide, offersOnDemand = false }: Question,
+  item: QuestionItem,
+): Promise<FolderChoice> {
+  if (!item.canTravel) context.note(`${folder} is never sent as a project, since it is a home folder or a whole disk.`);
+  if (!item.canTravel && !offersOnDemand) {
+    context.note(`Skein can send only the files that the command names. ${riskOfNamedFiles}`);
+    if (await askYesOrNo(terminal, 'Send only those?')) return 'named';
+    throw failureError('bad-input', 'nothing was submitted', 'Name the files that the command needs with --input.');
+  }
+
+  const always = `whenever you run ${subjectLabel(item.subject)} here`;
+  const when = isWide === true ? 'for this job only' : 'from now on';
+  if (offersOnDemand) context.note(`  d  use only the machines that fetch files on demand, ${always} (default)`);
+  if (item.canTravel) context.note(`  y  send the project ${folder} (${formatSize(item)}), ${when}`);
+  context.note(`  n  send only the files that the command names, ${always}`);
+  context.note(`     ${riskOfNamedFiles}`);
+  if (!offersOnDemand) return (await askYesOrNo(terminal, 'Send the project?')) ? 'project' : 'named';
+
+  const prompt = `Which one? [${item.canTravel ? 'D/y/n' : 'D/n'}]`;
+  return askUntilClear(terminal, prompt, 'Type one letter.', (text): FolderChoice | undefined => {
+    if (text === '' || text === 'd') return 'on-demand';
+    const travels = parseYesOrNo(text);
+    if (travels === false) return 'named';
+    return travels === true && item.canTravel ? 'project' : undefined;
+  });
+}
+
+const askYesOrNo = (terminal: Terminal, prompt: string): Promise<boolean> =>
+  askUntilClear(terminal, `${prompt} [y/n]`, 'Type y or n.', parseYesOrNo);
+
+/** The answer is remembered, so a stray Enter must not give one that sends a file or risks a wrong result. */
 async function askUntilClear<Value>(
   terminal: Terminal,
   prompt: string,

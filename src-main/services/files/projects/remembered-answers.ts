@@ -78,6 +78,14 @@ export class RememberedAnswers {
     }));
   }
 
+  forgetProgram(folder: string, program: string): Promise<void> {
+    const key = subjectKey({ type: 'folder', program });
+    return this.#update(folder, ({ answers, paths }) => ({
+      answers: answers.filter(({ subject }) => subjectKey(subject) !== key),
+      paths,
+    }));
+  }
+
   async #entryOf(folder: string): Promise<FolderAnswers> {
     const real = await realFolder(folder);
     const entry = (await this.#stored()).find((each) => each.folder === real);

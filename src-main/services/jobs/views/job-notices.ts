@@ -17,6 +17,7 @@ import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
 import { unprocessedMessages } from '../../../core/tasks/message-tasks.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import type { TaskFiles } from '../../files/copies/task-files.ts';
+import { isWideFolder } from '../../files/paths/wide-folders.ts';
 import { notFoundExitCode } from '../run/attempt/attempt-outcomes.ts';
 import { isShellLine } from '../run/attempt/executable-name.ts';
 
@@ -137,7 +138,10 @@ function hasFailedByItself({ state, attempts }: Task): boolean {
 }
 
 /** Says what stayed on the submitter, for a job whose command has failed. */
-export function missingInputNotices(job: MutableJob, { unseen, dependencies }: SubmissionRecord): Text[] {
+export async function missingInputNotices(
+  job: MutableJob,
+  { unseen, dependencies, folder, sentFrom }: SubmissionRecord,
+): Promise<Text[]> {
   const isAnswer = ({ state, attempts }: Task): boolean => {
     const outcome = attempts.at(-1)?.outcome;
     return state !== 'failed' || (outcome?.type === 'exited' && outcome.exitCode === 1);
@@ -150,14 +154,14 @@ export function missingInputNotices(job: MutableJob, { unseen, dependencies }: S
   };
   if (failed.length === 0 || failed.every(lacksShell)) return [];
   return [
-    ...(unseen === undefined ? [] : [describeUnseen(unseen)]),
+    ...(unseen === undefined ? [] : [describeUnseen(unseen, await isWideFolder(sentFrom?.folder ?? folder))]),
     ...(dependencies === undefined ? [] : [msg('question.offerSetup', { names: formatNameList(dependencies) })]),
   ];
 }
 
-/** Says that a job's tasks do not get these files of its folder. */
-function describeUnseen(names: readonly string[]): Text {
+/** Says that a job's tasks do not get these files of its folder. Sending a wide one whole would send private files. */
+function describeUnseen(names: readonly string[], isWide: boolean): Text {
   const shown = names.slice(0, unseenShownMax).map(readableName);
   if (names.length > unseenShownMax) shown.push('…');
-  return msg('submit.unseenFiles', { names: shown.join(', ') });
+  return msg(isWide ? 'submit.unseenInWideFolder' : 'submit.unseenFiles', { names: shown.join(', ') });
 }

@@ -14,13 +14,14 @@ describe('a command reads only the files that it names', () => {
     'sha256sum a',
     '$ sort a | uniq -c > b && gzip b',
     '$ cwebp {file} -o {stem}.webp',
-    `$ sed 's/[a-z]*$//' < a`,
+    `$ grep '[a-z]*$' < a`,
   ])('yes: %s', (line) => expect(readsOnlyNamedFiles(argvOf(line))).toBe(true));
 
   it.each([
     'pandoc a.md',
     'ffmpeg -i list.m3u a.mp3',
     'ls',
+    'sed 1rother a',
     './gzip a',
     'tools/cat a',
     'sh run.sh',

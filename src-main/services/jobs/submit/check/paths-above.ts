@@ -23,15 +23,19 @@ interface PathAbove {
   readonly folder: string;
 }
 
-/** Call once it is known which folder travels. Throws `bad-input`. */
-export async function refusePathsAbove(job: ResolvedJob, items: readonly PlannedItem[]): Promise<void> {
+/** `project` is the real path of the folder that could travel, if that is not decided yet. Throws `bad-input`. */
+export async function refusePathsAbove(
+  job: ResolvedJob,
+  items: readonly PlannedItem[],
+  project?: string,
+): Promise<void> {
   if (!job.rules.mapsPaths) return;
   const root = await realFolder(job.folder.root);
   const cwd = join(root, job.folder.workdir);
   // Other members write the messages of a queue.
   const tasks = job.messages === null ? items.map(valuesOfItem) : [];
   for (const words of wordsOfTasks(job.template.argv, tasks)) {
-    const found = await findPathAbove(relativeMentionsInCommand(words), cwd, root);
+    const found = await findPathAbove(relativeMentionsInCommand(words), cwd, project ?? root);
     if (found !== null) throw refusalOf(found);
   }
 }

@@ -37,6 +37,9 @@ const beforeOperand = /^(-|\d|\w+=|run$|exec$)/;
 /** Programs that never read a folder that their arguments name. The shell still expands wildcards for them. */
 const nonReaders = setOf('echo printf mkdir jq yq');
 
+/** The tokenizer takes these for programs, as it does the patterns of `case`. */
+const shellSyntax = /^(for|select|case|in|function|done|fi|esac|\})$|[*?]/;
+
 /** Why a command may read files that it does not name. */
 export interface FolderReader {
   readonly kind: 'script' | 'folder' | 'wildcard';
@@ -183,7 +186,7 @@ function simpleCommandsOf(words: readonly CommandWord[]): readonly (readonly Com
 
 /** A wrapper or an interpreter may run anything, so its first operand tells what it runs. Null for a shell that has none. */
 function installedProgramOf([program, ...args]: readonly CommandWord[]): string | null {
-  if (program?.role !== 'program') return null;
+  if (program?.role !== 'program' || shellSyntax.test(program.text)) return null;
   const name = nameOf(program);
   const at = args.findIndex(({ text }) => !beforeOperand.test(text));
   const operand = args[at];

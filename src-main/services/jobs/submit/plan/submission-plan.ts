@@ -116,13 +116,16 @@ export interface WorkspacePlan {
   readonly resultsStayed?: boolean;
 }
 
+/** The scopes for which a job is planned anew. */
+export type OtherPlan = Extract<Scope, 'project' | 'on-demand'>;
+
 /** What the stages after the first have in common. */
 interface Stage extends TaskInputs {
   readonly job: ResolvedJob;
   readonly spec: JobSpec;
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long: CompactElementList | undefined;
-  readonly scope: Exclude<Scope, 'project'>;
+  readonly scope: Exclude<Scope, OtherPlan>;
   readonly destinations: Destinations;
   readonly workspace: WorkspacePlan | undefined;
   /** What the user is told. */

@@ -1,4 +1,5 @@
 /** Decides from a job's options and machines whether its tasks run in a view, which fetches the files that they open. */
+import type { Answer } from '../../../../../shared/contract/questions.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
@@ -39,10 +40,11 @@ export function viewChoiceFor(
 export const hasView = ({ attributes }: PossibleWorker): boolean => attributes.hasView === true;
 
 /** A plan that was stored with this answer may rely on the project's defaults, or on a wide folder's files. */
-export const keepsWholeFolder = (submission: CheckedSubmission): boolean => storedAnswerOf(submission) === true;
+export const keepsWholeFolder = (submission: CheckedSubmission): boolean =>
+  storedAnswerOf(submission)?.travels === true;
 
-const storedAnswerOf = ({ answers }: CheckedSubmission): boolean | undefined =>
-  answers?.findLast(({ subject }) => subject.type === 'folder')?.travels;
+const storedAnswerOf = ({ answers }: CheckedSubmission): Answer | undefined =>
+  answers?.findLast(({ subject }) => subject.type === 'folder');
 
 function allowsView(submission: CheckedSubmission): boolean {
   const { uses, realHome, each, state, port } = submission;
@@ -50,6 +52,7 @@ function allowsView(submission: CheckedSubmission): boolean {
   if (realHome === true || each.type === 'machines') return false;
   // These run for so long that the files will change meanwhile.
   if (traitsOf({ ...submission, lock: null }).isService || port !== undefined || state !== undefined) return false;
-  // A plan that was stored with "only the named files" goes on without a new question.
-  return storedAnswerOf(submission) !== false;
+  const answer = storedAnswerOf(submission);
+  // A plan that was stored with "only the named files" goes on without a new question. Release 0.9 named no program.
+  return answer?.travels !== false || ('program' in answer.subject && answer.workers !== 'all');
 }

@@ -10,7 +10,7 @@ import { topAmong } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { findTypedPaths, type TypedPaths } from '../guess/typed-paths.ts';
 import { Answers, type AnswerDependencies } from '../questions/answers.ts';
-import { folderAnswerFor } from '../questions/folder-answer.ts';
+import { folderAnswerFor, sendsOnlyNamed } from '../questions/folder-answer.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
 import type { PossibleWorker } from './possible-workers.ts';
 import { valuesOfItem, type ResolvedJob, type SubmissionPlan, type Tasks, type ViewPlan } from './submission-plan.ts';
@@ -67,8 +67,7 @@ export async function planView(
     root: answers.folder,
     typed: typed.paths.filter((path) => !isKept(path)),
     exclude: { base: folder.root, patterns: exclude },
-    isOnlyNamed:
-      project === undefined && hasKeptFolder && (await folderAnswerFor(answers, submission)).travels === false,
+    isOnlyNamed: project === undefined && hasKeptFolder && sendsOnlyNamed(await folderAnswerFor(answers, submission)),
     answers: answers.all,
     keepsIgnored: submission.gitignore === true,
     hasWebhook: submission.webhook !== undefined,
@@ -88,8 +87,9 @@ export const hasOtherSystem = (workers: readonly PossibleWorker[]): boolean =>
 /** A program that gets only the named files may miss others without failing. In a view it cannot, so those machines come first. */
 export function preferringViews(plan: SubmissionPlan, workers: readonly PossibleWorker[]): SubmissionPlan {
   const { view, scope, job, spec } = plan;
-  const mayMissFiles = view !== undefined && scope === 'named' && !job.mode.sendsFolder && !workers.every(hasView);
-  if (!mayMissFiles || spec.prefer !== undefined) return plan;
+  const isOnlyNamed = view !== undefined && (scope === 'named' || view.scope.isOnlyNamed === true);
+  const mayMissFiles = isOnlyNamed && !job.mode.sendsFolder && !workers.every(hasView);
+  if (!mayMissFiles || spec.needsView === true || spec.prefer !== undefined) return plan;
   const prefer = workers.filter(hasView).map(({ node }) => node);
   return { ...plan, spec: { ...spec, prefer: prefer.slice(0, requirementsMax) } };
 }

@@ -44,9 +44,13 @@ export class Answers {
     return [...this.#bySubject.values()];
   }
 
+  about(subject: Subject): Answer | undefined {
+    return this.#bySubject.get(subjectKey(subject));
+  }
+
   /** Undefined if the user has not answered. */
   travels(subject: Subject): boolean | undefined {
-    return this.#bySubject.get(subjectKey(subject))?.travels;
+    return this.about(subject)?.travels;
   }
 
   /** A path in the folder, as the user would type it. */

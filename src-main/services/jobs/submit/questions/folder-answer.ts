@@ -13,6 +13,7 @@ export interface FolderAnswer {
   readonly subject: Extract<Subject, { type: 'folder' }> & { readonly program: string };
   /** Undefined if the user has not answered for this command. */
   readonly travels: boolean | undefined;
+  readonly workers: Answer['workers'];
   /** The answer that a stored plan carries. It names no program if release 0.9 has stored it. */
   readonly ofPlan: Answer | undefined;
 }
@@ -25,14 +26,18 @@ export async function folderAnswerFor(answers: Answers, submission: CheckedSubmi
   const subject = { type: 'folder', program: await programOf(answers, submission) } as const;
   const ofPlan = submission.answers?.findLast((answer) => answer.subject.type === 'folder');
   const forEveryProgram = answers.travels({ type: 'folder' }) === true ? true : undefined;
-  return { subject, ofPlan, travels: ofPlan?.travels ?? answers.travels(subject) ?? forEveryProgram };
+  const given = ofPlan ?? answers.about(subject);
+  return { subject, ofPlan, travels: given?.travels ?? forEveryProgram, workers: given?.workers };
 }
+
+export const sendsOnlyNamed = ({ travels, workers }: FolderAnswer): boolean =>
+  travels === false && workers !== 'on-demand';
 
 /** The answers with which a plan is stored. Of those about the whole folder, it gets the one for its own command. */
 export async function answersForPlan(answers: Answers, submission: CheckedSubmission): Promise<Answer[]> {
-  const { subject, travels, ofPlan } = await folderAnswerFor(answers, submission);
+  const { subject, travels, workers, ofPlan } = await folderAnswerFor(answers, submission);
   const others = answers.all.filter((answer) => answer.subject.type !== 'folder');
-  return travels === undefined ? others : [ofPlan ?? { subject, travels }, ...others];
+  return travels === undefined ? others : [ofPlan ?? { subject, travels, ...(workers && { workers }) }, ...others];
 }
 
 /** Such as `pandoc`, `./build.sh` or `make + tar`. Programs that read only what they name are left out if there are others. */

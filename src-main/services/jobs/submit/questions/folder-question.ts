@@ -56,16 +56,17 @@ export interface NamedJob {
   readonly paths: () => Iterable<string>;
   /** The paths of the folders that are sent with all their contents. */
   readonly folders?: readonly string[];
-  /** Whether an open question only restricts the job to the machines that have a view. */
+  /** Whether some machines have a view, so that the job can be restricted to those. */
   readonly mayUseViews?: boolean | undefined;
 }
 
 /**
  * `project`: the project travels. `named`: the named files and folders are all that the command needs, or that the user wants to send.
  * `assumed`: only the named files travel, since the command at most prints or creates the folders that it names. `complete`: like
- * `named`, but nobody has chosen it: the folder holds nothing else, or the job is on every machine.
+ * `named`, but nobody has chosen it: the folder holds nothing else, or the job is on every machine. `on-demand`: the command may
+ * need more than the named files, so only the machines that have a view run it.
  */
-export type Scope = 'project' | 'named' | 'assumed' | 'complete';
+export type Scope = 'project' | 'named' | 'assumed' | 'complete' | 'on-demand';
 
 /** Decides what travels for a job that is not a project. Throws an OpenQuestionError. */
 export async function scopeOf(
@@ -76,18 +77,25 @@ export async function scopeOf(
   if (rulesOutFolder(submission) || peer.jobUploads.contains(submission.cwd)) return 'named';
   const answers = await Answers.for(peer, submission);
   const answer = await folderAnswerFor(answers, submission);
-  const { subject, travels } = answer;
+  const { subject, workers } = answer;
+  const offersOnDemand = job.mayUseViews === true;
+  // That answer says nothing about a job which none of those machines may run.
+  const isInapplicable = workers === 'on-demand' && !offersOnDemand;
+  const travels = isInapplicable ? undefined : answer.travels;
+  const keepsToViews = offersOnDemand && workers !== 'all';
   const { folder } = answers;
   const canTravel = !(await containsHome(folder));
   const hasInputs = submission.inputs.length > 0;
   const isStored = submission.answers !== undefined;
   // Nobody is there to ask when a stored plan runs, so without a view it goes on as it was stored.
-  const isUnattended = isStored && job.mayUseViews !== true;
+  const isUnattended = isStored && !offersOnDemand && !isInapplicable;
   // Once the project travels, `--input` adds files that would stay, and does not take the others away.
   const isProjectChosen = canTravel && (isStored ? answer.ofPlan?.travels : travels) === true;
-  if (hasInputs && !isProjectChosen) return 'named';
+  // `--input` does not say that the command reads nothing else.
+  if (hasInputs && !isProjectChosen) return keepsToViews && !needsOnlyNamedFiles(submission) ? 'on-demand' : 'named';
 
   const reader = await findReader(answers, submission, job);
+  if (keepsToViews && travels === false && (reader !== null || !needsOnlyNamedFiles(submission))) return 'on-demand';
   if (reader === null) {
     if (isProjectChosen && takesProjectAlong(submission, answer)) return 'project';
     const isAnswered = isProjectChosen || travels === false || isUnattended;
@@ -111,14 +119,34 @@ export async function scopeOf(
   if (travels === true && canTravel) return 'project';
   if (submission.each.type === 'machines') return 'complete';
   // A plan that has run on a “no” which names no program goes on without a new question.
-  if (submission.realHome === true || (isStored && answers.travels({ type: 'folder' }) === false)) return 'named';
+  const hasOldAnswer = isStored && !isInapplicable && answers.travels({ type: 'folder' }) === false;
+  if (submission.realHome === true || hasOldAnswer) return 'named';
 
   // The user is least likely to have meant hidden files.
   others.sort((one, other) => Number(one.startsWith('.')) - Number(other.startsWith('.')));
-  const examples = others.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
-  const { kind, word } = reader ?? { kind: 'script', word: subject.program };
-  const reason = msg(reasons[kind], { word: readableName(word), names: formatNameList(examples) });
-  throw await folderQuestion(files, { subject, folder, canTravel, reason, examples });
+  const explanation = explain(answers, reader, subject.program, others);
+  throw await folderQuestion(files, { subject, folder, canTravel, offersOnDemand, ...explanation });
+}
+
+/** A folder or a wildcard is given as the reason only with examples that belong to it. */
+function explain(
+  answers: Answers,
+  reader: FolderReader | null,
+  program: string,
+  others: readonly string[],
+): Pick<FolderQuestion, 'reason' | 'examples'> {
+  const ofReader = reader === null ? [] : others.filter(belongsTo(reader, answers));
+  const { kind, word } = reader !== null && ofReader.length > 0 ? reader : { kind: 'script' as const, word: program };
+  const paths = ofReader.length > 0 ? ofReader : others;
+  const examples = paths.slice(0, examplesMax).map((path) => readableName(answers.typed(path)));
+  return { examples, reason: msg(reasons[kind], { word: readableName(word), names: formatNameList(examples) }) };
+}
+
+function belongsTo({ kind, word }: FolderReader, { folder, workdir }: Answers): (path: string) => boolean {
+  if (kind === 'script') return () => true;
+  const named = relative(folder, resolve(workdir, word)).replaceAll(sep, '/');
+  if (named === '') return () => true;
+  return kind === 'folder' ? (path) => path.startsWith(`${named}/`) : compileGlobMatcher(named);
 }
 
 /** The program reads no other files, or the job is about the files of the machine that runs it. */
@@ -143,18 +171,25 @@ interface FolderQuestion {
   readonly subject: FolderAnswer['subject'];
   readonly folder: string;
   readonly canTravel: boolean;
+  readonly offersOnDemand: boolean;
   readonly reason: Text;
   readonly examples: string[];
 }
 
 async function folderQuestion(
   files: LocalFiles,
-  { subject, folder, canTravel, reason, examples }: FolderQuestion,
+  { subject, folder, canTravel, offersOnDemand, reason, examples }: FolderQuestion,
 ): Promise<OpenQuestionError> {
   const size = await itemOf(subject, canTravel ? files.below(['']) : []);
   const item = { ...size, label: readableName(basename(folder)), examples, canTravel };
   const values = { folder: readableName(folder), size: sizeOf(item) };
-  const question = { kind: 'folder', folder, reason, items: [item] } satisfies OpenQuestionError['question'];
+  const question = {
+    kind: 'folder' as const,
+    folder,
+    reason,
+    items: [item],
+    ...(offersOnDemand && { offersOnDemand }),
+  };
   if (!canTravel)
     return new OpenQuestionError(question, msg('question.folderIsHome', values), msg('question.homeFlags'));
   const isWide = await isWideFolder(folder);

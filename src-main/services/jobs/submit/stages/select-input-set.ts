@@ -15,7 +15,7 @@ import { readNamedFolders, selectRequestedInputs, type RequestedInputs } from '.
 import { composeNames } from '../plan/composed-names.ts';
 import { specWithPackages } from '../plan/package-plan.ts';
 import { plannerOf, type ProgramPlanningDependencies } from '../plan/program-planning.ts';
-import { because, type SharedInput, type InputSet, type ResolvedJob } from '../plan/submission-plan.ts';
+import { because, type SharedInput, type InputSet, type OtherPlan, type ResolvedJob } from '../plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../plan/task-values.ts';
 import { planWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
 import { leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
@@ -26,12 +26,12 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 
 export type InputSetDependencies = ElementDependencies & WorkspacePlanDependencies & ProgramPlanningDependencies;
 
-/** Returns `project` if the user's answer is that the job must be planned as a project. Throws a FailureError. */
-export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'project'> {
+/** Returns only the scope if the job must be planned as a project, or for views. Throws a FailureError. */
+export async function selectInputSet(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | OtherPlan> {
   const onDisk = await selectFromDisk(peer, job).catch((error: unknown) =>
     blameMissingDisk(peer.ledger, job.submission, error),
   );
-  if (onDisk === 'project') return onDisk;
+  if (typeof onDisk === 'string') return onDisk;
   const limited = await narrow(peer, onDisk);
   // The `{unique}` names depend on which files remain.
   return { ...limited, items: await stabilizeUniqueNames(peer, limited) };
@@ -77,7 +77,7 @@ async function narrow(peer: InputSetDependencies, onDisk: InputSet): Promise<Inp
 }
 
 /** The files as they lie in the folder, whichever job has made them. */
-async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | 'project'> {
+async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Promise<InputSet | OtherPlan> {
   const { submission, isOnDemand = false } = job;
   // These come first, because a schedule is checked when its files may not exist yet.
   const tolerated = refuseMistakes(submission, [
@@ -91,7 +91,7 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   const named = await selectRequestedInputs(job, patterns, elements);
   const sendsNamedFiles = job.mode.findsFilesInCommand && job.rules.namedFiles;
   const scope = sendsNamedFiles && !isOnDemand ? await scopeOfJob(peer, job, named) : 'named';
-  if (scope === 'project') return scope;
+  if (scope === 'project' || scope === 'on-demand') return scope;
   if (!isOnDemand) await refusePathsAbove(job, elements.items);
   const warnings = [...tolerated, ...toleratedInFiles];
   return completeInputs(peer, job, named, { elements, scope, warnings });

@@ -49,7 +49,7 @@ async function planForEveryMachine(
     if (code === 'bad-input' || (code === 'needs-answer' && !asks)) return null;
     throw error;
   });
-  if (plan === null) return null;
+  if (plan === null || plan.job.isOnDemand === true) return plan;
   const typed = await typedPathsOf(plan.job, plan.items);
   if (!isDecided && (typed.leavesFolder || (hasEveryMachine && plan.job.mode.sendsFolder))) return null;
   return isOfNoUse && !typed.leavesFolder ? plan : { ...plan, view: await planView(peer, plan, typed) };
@@ -72,6 +72,7 @@ async function runStages(
   submitting: Submitting | undefined,
 ): Promise<SubmissionPlan> {
   const inputs = await selectInputSet(peer, job);
+  if (inputs === 'on-demand') return planOnDemand(peer, job, possibleWorkersFor(peer, job.requestedSpec), submitting);
   if (inputs !== 'project') return finishPlan(peer, await planTasks(peer, inputs, submitting));
   const project = await locateSubmission({ ...job.asked, project: true });
   return runStages(peer, await resolveJob(peer, project, job.messages), submitting);

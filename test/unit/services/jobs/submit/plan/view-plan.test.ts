@@ -13,6 +13,7 @@ import { SentProject } from '../../../../../../src-main/services/files/view/sent
 import { toViewPath } from '../../../../../../src-main/services/files/view/view-paths.ts';
 import { filesOfPlan } from '../../../../../../src-main/services/jobs/submit/plan/planned-files.ts';
 import type { SubmissionPlan } from '../../../../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import type { OpenQuestionError } from '../../../../../../src-main/services/jobs/submit/questions/answers.ts';
 import { viewDetailsOf } from '../../../../../../src-main/services/jobs/submit/store/view-details.ts';
 import { testFileStats } from '../../../fakes.ts';
 import { planOnDisk } from '../plan-on-disk.ts';
@@ -174,14 +175,67 @@ describe('where only some machines have a view', () => {
     expect(planned.spec.needsView).toBe(true);
   });
 
-  it('a job that gets only the named files prefers those machines', async () => {
-    const { spec } = await plan(['python3', 'fit.py'], { inputs: ['a.txt'] }, { withView: ['n2'] });
-    expect([spec.needsView, spec.prefer]).toEqual([undefined, ['n2']]);
+  const stays = (workers?: Answer['workers']): Answer[] => [
+    { subject: { type: 'folder', program: 'tool' }, travels: false, ...(workers && { workers }) },
+  ];
+  const tool = ['tool', 'a.txt'];
+
+  it('the question offers to use only those machines, if one of them may run the job', async () => {
+    const questionOf = async (options: Partial<Submission>) =>
+      ((await plan(tool, { canAsk: true, ...options }, mixed).catch((error: unknown) => error)) as OpenQuestionError)
+        .question;
+    expect((await questionOf({})).offersOnDemand).toBe(true);
+    expect((await questionOf({ on: 'there' })).offersOnDemand).toBeUndefined();
   });
 
-  it('a job without a question runs on all of them', async () => {
-    const planned = await plan(['tool', 'a.txt'], { inputs: ['a.txt'] }, mixed);
-    expect([planned.view !== undefined, planned.spec.needsView]).toEqual([true, undefined]);
+  it('that answer leaves the others out, also for a stored plan, and does not make the folder wide', async () => {
+    const answers = stays('on-demand');
+    for (const planned of [
+      await plan(tool, { canAsk: true }, { ...mixed, answers }),
+      await plan(tool, { answers }, mixed),
+    ]) {
+      expect(planned).toMatchObject({ spec: { needsView: true }, view: { scope: { isOnlyNamed: false } } });
+      expect(english(planned.remarks)[0]).toMatch(/left out: there/);
+    }
+  });
+
+  it('that answer never sends only the named files to another machine', async () => {
+    const answers = stays('on-demand');
+    for (const options of [{ on: 'there' }, { on: 'there', answers }])
+      expect(await plan(tool, options, { ...mixed, answers }).catch(toFailure)).toMatchObject({ code: 'needs-answer' });
+  });
+
+  it('"only the named files" lets the others take part only if the user has preferred it to that answer', async () => {
+    const forLackOfViews = await plan(tool, { canAsk: true }, { ...mixed, answers: stays() });
+    expect(forLackOfViews.spec.needsView).toBe(true);
+    const { spec } = await plan(tool, { canAsk: true }, { ...mixed, answers: stays('all') });
+    expect([spec.needsView, spec.prefer]).toEqual([undefined, ['n1']]);
+  });
+
+  it('--input does not say that a program reads nothing else', async () => {
+    const needsView = async (argv: string[], options: Partial<Submission> = {}) =>
+      (await plan(argv, { inputs: ['b.txt'], canAsk: true, ...options }, mixed)).spec.needsView;
+    expect(await needsView(tool)).toBe(true);
+    expect(await needsView(tool, { onlyNamed: true })).toBeUndefined();
+    expect(await needsView(tool, { on: 'there' })).toBeUndefined();
+    expect(await needsView(['sort', 'a.txt'])).toBeUndefined();
+  });
+
+  it('a path above the project is refused for another machine before any question', async () => {
+    const refusal = await plan([...tool, '../other'], { on: 'there', canAsk: true }, mixed).catch(toFailure);
+    expect(refusal).toMatchObject({ code: 'bad-input' });
+  });
+
+  it.each([
+    [sh('for f in *.txt; do tool $f; done'), 'tool', /^tool may read other files in this folder/],
+    [['find', '.'], 'find', /^The command names the folder “\.”/],
+    [['zip', '-r', 'all.zip', 'data'], 'zip', /^zip may read other files in this folder/],
+  ])('the question about %j names its program, and examples that fit', async (argv, program, reason) => {
+    const { question } = (await plan(argv, { canAsk: true }, mixed).catch(
+      (error: unknown) => error,
+    )) as OpenQuestionError;
+    expect(question.items[0]?.subject).toEqual({ type: 'folder', program });
+    expect(english(question.reason)).toMatch(reason);
   });
 
   it('any other program is asked about, and uses the views if nobody is there, as a stored plan does', async () => {

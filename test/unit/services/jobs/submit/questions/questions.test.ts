@@ -101,7 +101,6 @@ describe('the project, or only what is named', () => {
     'cat letters/a.txt',
     'gzip run.sh',
     'grep python fit.py',
-    'sed -i s/red/blue/ a.csv',
     'echo letters',
     'jq . a.csv',
     '$ sort a.csv > b.csv',

@@ -35,3 +35,6 @@ export const systemFolderNames: ReadonlySet<string> = new Set([
 /** The reasons for hiding a file from a task that its user is told about. */
 export const withheldReasons = ['key', 'excluded', 'declined', 'dependencies', 'setting'] as const;
 export type WithheldReason = (typeof withheldReasons)[number];
+
+/** In the home. The files in it and in its direct subfolders are settings, like the hidden files of the home itself. */
+export const settingsFolder = '.config';

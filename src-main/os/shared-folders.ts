@@ -2,7 +2,7 @@
  * Reads and adds to folders that a running task can change. It could swap a folder on the way for a link, and so lead to the owner's
  * files. Here each folder is opened without following a link, and then used through its descriptor. Linux only.
  */
-import { closeSync, constants, lstatSync, mkdirSync, openSync, readdirSync, renameSync } from 'node:fs';
+import { closeSync, constants, lstatSync, mkdirSync, openSync, readdirSync, renameSync, unlinkSync } from 'node:fs';
 import { posix } from 'node:path';
 import { assert } from '../../shared/assert.ts';
 import { nameFromBytes } from '../../shared/domain/file-name-encoding.ts';
@@ -11,10 +11,13 @@ import { locate } from './own-layout.ts';
 
 const folderFlags = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
-/** The names in the folder `path` below `root`; none if that is no folder. */
-export function namesInSharedFolder(root: string, path: string): string[] {
+/** The entries of the folder `path` below `root`; none if that is no folder. */
+export function entriesOfSharedFolder(root: string, path: string): { name: string; isFolder: boolean }[] {
   try {
-    return inFolder(root, path, false, (folder) => readdirSync(folder, 'buffer').map(nameFromBytes));
+    const entries = inFolder(root, path, false, (folder) =>
+      readdirSync(folder, { encoding: 'buffer', withFileTypes: true }),
+    );
+    return entries.map((entry) => ({ name: nameFromBytes(entry.name), isFolder: entry.isDirectory() }));
   } catch {
     return [];
   }
@@ -27,6 +30,12 @@ export function moveIntoSharedFolder(from: string, root: string, path: string): 
     const to = toFsPath(`${folder}/${posix.basename(path)}`);
     if (lstatSync(to, { throwIfNoEntry: false }) === undefined) renameSync(toFsPath(from), to);
   });
+}
+
+/** Deletes the file or link at `path` below `root`, which is one of Skein's folders. */
+export function removeFromSharedFolder(root: string, path: string): void {
+  assert(locate(root) !== null, 'it is in a folder of Skein');
+  inFolder(root, posix.dirname(path), false, (folder) => unlinkSync(toFsPath(`${folder}/${posix.basename(path)}`)));
 }
 
 function inFolder<Value>(root: string, path: string, creates: boolean, use: (folder: string) => Value): Value {

@@ -76,3 +76,14 @@ export interface ViewSource {
    */
   readAhead(files: readonly FileVersion[], signal: AbortSignal): Promise<readonly (Uint8Array | null)[]>;
 }
+
+/** The source of a process that gets only what was sent ahead. */
+export const emptySource: ViewSource = {
+  lacks: () => true,
+  lookUp: () => Promise.resolve(null),
+  list: () => Promise.resolve([]),
+  listAhead: () => Promise.resolve([]),
+  open: () => Promise.resolve('denied'),
+  read: () => Promise.reject(new Error('there is no file to read')),
+  readAhead: (files) => Promise.resolve(files.map(() => null)),
+};

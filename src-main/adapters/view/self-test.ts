@@ -5,18 +5,9 @@ import { msg } from '../../../shared/language/msg.ts';
 import { makeTemporaryFolder, removeTree } from '../../os/own-folders.ts';
 import type { FileView, ViewFlaw, ViewRequest } from '../../ports/file-view.ts';
 import type { RunTool } from '../../ports/helper-process.ts';
-import type { ViewSource } from '../../ports/view-source.ts';
+import { emptySource } from '../../ports/view-source.ts';
 
 type OpenView = (request: ViewRequest) => Promise<Result<FileView>>;
-
-const emptySource: ViewSource = {
-  lookUp: () => Promise.resolve(null),
-  list: () => Promise.resolve([]),
-  listAhead: () => Promise.resolve([]),
-  open: () => Promise.resolve('denied'),
-  read: () => Promise.reject(new Error('an empty source has no file')),
-  readAhead: (files) => Promise.resolve(files.map(() => null)),
-};
 
 const copyScript = 'exec < "$0/given" > "$0/copy" && read -r line && echo "$line"';
 

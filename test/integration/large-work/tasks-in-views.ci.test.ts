@@ -31,13 +31,30 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
   });
 
   it.each(['bob', 'cy'])("has the user's home and fonts, and keeps its caches on %s", async (name) => {
-    const script = `cat ~/.local/share/fonts/office.ttf; cat ~/.local/state/runs ~/.tool/runs 2> /dev/null
-      mkdir -p ~/.local/state ~/.tool; echo one >> ~/.local/state/runs; echo two >> ~/.tool/runs; ls ~/.config`;
-    const { sh } = await folder({ 'job.sh': `${script} 2> /dev/null || true` });
+    const script = `cat ~/.local/share/fonts/office.ttf; cat ~/.local/state/runs ~/.tool/runs ~/.config/app/runs 2> /dev/null
+      mkdir -p ~/.local/state ~/.tool ~/.config/app; echo one >> ~/.local/state/runs; echo two >> ~/.tool/runs
+      echo three > ~/.config/app/new; mv ~/.config/app/new ~/.config/app/runs`;
+    const { sh } = await folder({ 'job.sh': script });
     await sh('mkdir -p ~/.local/share/fonts ~/.config/app; echo font > ~/.local/share/fonts/office.ttf');
     const run = `skein run --on ${name} -- sh job.sh`;
-    expect([await sh(run), await sh(run)]).toEqual(['font', 'font\none\ntwo']);
-    expect(await sh('ls -A ~/.local; test ! -e ~/.tool')).toBe('share');
+    expect([await sh(run), await sh(run)]).toEqual(['font', 'font\none\ntwo\nthree']);
+    expect(await sh('ls -A ~/.local; test ! -e ~/.tool -a ! -e ~/.config/app/runs')).toBe('share');
+  });
+
+  it.each(['bob', 'cy'])("obeys git's ignore file in ~/.config once that is allowed, on %s", async (name) => {
+    const { sh } = await folder({ a: '', 'a.swp': '' });
+    await sh(`git init -q .; mkdir -p ~/.config/git; echo '*.swp' > ~/.config/git/ignore`);
+    const status = `skein run --on ${name} -- sh -c 'git status --short; mkdir -p "$(echo ~)"/.config/git/own'`;
+    const said = await sh(
+      `skein answers --send ~/.config/git/ignore > /dev/null; ${status}; ${status}; rm -r ~/.config/git`,
+    );
+    expect(said).toBe('?? a\n?? a');
+  });
+
+  it("returns new files that were typed in a tool's folder and a hidden one", async () => {
+    const { sh } = await folder({ 'job.sh': 'echo a > "$1"; echo b > "$2"' });
+    await sh('mkdir -p ~/R ~/.notes; skein run --on bob -- sh job.sh ~/R/plot.pdf ~/.notes/today');
+    expect(await sh('cat ~/R/plot.pdf ~/.notes/today; rm -r ~/R ~/.notes')).toBe('a\nb');
   });
 
   it.each(['bob', 'cy'])(
@@ -60,6 +77,18 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     await sh('mkdir ~/.own; echo a > ~/.own/a');
     expect(await sh('skein run --on ada -- sh job.sh; cat ~/.own/b ~/.new/c ~/d.txt')).toBe('a\nb\nc\nd');
     expect(await sh('skein undo last --yes > /dev/null; test -e ~/d.txt || echo undone')).toBe('undone');
+  });
+
+  it('replaces, renames and deletes hidden files on the user’s own machine, and fails if it cannot', async () => {
+    const { sh } = await folder({
+      'job.sh': 'cd; sed -i s/a/b/ .edited; mv .moved .arrived; rm .deleted',
+      'clear.sh': 'rm -r ~/.folder',
+    });
+    await sh('cd; echo a > .edited; echo c > .moved; touch .deleted; mkdir .folder');
+    await sh('skein run --on ada -- sh job.sh');
+    expect(await sh('cd; test ! -e .moved -a ! -e .deleted; cat .edited .arrived')).toBe('b\nc');
+    expect(await sh('! skein run --on ada -- sh clear.sh 2>&1')).toMatch(/\.folder, which Skein has left as it was/);
+    await sh('cd; rm -r .edited .arrived .folder');
   });
 
   it('does not see a commit that an earlier command made on the worker', async () => {
@@ -121,7 +150,9 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
   );
 
   it('fails if a result that its command names stays in the private part of /tmp', async () => {
-    const { sh, cwd } = await folder({ 'job.sh': 'mkdir -p "${1%/*}"; echo made > "$1"' });
+    const { sh, cwd } = await folder({
+      'job.sh': 'mkdir -p /tmp/0; (cd /tmp/0; touch $(seq 30)); mkdir -p "${1%/*}"; echo made > "$1"',
+    });
     const result = `/tmp/${basename(cwd)}/new/result`;
     expect(await sh(`! skein run --on bob -- sh job.sh ${result} 2>&1`)).toContain(`the command wrote ${result}`);
   });

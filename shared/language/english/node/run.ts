@@ -26,6 +26,8 @@ export const run = {
     'the command wrote {path}, but on another machine ~ is not your home folder, so that file was discarded. Write it into the job’s folder and say with --into where results go, or run the command on your own machine',
   'run.leftInTemporary':
     'the command wrote {path}, but in the sandbox that folder is deleted when the task ends, so the file was discarded. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed',
+  'run.hiddenEntryUnchanged': 'The task has moved or deleted {path}, which Skein has left as it was',
+  'run.hiddenEntryUnchangedHint': 'Name it in the command, or add --real-home.',
   'run.leftOnWorker':
     'the command wrote {path}, which is outside the job’s folder and stays on the machine that ran the task. Write it into the job’s folder and say with --into where results go, or let the command delete it if it is not needed. For a job about that machine, add --real-home',
   'run.noRealHome': 'it runs your tasks in a sandbox, which hides the home folder that --real-home asks for',

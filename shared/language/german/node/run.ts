@@ -29,6 +29,8 @@ export const run: Record<keyof typeof english, string> = {
     'der Befehl hat {path} geschrieben, aber auf einem anderen Rechner ist ~ nicht dein persönlicher Ordner; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder führe den Befehl auf deinem eigenen Rechner aus',
   'run.leftInTemporary':
     'der Befehl hat {path} geschrieben, aber in der Sandbox wird dieser Ordner am Ende der Aufgabe gelöscht; die Datei wurde verworfen. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird',
+  'run.hiddenEntryUnchanged': 'Die Aufgabe hat {path} verschoben oder gelöscht, was Skein nicht übernommen hat',
+  'run.hiddenEntryUnchangedHint': 'Nenne den Pfad im Befehl, oder füge --real-home hinzu.',
   'run.leftOnWorker':
     'der Befehl hat {path} geschrieben; die Datei liegt außerhalb des Ordners des Auftrags und bleibt auf dem Rechner, der die Aufgabe ausgeführt hat. Schreibe sie in den Ordner des Auftrags und gib unter --into an, wohin Ergebnisse kommen, oder lass den Befehl sie löschen, wenn sie nicht gebraucht wird. Geht es im Auftrag um diesen Rechner, füge --real-home hinzu',
   'run.noRealHome':

@@ -33,7 +33,7 @@ export interface ConsentFacts {
   /** It belongs to installed dependencies, and the worker has another system or processor, or the job installs its own. */
   readonly isUnfitDependency?: boolean;
 
-  /** A hidden file directly in the home, or the file to which such a name links. */
+  /** A hidden file directly in the home, a file in `~/.config` or one of its subfolders, or the file to which such a name links. */
   readonly isSetting?: boolean;
   /** One of the home's hidden folders and caches, or an entry of one. The job's folder and typed folders do not count. */
   readonly isHiddenInHome?: boolean;

@@ -1,6 +1,7 @@
 /** Tells where a path lies in relation to a job and to the user's home. Once built, it only compares paths of the view. */
 import { readdir } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
+import { settingsFolder } from '../../../../shared/domain/view.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import { isToolFolder } from '../../common/tool-folders.ts';
@@ -35,6 +36,8 @@ export class Places {
   readonly #onTheWay = new Set<string>();
   readonly #fonts = new Set<string>();
   readonly #cloudDrives = new Set<string>();
+  /** `~/.config` and its subfolders, whose files are settings. */
+  readonly #settingsFolders = new Set<string>();
   readonly #linkedSettings = new Set<string>();
   /** The home's hidden entries that are links, and lead to no file. They count as hidden folders. */
   readonly #linkedFolders = new Set<string>();
@@ -88,11 +91,12 @@ export class Places {
     return lineageOf(path).some((entry) => entry === this.#temporary || this.#isHiddenEntry(entry));
   }
 
-  /** The job's folder and the home with those above them, `/tmp`, the folders above the typed paths, and then the typed folders. */
+  /** The job's folder and the home with those above them, `/tmp`, the folders above the typed paths, and then the typed folders and those with settings. */
   foldersAroundNamed(): string[] {
     const aboveTyped = this.#typed.values().flatMap((path) => lineageOf(parentOf(path)));
     const ofMachine = [...lineageOf(this.#home), ...(this.#temporary === null ? [] : [this.#temporary])];
-    return [...new Set([...this.#jobLineage, ...ofMachine, ...aboveTyped, ...this.#namedFolders.keys()])];
+    const folders = [...this.#namedFolders.keys(), ...this.#settingsFolders];
+    return [...new Set([...this.#jobLineage, ...ofMachine, ...aboveTyped, ...folders])];
   }
 
   factsOf(path: string, isFolder: boolean): Omit<ConsentFacts, 'access'> {
@@ -102,7 +106,8 @@ export class Places {
     // What the user has named inside a hidden or private folder is theirs to send.
     const unnamed = within === undefined ? lineage : lineage.slice(0, widths.findIndex(Boolean));
     const isFile = !isFolder && !this.#linkedFolders.has(path);
-    const isSetting = isFile && parentOf(path) === this.#home && nameOf(path).startsWith('.');
+    const isHiddenFile = isFile && parentOf(path) === this.#home && nameOf(path).startsWith('.');
+    const isOtherSetting = this.#linkedSettings.has(path) || (isFile && this.#settingsFolders.has(parentOf(path)));
     return {
       isFolder,
       isTyped: this.#typed.has(path),
@@ -111,8 +116,8 @@ export class Places {
       isOnTheWay: this.#onTheWay.has(path),
       isKernelFile: kernelFiles.test(path),
       isNodeState: this.#nodeHome !== null && lineage.includes(this.#nodeHome),
-      isSetting: isSetting || (this.#linkedSettings.has(path) && within !== 'narrow'),
-      isHiddenInHome: !this.#linkedSettings.has(path) && this.#isInHiddenFolder(unnamed, isFile ? path : null),
+      isSetting: isHiddenFile || (isOtherSetting && within !== 'narrow'),
+      isHiddenInHome: !isOtherSetting && this.#isInHiddenFolder(unnamed, isFile ? path : null),
       isFont: lineage.some((folder) => this.#fonts.has(folder)),
       isPrivateTemporary: this.#isPrivateTemporary(unnamed),
       isAtTopOfTemporary: parentOf(path) === this.#temporary,
@@ -192,6 +197,26 @@ export class Places {
     for (const folder of cloudFolders.map((name) => join(home, name)))
       if ((await statOrNull(folder)) !== null) this.#cloudDrives.add(toViewPath(await this.#leadTo(folder)));
     await this.#addLinkedSettings(home);
+    await this.#addSettingsFolders(join(home, settingsFolder));
+  }
+
+  /** A task can pass these folders, but not list them. */
+  async #addSettingsFolders(top: string): Promise<void> {
+    const entries = await readdir(toFsPath(top), { withFileTypes: true }).catch(() => null);
+    if (entries === null) return;
+    const add = async (local: string): Promise<void> => {
+      const stats = await statOrNull(local);
+      // A link may lead anywhere, even to the home.
+      if (stats === null || (stats.isDirectory() && (await this.#isWide(local)))) return;
+      (stats.isDirectory() ? this.#settingsFolders : this.#linkedSettings).add(toViewPath(await this.#leadTo(local)));
+    };
+    await add(top);
+    const realTop = await realFolder(top);
+    for (const entry of entries) {
+      if (entry.isSymbolicLink()) await add(join(realTop, entry.name));
+      if (!entry.isDirectory()) continue;
+      for (const paths of [this.#settingsFolders, this.#onTheWay]) paths.add(toViewPath(join(realTop, entry.name)));
+    }
   }
 
   /** Many people keep their settings in a repository, and link to them. The link's target is what a task opens. */

@@ -9,10 +9,10 @@ import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import { pathKey } from '../../../files/ledger/runs.ts';
-import { statIfPresent } from '../../../files/paths/existence.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { candidatePaths, homeVariable } from '../../../common/command-words/command-tokenizer.ts';
 import { withoutPrinted, wordsOfTasks } from '../../../common/command-words/task-words.ts';
+import { isWorkersCache } from '../guess/home-caches.ts';
 import { valuesOfItem, type ResolvedJob } from '../plan/submission-plan.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
 
@@ -43,7 +43,7 @@ export async function findHomePath(
   for (const words of wordsOfTasks(argv, tasks))
     // Programs are the worker's own.
     for (const text of withoutPrinted(words).flatMap((word) => (word.role === 'program' ? [] : candidatePaths(word))))
-      if (mayBeInHome(text, folders) && !(await isWorkersCache(text, folders.home))) return text;
+      if (mayBeInHome(text, folders) && !(await isCache(text, folders.home))) return text;
   return null;
 }
 
@@ -54,9 +54,7 @@ function mayBeInHome(text: string, { home, roots }: Folders): boolean {
   return isInHome && home !== parse(home).root && pathInRoots(roots, text) === null;
 }
 
-/** A worker keeps hidden entries in the task's home as caches. One that exists here would give another result there. */
-async function isWorkersCache(text: string, home: string): Promise<boolean> {
+async function isCache(text: string, home: string): Promise<boolean> {
   const inHome = text.replace(homeVariable, '');
-  if (inHome === text || !/^[\\/]\.[^./\\]/.test(inHome)) return false;
-  return (await statIfPresent(join(home, inHome)).catch(() => null)) === null;
+  return inHome !== text && isWorkersCache(join(home, inHome), home);
 }

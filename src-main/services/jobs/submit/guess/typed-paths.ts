@@ -14,6 +14,7 @@ import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { isSystemsOwn } from '../../../files/view/system-paths.ts';
 import { toViewPath } from '../../../files/view/view-paths.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
+import { isWorkersCache } from './home-caches.ts';
 
 export interface TypedPaths {
   /** Absolute paths, which need not exist. */
@@ -123,7 +124,7 @@ class PathFinder {
     // A worker has its own programs and caches in the home's hidden folders.
     const [inHome = ''] = pathWithin(this.#home, path)?.split('/', 1) ?? [];
     if (inHome.startsWith('.') || isToolFolder(inHome))
-      return kind !== 'program' && (await this.#typeOf(path)) !== null;
+      return kind !== 'program' && !(await isWorkersCache(path, this.#home));
     if (kind === 'pattern' && (await this.#typeOf(path)) === 'folder') return false;
     if (!isAbsolute(text) || inHome !== '') return true;
     const hasParent = parent !== dirname(parent) && (await this.#typeOf(parent)) === 'folder';

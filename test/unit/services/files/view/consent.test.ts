@@ -33,7 +33,7 @@ describe('without a question, a task gets', () => {
     const disk = await submitterDisk({
       '.local/share/fonts/office.ttf': 'font',
       '.local/share/mail/inbox': '',
-      '.config/app/settings': '',
+      '.config/app/profile/cookies': '',
       '.cache': { link: 'Library/Cookies' },
       'Library/Cookies/all': '',
       'Library/CloudStorage/Box/a.txt': '',
@@ -46,7 +46,7 @@ describe('without a question, a task gets', () => {
     const names = [
       '.local/share',
       '.local/share/mail',
-      '.config',
+      '.config/app/profile',
       '.cache',
       'Library/Cookies',
       'Library/CloudStorage/Box/a.txt',
@@ -56,9 +56,9 @@ describe('without a question, a task gets', () => {
   });
 
   it('a job’s folder and a typed file among the hidden folders', async () => {
-    const disk = await submitterDisk({ '.config/vim/rc': 'rc', '.config/app/a': 'a', '.config/app/b': 'b' });
-    const task = await disk.run({ folder: '.config/vim', typed: ['.config/app/a'] });
-    expect(await Promise.all(['vim/rc', 'app/a', 'app/b'].map((name) => task.cat(`.config/${name}`)))).toEqual([
+    const disk = await submitterDisk({ '.config/vim/rc': 'rc', '.config/app/1/a': 'a', '.config/app/1/b': 'b' });
+    const task = await disk.run({ folder: '.config/vim', typed: ['.config/app/1/a'] });
+    expect(await Promise.all(['vim/rc', 'app/1/a', 'app/1/b'].map((name) => task.cat(`.config/${name}`)))).toEqual([
       'rc',
       'a',
       null,
@@ -301,6 +301,24 @@ describe('a question', () => {
     disk.user.isThere = false;
     expect(await readBoth()).toEqual(['a', 'b']);
     expect(disk.questions()).toEqual(['open setting .gitconfig', 'open setting .dotfiles/vimrc']);
+  });
+
+  it('is asked about each file in ~/.config and its subfolders, also through a link, and never lists them', async () => {
+    const disk = await submitterDisk({
+      '.config/black': 'a',
+      '.config/git/ignore': 'b',
+      '.config/ruff': { link: '../dotfiles/ruff' },
+      'dotfiles/ruff/ruff.toml': 'c',
+      '.config/browser/Default/Cookies': 'd',
+    });
+    const names = ['.config/black', '.config/git/ignore', 'dotfiles/ruff/ruff.toml', '.config/browser/Default/Cookies'];
+    const readAll = async () => Array.fromAsync(names.values().map((await disk.run()).cat));
+    disk.user.reply = () => 'file';
+    disk.user.isThere = false;
+    expect(await readAll()).toEqual([null, null, null, null]);
+    disk.user.isThere = true;
+    expect([await readAll(), await (await disk.run()).ls('.config/git')]).toEqual([['a', 'b', 'c', null], 'denied']);
+    expect(disk.questions()).toEqual(names.slice(0, 3).map((name) => `open setting ${name}`));
   });
 
   it('that nobody can answer fails the task, unless it is about a settings file', async () => {

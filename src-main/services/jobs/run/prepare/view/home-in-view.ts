@@ -1,20 +1,21 @@
 /**
  * In a view, `~` is the submitter's home, with links to the caches that this machine keeps for that member, or on the submitter
- * itself to the real ones. A cache that holds one of
- * the submitter's paths or a mount point, as `.local` holds the fonts, is a folder of links instead.
+ * itself to the real ones. A cache that holds one of the submitter's paths or a mount point, as `.local` holds the fonts, is a
+ * folder of links instead.
  */
-import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ok, type Result } from '../../../../../../shared/domain/failure.ts';
 import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
 import { toFsPath } from '../../../../../os/fs-path.ts';
-import { moveTree, removeTree } from '../../../../../os/own-folders.ts';
-import { moveIntoSharedFolder, namesInSharedFolder } from '../../../../../os/shared-folders.ts';
-import { removeEmptyFolder, removeFile } from '../../../../../os/single-files.ts';
+import { removeTree } from '../../../../../os/own-folders.ts';
+import { entriesOfSharedFolder } from '../../../../../os/shared-folders.ts';
+import { removeEmptyFolder } from '../../../../../os/single-files.ts';
 import type { FixedEntry } from '../../../../../ports/file-view.ts';
 import type { HomeUse } from '../../../../../ports/process-runner.ts';
 import type { ViewChange } from '../../../../../ports/view-journal.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import { childOf, lineageOf, parentOf } from '../../../../files/view/view-paths.ts';
+import { changeMemberCaches, changeRealHome, type CacheChanges } from './cache-changes.ts';
 import type { OwnPlaces } from './own-places.ts';
 
 /** The real home has its caches in itself, and no `HomeFolder`. */
@@ -43,57 +44,66 @@ export class HomeInView {
       this.entries.set(usual, { type: 'link', target: this.#inHome(foreign) });
   }
 
-  /**
-   * Takes what the task has done to caches out of the view's folders. The changes directly in the home are repeated in the process's
-   * `HomeFolder`, which then shares them.
-   */
-  async keep(changes: readonly ViewChange[], localPathOf: (path: string) => string): Promise<void> {
-    const { path: homeFolder } = this.#use;
-    for (const change of changes) {
-      const isGone = change.type === 'deleted' || change.type === 'renamed';
-      if (
-        homeFolder !== undefined &&
-        isGone &&
-        parentOf(change.given.path) === this.#home &&
-        this.entries.has(change.given.path)
-      )
-        await succeeds(removeFile(toFsPath(join(homeFolder, this.#inHome(change.given.path)))));
-      if (change.type !== 'created' || !this.#isLinkedFolder(parentOf(change.path))) continue;
-      await succeeds(this.#share(localPathOf(change.path), this.#inHome(change.path)));
-      await succeeds(removeTree(localPathOf(change.path)));
-    }
+  /** Takes what the task has done to caches out of the view's folders, and repeats it where they are kept. */
+  async keep(changes: readonly ViewChange[], localPathOf: (path: string) => string): Promise<Result<void>> {
+    if (changes.length === 0) return ok(undefined);
+    const { caches, path: homeFolder } = this.#use;
+    const inCaches = this.#sort(changes, localPathOf);
+    const result =
+      homeFolder === undefined
+        ? await changeRealHome(inCaches, caches)
+        : await changeMemberCaches(inCaches, caches, homeFolder);
+
     // They must not count as results of a job that runs in the home.
-    if (changes.length === 0) return;
-    for (const [path, { type }] of [...this.entries].reverse())
-      if (type === 'folder') await succeeds(removeEmptyFolder(toFsPath(localPathOf(path))));
+    for (const { local } of inCaches.created) await succeeds(removeTree(local));
+    const parents = changes.flatMap((change) => ('path' in change ? lineageOf(parentOf(change.path)) : []));
+    const folders = [...this.entries].filter(([, { type }]) => type === 'folder').map(([path]) => path);
+    const emptied = new Set([...folders, ...parents.filter((path) => this.#places.placeOf(path) === 'cache')]);
+    for (const path of [...emptied].sort().reverse()) await succeeds(removeEmptyFolder(toFsPath(localPathOf(path))));
+    return result;
+  }
+
+  #sort(changes: readonly ViewChange[], localPathOf: (path: string) => string): CacheChanges {
+    const removed = changes
+      .filter((change) => change.type === 'deleted' || change.type === 'renamed')
+      .filter(({ given }) => this.entries.get(given.path)?.type === 'link')
+      .map((change) => ({
+        path: this.#inHome(change.given.path),
+        ...(change.type === 'renamed' && {
+          movedTo: this.#places.placeOf(change.path) === 'cache' ? this.#inHome(change.path) : null,
+        }),
+      }));
+    const newPaths = new Set(changes.filter((change) => change.type === 'created').map(({ path }) => path));
+    const created = [...newPaths]
+      .filter((path) => this.#isLinkedFolder(parentOf(path)) && !newPaths.has(parentOf(path)))
+      .map((path) => ({ path: this.#inHome(path), local: localPathOf(path) }));
+    return { removed, created };
   }
 
   #link(folder: string): void {
     const inCaches = this.#inHome(folder);
-    for (const name of namesInSharedFolder(this.#use.caches, inCaches)) {
+    for (const { name, isFolder } of entriesOfSharedFolder(this.#use.caches, inCaches)) {
       const path = childOf(folder, name);
       if (this.#mountPoints.has(path)) continue;
       const isOwn = this.#places.placeOf(path) === 'cache';
-      if (isOwn && !this.#aboveMounts.has(path)) {
+      const holdsMore = this.#aboveMounts.has(path) || (isOwn && isFolder && this.#getsSettings(path));
+      if (isOwn && !holdsMore) {
         this.entries.set(path, { type: 'link', target: join(this.#use.caches, inCaches, name) });
-      } else if (this.#aboveMounts.has(path) || this.#places.leadsFurther(path)) {
+      } else if (holdsMore || this.#places.leadsFurther(path)) {
         this.entries.set(path, { type: 'folder' });
         this.#link(path);
       }
     }
   }
 
-  /** Whether what is created directly in this folder of the view is a new cache. */
-  #isLinkedFolder(path: string): boolean {
-    return this.#aboveMounts.has(path) || this.#places.onTheWay.has(path);
+  /** The real home has its settings already. */
+  #getsSettings(folder: string): boolean {
+    return this.#use.path !== undefined && this.#places.holdsSettings(folder);
   }
 
-  async #share(local: string, inHome: string): Promise<void> {
-    const { caches, path: homeFolder } = this.#use;
-    if (homeFolder === undefined)
-      await cp(local, join(caches, inHome), { recursive: true, verbatimSymlinks: true, preserveTimestamps: true });
-    else if (inHome.includes('/')) moveIntoSharedFolder(local, caches, inHome);
-    else await moveTree(local, join(homeFolder, inHome));
+  /** Whether what is created directly in this folder of the view is a new cache. */
+  #isLinkedFolder(path: string): boolean {
+    return this.#aboveMounts.has(path) || this.#places.onTheWay.has(path) || this.#getsSettings(path);
   }
 
   #inHome(path: string): string {

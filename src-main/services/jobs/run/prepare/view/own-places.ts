@@ -1,7 +1,7 @@
 /** Tells the parts of a view that are the worker's own from those that show the submitter's files. */
-import { systemFolderNames, type ViewDetails } from '../../../../../../shared/domain/view.ts';
+import { settingsFolder, systemFolderNames, type ViewDetails } from '../../../../../../shared/domain/view.ts';
 import { isToolFolder } from '../../../../common/tool-folders.ts';
-import { lineageOf, nameOf, parentOf } from '../../../../files/view/view-paths.ts';
+import { childOf, lineageOf, nameOf, parentOf } from '../../../../files/view/view-paths.ts';
 
 /** `cache` is a hidden entry of the home, or the folder of a tool there. */
 export type OwnPlace = 'system' | 'temporary' | 'cache';
@@ -44,10 +44,17 @@ export class OwnPlaces {
     return this.onTheWay.has(path) && !this.#reached.has(path) && path !== this.#details.folder;
   }
 
-  /** Whether the submitter need not be asked about a name. It may offer a settings file in its home, and what is in a tool's folder. */
+  /** Whether a path is `~/.config` or directly in it. Such a folder has the submitter's settings beside this machine's caches. */
+  holdsSettings(path: string): boolean {
+    const settings = childOf(this.#details.home, settingsFolder);
+    return path === settings || parentOf(path) === settings;
+  }
+
+  /** Whether the submitter need not be asked about a name. It may offer a settings file, and what is in a tool's folder. */
   hides(path: string): boolean {
     const place = this.placeOf(path);
     if (place !== 'cache') return place !== null;
+    if (this.holdsSettings(parentOf(path))) return false;
     const [entry = '', ...rest] = path.slice(this.#details.home.length).replace(/^\//, '').split('/');
     return entry.startsWith('.') && rest.length > 0;
   }

@@ -4,15 +4,12 @@ import type { ViewChange } from '../../../../../ports/view-journal.ts';
 import { nameOf, parentOf } from '../../../../files/view/view-paths.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
 
-/** A few names are enough to tell that a deleted input may have gone there. */
-const straysMax = 20;
-
 export interface SortedChanges {
   /** Those that go to the submitter. */
   readonly returned: readonly ViewChange[];
   /** Those in the home's caches. */
   readonly inCaches: readonly ViewChange[];
-  /** Some of the files that were left in the other places. */
+  /** The files that were left in the other places. */
   readonly strays: readonly StrayFile[];
 }
 
@@ -38,7 +35,8 @@ export function sortOutChanges(
     const isSpecial = change.type === 'created' && (change.kind === 'pipe' || change.kind === 'socket');
     const place = places.placeOf(path);
     const isResultInTemporary = isSingleTask && !isFolder && !isSpecial && parentOf(path) === temporaryFolder;
-    if (place === 'cache') inCaches.push(change);
+    const isOfCache = place === 'cache' || ('given' in change && places.placeOf(change.given.path) === 'cache');
+    if (isOfCache) inCaches.push(change);
     if ('given' in change && isFixed(change.given.path)) continue;
     if (place === null || (place === 'temporary' && isResultInTemporary)) {
       returned.push(change);
@@ -48,7 +46,7 @@ export function sortOutChanges(
     if (change.type === 'renamed' && places.placeOf(change.given.path) === null)
       returned.push({ type: 'deleted', given: change.given });
     const mayBeInput = change.type === 'renamed' || (place !== 'cache' && !isFolder && !isSpecial);
-    if (mayBeInput && strays.length < straysMax) strays.push({ place: `/${parentOf(path)}`, path: nameOf(path) });
+    if (mayBeInput) strays.push({ place: `/${parentOf(path)}`, path: nameOf(path) });
   }
   return { returned, inCaches, strays };
 }

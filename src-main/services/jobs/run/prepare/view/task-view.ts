@@ -7,7 +7,7 @@ import type { ChangeReceiver } from '../../../../../formats/view-changes.ts';
 import { makeTemporaryFolder, removeTree } from '../../../../../os/own-folders.ts';
 import type { FileView, FixedEntry, ViewDriver } from '../../../../../ports/file-view.ts';
 import type { HomeUse, ProcessExit, ProcessRequest, RunningProcess } from '../../../../../ports/process-runner.ts';
-import type { ViewSource } from '../../../../../ports/view-source.ts';
+import { emptySource, type ViewSource } from '../../../../../ports/view-source.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
 import { lineageOf } from '../../../../files/view/view-paths.ts';
@@ -18,7 +18,6 @@ import { HomeInView, type Caches } from './home-in-view.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
 import { sortOutChanges } from './sort-out-changes.ts';
 import { withHome } from './with-home.ts';
-import { emptySource } from './worker-source.ts';
 
 export interface TaskViewOptions {
   readonly details: ViewDetails;
@@ -47,6 +46,8 @@ interface OpenView {
 
 /** How long a stopped task's view may wait for the submitter, to complete the files that the task has edited. */
 const stoppedCloseMs = 5_000;
+/** A few names are enough to tell that a deleted input may have gone there. */
+const straysMax = 20;
 
 export class TaskView implements AsyncDisposable {
   readonly details: ViewDetails;
@@ -197,21 +198,24 @@ export class TaskView implements AsyncDisposable {
   ): Promise<ProcessExit> {
     const { details, places, isSingleTask, receiver } = this.#options;
     const closed = await this.#closeUnlessStopped(view);
-    if (!closed.ok) {
-      this.failure = closed.failure;
-      return { ...exit, type: 'killed', reason: closed.failure.code };
-    }
+    if (!closed.ok) return this.#fail(exit, closed.failure);
     if (!this.#isSetUp) return exit;
 
     const isFixed = (path: string): boolean => fixed.has(path);
     const { returned, inCaches, strays } = sortOutChanges(closed.value.changes, { places, isFixed, isSingleTask });
-    await home?.keep(inCaches, localPathOf);
+    const kept = await home?.keep(inCaches, localPathOf);
+    if (kept?.ok === false) return this.#fail(exit, kept.failure);
     const journal = { ...closed.value, changes: returned };
     this.closed = { details, journal, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
     if (strays.length === 0) return exit;
     const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
-    const leftInTemporary = [...strays, ...(exit.leftInTemporary ?? [])];
+    const leftInTemporary = [...strays.slice(0, straysMax), ...(exit.leftInTemporary ?? [])];
     return { ...exit, leftInTemporary, ...(lostResult !== undefined && { lostResult }) };
+  }
+
+  #fail(exit: ProcessExit, failure: Failure): ProcessExit {
+    this.failure = failure;
+    return { ...exit, type: 'killed', reason: failure.code };
   }
 
   async #closeUnlessStopped(view: FileView): ReturnType<FileView['close']> {

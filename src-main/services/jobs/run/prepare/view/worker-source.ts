@@ -2,17 +2,6 @@ import type { ListedEntry, ViewSource } from '../../../../../ports/view-source.t
 import { childOf } from '../../../../files/view/view-paths.ts';
 import type { OwnPlaces } from './own-places.ts';
 
-/** The source of a process that gets only what was sent ahead. */
-export const emptySource: ViewSource = {
-  lacks: () => true,
-  lookUp: () => Promise.resolve(null),
-  list: () => Promise.resolve([]),
-  listAhead: () => Promise.resolve([]),
-  open: () => Promise.resolve('denied'),
-  read: () => Promise.reject(new Error('there is no file to read')),
-  readAhead: (files) => Promise.resolve(files.map(() => null)),
-};
-
 /**
  * Keeps from the submitter what it need not be asked, so that the task goes on without it. `isConnected` spares the task the wait for
  * what it does not need yet.
@@ -21,14 +10,23 @@ export function withoutOwnPlaces(source: ViewSource, places: OwnPlaces, isConnec
   return {
     lacks: (path) => places.hides(path) || source.lacks?.(path) === true,
     lookUp: (path, signal) => source.lookUp(path, signal),
-    list: async (path, program, signal) =>
-      places.hides(path) ? [] : withoutHidden(path, await source.list(path, program, signal)),
+    list: async (path, program, signal) => {
+      if (places.hides(path)) return [];
+      return isAmongSettings(path) ? 'denied' : withoutHidden(path, await source.list(path, program, signal));
+    },
     listAhead: async (path, signal) =>
-      places.hides(path) || !isConnected() ? null : withoutHidden(path, await source.listAhead(path, signal)),
+      places.hides(path) || isAmongSettings(path) || !isConnected()
+        ? null
+        : withoutHidden(path, await source.listAhead(path, signal)),
     open: (file, program, signal) => source.open(file, program, signal),
     read: (file, start, length, signal) => source.read(file, start, length, signal),
     readAhead: (files, signal) => source.readAhead(files, signal),
   };
+
+  /** The submitter lists no such folder, although it may offer files in it. */
+  function isAmongSettings(path: string): boolean {
+    return places.holdsSettings(path) && places.placeOf(path) === 'cache';
+  }
 
   function withoutHidden<Other extends string | null>(folder: string, listing: readonly ListedEntry[] | Other) {
     if (listing === null || typeof listing === 'string') return listing;

@@ -269,6 +269,10 @@ describe.skipIf(process.platform === 'win32')('the typed paths outside the folde
     [sh('tool ../other/*'), ['~/other', '~/other/c.csv']],
     [sh('tool ../*.csv ~/*.txt /*'), []],
     [['tool', 'HOME/.config/tool/settings', 'HOME/.cache/new'], ['~/.config/tool/settings']],
+    [
+      ['tool', 'HOME/R/plot.pdf', 'HOME/.config/tool/new', 'HOME/.venv/bin'],
+      ['~/R/plot.pdf', '~/.config/tool/new'],
+    ],
     [['HOME/.local/bin/tool', '/etc/hosts', '/dev/null', '/usr/bin/env', '/no-such-folder/a'], []],
     [['tool', '..', '/', '~', '../..', 's/../../'], []],
     [sh('echo ../other ~/Exports | tool'), []],

@@ -43,6 +43,17 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     expect(await sh('cd work; skein undo last --yes > /dev/null; cat *.log; ls ../out')).toBe('0\nkept');
   });
 
+  it('add up when the script of a list appends to one table and writes into an empty folder', slow, async () => {
+    const { sh } = await folder({
+      'task.sh': 'echo $1 >> all.csv; echo $1 >> new.csv; echo $1 > out/$1',
+      'all.csv': '0\n',
+    });
+    await sh('mkdir out; skein submit --wait --not-on ada --each n=1-3 -- sh task.sh {n}');
+    expect(await sh('for files in all.csv new.csv "out/*"; do sort $files | paste -sd,; done')).toBe(
+      '0,1,2,3\n1,2,3\n1,2,3',
+    );
+  });
+
   it('are all left undone if one needs an answer that nobody can give', slow, async () => {
     const task = 'echo new > new; rm old; echo new > ../elsewhere';
     const { sh } = await folder({ 'work/task.sh': task, 'work/old': '' });

@@ -46,7 +46,7 @@ interface Job {
   readonly sendsFolders?: boolean;
   /** Whether they get a file that they append to even if git ignores it. */
   readonly sendsOwnResults?: boolean;
-  /** A single task in a view finds its files by itself, so its scripts need not be read. */
+  /** A view finds the files of a task, and sees what it appends, so its scripts need not be read. */
   readonly skipsScripts?: boolean;
   readonly argv: readonly string[];
   readonly outputs: readonly string[];

@@ -99,7 +99,8 @@ export async function withoutSharedLogs(
       const record = await submissionRecordOf(peer, result);
       // Without the job's record, a log that has changed since its delivery is assumed to have been appended to.
       const isAppended = record
-        ? appendRuleFor(record.appended, file.path) !== null
+        ? appendRuleFor(record.appended, file.path) !== null ||
+          record.appendOffsets.of(result.task, result.entry.path) !== undefined
         : !isUnmodifiedResult(result, file);
       if (isAppended) logs.add(file.absolute);
     }

@@ -36,6 +36,8 @@ const surroundingsSchema = z.object({
   optionalEnv: z.record(z.string(), z.string()),
   /** The command's program comes from the Python environment `folder`, which is activated, or which the command names by its path. */
   activated: z.optional(z.object({ program: z.string(), folder: z.string(), isByPath: z.optional(z.boolean()) })),
+  /** Where the caller's shell finds the command's program, if that is a folder of the user's own, such as `~/bin/tool`. */
+  programInHome: z.optional(z.string()),
 });
 export type Surroundings = z.infer<typeof surroundingsSchema>;
 

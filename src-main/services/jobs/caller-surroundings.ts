@@ -11,7 +11,11 @@ import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { holdsCredential } from '../common/secret-text.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
-import { findActivatedProgram, findProgramOfLocalEnvironment } from './variables/activated-environment.ts';
+import {
+  findActivatedProgram,
+  findProgramInHome,
+  findProgramOfLocalEnvironment,
+} from './variables/activated-environment.ts';
 import { inheritedVariables } from './variables/inherited-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
@@ -61,6 +65,7 @@ async function resolveSurroundings(
     activated:
       (await findProgramOfLocalEnvironment(programs, submission)) ??
       (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {})),
+    programInHome: await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {}),
   };
   const staying = secrets.filter((name) => submission.env[name] === undefined);
   return {

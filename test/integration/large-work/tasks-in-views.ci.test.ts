@@ -146,8 +146,19 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
       await sh(`git init -q .; /usr/bin/python3 -m venv --without-pip .venv
         echo 'print(7)' > "$(echo .venv/lib/*/site-packages)/mylib.py"`);
       expect(await sh(`skein ${command} -- .venv/bin/python -c 'import mylib'`)).toBe('7');
+      const activated = `printf '#!/bin/sh\\npython -c "import mylib"' > .venv/bin/tool; chmod +x .venv/bin/tool
+        . .venv/bin/activate; skein ${command} -- tool`;
+      expect(await sh(activated)).toBe('7');
     },
   );
+
+  it('is sent a program of the home that no worker has once the user types the path that Skein names', async () => {
+    const { sh } = await folder();
+    await sh(`mkdir ~/own-bin; printf '#!/bin/sh\\necho mine' > ~/own-bin/own-tool; chmod +x ~/own-bin/own-tool`);
+    const said = await sh('! PATH=~/own-bin:$PATH skein run --on bob -- own-tool 2>&1');
+    expect(said).toContain('type its path: ~/own-bin/own-tool');
+    expect(await sh('skein run --on bob -- ~/own-bin/own-tool; rm -r ~/own-bin')).toBe('mine');
+  });
 
   it('fails if a result that its command names stays in the private part of /tmp', async () => {
     const { sh, cwd } = await folder({

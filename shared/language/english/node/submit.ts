@@ -225,6 +225,7 @@ export const submit = {
     'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
   'submit.upstreamBeside':
     'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
+  'submit.typeProgramPath': 'To send your own program to machines that fetch files on demand, type its path: {path}',
   'submit.leftOutWithoutView':
     'The command may need files that are not sent ahead. These machines cannot fetch files on demand, and are left out: {names}. If it needs only the named files, add --only-named.',
   'submit.sendingFolder': 'Sending the folder {folder} ({size}).',

@@ -246,6 +246,8 @@ export const submit: Record<keyof typeof english, string> = {
     'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
   'submit.upstreamBeside':
     'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder lass die Schritte vorhandene Dateien ersetzen.',
+  'submit.typeProgramPath':
+    'Um dein eigenes Programm an Rechner zu senden, die Dateien bei Bedarf holen, gib seinen Pfad ein: {path}',
   'submit.leftOutWithoutView':
     'Der Befehl braucht womöglich Dateien, die nicht vorab gesendet werden. Diese Rechner können keine Dateien bei Bedarf holen und bleiben außen vor: {names}.',
   'submit.sendingFolder': 'Der Ordner {folder} wird gesendet (<t>{size}</t>).',

@@ -9,7 +9,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { waitUntilJoined } from '../../replica/wait-until-joined.ts';
-import { outlookWarnings } from '../views/executable-probe.ts';
+import { outlookWarnings, ownProgramHint } from '../views/executable-probe.ts';
 import { requireResultsArrived } from './check/pending-results.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
 import { inputBytesOf } from './plan/planned-files.ts';
@@ -89,6 +89,7 @@ async function answerFor(
     warnings: [
       ...warnings,
       ...outlookWarnings(peer, await outlook),
+      ...ownProgramHint(await outlook, submission.surroundings?.programInHome),
       ...[...unstableFiles].slice(0, warningsShown).map(stillBeingWrittenWarning),
     ],
   };

@@ -1,11 +1,14 @@
-/** Finds out whether a command's program comes from a Python environment that the user has activated or keeps in the folder, which workers do not have. */
+/** Finds out whether a command's program comes from a place that workers do not have: a Python environment, or a folder of the home. */
 import { existsSync } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { CheckedSubmission, Surroundings } from '../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { isToolFolder } from '../../common/tool-folders.ts';
 import { containsHome } from '../../files/paths/contains-home.ts';
+import { pathWithin } from '../../files/paths/path-matching.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -23,7 +26,7 @@ export async function findActivatedProgram(
     folder ? resolve(folder) : [],
   );
   if (folders.length === 0) return undefined;
-  const searched = Object.entries(env).find(([name]) => name.toUpperCase() === 'PATH')?.[1] ?? '';
+  const searched = searchPathOf(env);
   for (const program of programs) {
     const file = await locate(program, cwd, searched);
     const interpreter = file && (await interpreterOf(file));
@@ -56,26 +59,39 @@ const isPythonEnvironment = (folder: string): boolean =>
 
 const isPath = (program: string): boolean => /[\\/]/.test(program);
 
-/** Throws `bad-input` if the tasks would run with other packages than the command has here. */
-export function checkActivatedEnvironment({ surroundings, with: packages = [], setup }: CheckedSubmission): void {
-  const activated = surroundings?.activated;
-  if (activated === undefined || setup !== undefined) return;
-  const { isByPath, ...names } = activated;
-  if (isByPath !== true && packages.length === 0)
-    throw usageError(msg('submit.activatedEnvironment', names), msg('submit.namePackages'));
+/** The variable with which tasks in a view activate the caller's environment. Conda's need more than that. */
+export function activationOf({ surroundings, with: packages = [], setup }: CheckedSubmission): Variables {
+  const { folder, isByPath } = surroundings?.activated ?? {};
+  if (folder === undefined || isByPath === true || setup !== undefined || packages.length > 0) return {};
+  return existsSync(join(folder, 'pyvenv.cfg')) ? { VIRTUAL_ENV: folder } : {};
 }
 
-/** Whether the command has a path into an environment that its tasks must fetch. Throws `bad-input` if they cannot. */
-export function needsLocalEnvironment(
-  { surroundings, with: packages, setup }: CheckedSubmission,
-  canFetch: boolean,
-): boolean {
-  if (surroundings?.activated?.isByPath !== true || setup !== undefined) return false;
-  // `--with` puts no program at that path.
-  if (canFetch && packages === undefined) return true;
-  const { program, folder } = surroundings.activated;
-  throw usageError(msg('submit.localEnvironment', { program, folder }), msg('submit.installEnvironment'));
+/** Whether the command's program is in an environment that its tasks must fetch. Throws `bad-input` if they cannot. */
+export function needsLocalEnvironment(submission: CheckedSubmission, canFetch: boolean): boolean {
+  const { surroundings, with: packages = [], setup } = submission;
+  if (surroundings?.activated === undefined || setup !== undefined) return false;
+  const { isByPath, ...names } = surroundings.activated;
+  if (isByPath === true) {
+    // `--with` puts no program at that path.
+    if (canFetch && packages.length === 0) return true;
+    throw usageError(msg('submit.localEnvironment', names), msg('submit.installEnvironment'));
+  }
+  if (packages.length > 0) return false;
+  if (canFetch && 'VIRTUAL_ENV' in activationOf(submission)) return true;
+  throw usageError(msg('submit.activatedEnvironment', names), msg('submit.namePackages'));
 }
+
+/** The path, such as `~/bin/tool`, that would send a program which the caller's shell finds in a folder of the home. */
+export async function findProgramInHome(program: string, cwd: string, env: Variables): Promise<string | undefined> {
+  const file = isPath(program) ? undefined : await locate(program, cwd, searchPathOf(env));
+  const inHome = file === undefined ? null : pathWithin(homedir(), file);
+  const [top = ''] = inHome?.split('/', 1) ?? [];
+  // Each worker has its own programs in those folders, even if the user types their paths.
+  return inHome === null || top.startsWith('.') || isToolFolder(top) ? undefined : `~/${inHome}`;
+}
+
+const searchPathOf = (env: Variables): string =>
+  Object.entries(env).find(([name]) => name.toUpperCase() === 'PATH')?.[1] ?? '';
 
 const isFile = (path: string): Promise<boolean> =>
   stat(path).then(

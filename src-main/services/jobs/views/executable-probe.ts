@@ -50,8 +50,8 @@ export async function probePlacementOutlook(
   if (spec.environment !== undefined) return job;
   for (const [node, { length }] of missing) if (length > 0) lacking.add(node);
 
-  // A job with its own PATH may find other executables than a probe would.
-  const canProbe = spec.env['PATH'] === undefined;
+  // A job with its own PATH or Python environment may find other executables than a probe would.
+  const canProbe = (spec.env['PATH'] ?? spec.env['VIRTUAL_ENV']) === undefined;
   const [program = ''] = spec.argv;
   const runsInstalled = sample !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, sample);
   const ofCommand = runsInstalled ? [{ type: 'program', program, wanted: null } as const] : [];
@@ -104,6 +104,10 @@ export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook
   const availability = describeExecutableAvailability(job, workersOf(peer));
   return availability === '' ? [] : [msg('placement.jobStatus', { state: availability })];
 }
+
+/** Says how the user's own program at `path` can travel, if no worker has it. */
+export const ownProgramHint = ({ lacking, where }: PlacementOutlook, path: string | undefined): readonly Text[] =>
+  path !== undefined && lacking.size > 0 && where.size === 0 ? [msg('submit.typeProgramPath', { path })] : [];
 
 /**
  * The machines that the job should skip because they lack its executable. If no machine has it, one is left in (a free

@@ -73,6 +73,12 @@ export function jobEnvironment(
   return { ...optionalEnv, ...Object.fromEntries(expanded) };
 }
 
+/** Activates the submitter's Python environment, which a task in a view fetches like any other folder. */
+export function withActivatedEnvironment(jobEnv: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const { VIRTUAL_ENV, PATH = process.env['PATH'] ?? '' } = jobEnv;
+  return VIRTUAL_ENV ? { ...jobEnv, PATH: `${VIRTUAL_ENV}/bin:${PATH}` } : jobEnv;
+}
+
 /**
  * The whole environment of an attempt: the variables inherited from the machine, the job's own, and the `SKEIN_*`
  * variables.

@@ -42,6 +42,8 @@ async function isExecutableMissing(work: AttemptWork, task: Task, context: Prepa
   const { argv } = work.spec;
   const found = context.jobsWithProgram;
   if (found.has(work.spec) || !namesInstalledExecutable(argv, task.item)) return false;
+  // Only the task itself can look into the submitter's Python environment.
+  if (task.view !== null && task.jobEnv['VIRTUAL_ENV']) return false;
   const sentPaths = task.view === null ? rootPathsOf(task.manifest) : typedPathsOf(task.view.details);
   if (sentPaths.occursIn(argv[0] ?? '')) return false;
   const { PATH } = taskEnvironment(work, task, context.self, work.key.token, context.folder);

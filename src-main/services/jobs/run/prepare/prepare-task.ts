@@ -7,7 +7,7 @@ import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
-import { jobEnvironment } from '../attempt/task-environment.ts';
+import { jobEnvironment, withActivatedEnvironment } from '../attempt/task-environment.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
 import { openTaskFolder } from './folder/open-task-folder.ts';
 import type { TaskFolder } from './folder/task-folder.ts';
@@ -90,9 +90,10 @@ async function prepareWith(
   const invalidReason = findUnsupportedPath(allInputs);
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
 
+  const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
-    ...jobEnvironment(await context.variablesOf(manifest, signal), item),
+    ...(view === null ? variables : withActivatedEnvironment(variables)),
   };
   const environment = await prepareEnvironment(work, manifest, context, signal);
   const task = { item, jobEnv, manifest, view };

@@ -8,6 +8,7 @@ import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { topAmong } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
+import { activationOf } from '../../variables/activated-environment.ts';
 import { findTypedPaths, type TypedPaths } from '../guess/typed-paths.ts';
 import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { folderAnswerFor, sendsOnlyNamed } from '../questions/folder-answer.ts';
@@ -27,7 +28,7 @@ export async function typedPathsOf(
   const { env = {}, optionalEnv = {} } = submission.surroundings ?? {};
   // The session may have many variables that have nothing to do with the command.
   const used = Object.entries(optionalEnv).filter(([name]) => template.argv.some((word) => word.includes(name)));
-  const variables = [...used.map(([, value]) => value), ...Object.values(env)];
+  const variables = [...used.map(([, value]) => value), ...Object.values({ ...env, ...activationOf(submission) })];
 
   const root = await realFolder(folder.root);
   const cwd = await realFolder(join(root, folder.workdir));

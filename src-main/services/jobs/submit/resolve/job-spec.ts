@@ -12,7 +12,7 @@ import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
 import type { CommandTemplate } from '../parse/command-template.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
-import { checkActivatedEnvironment } from '../../variables/activated-environment.ts';
+import { activationOf } from '../../variables/activated-environment.ts';
 
 /** Throws a FailureError that names what is wrong. */
 export function specOf(
@@ -21,14 +21,13 @@ export function specOf(
   resolveMember: (text: string) => Result<NodeId>,
   messages: JobMessages | null,
 ): JobSpec {
-  checkActivatedEnvironment(submission);
   checkOutputs(submission.outputs);
   if (submission.private === true && submission.resultsTo !== undefined)
     throw usageError(msg('submit.privateJobWithQueue'), msg('submit.omitOne'));
   const spec: JobSpec = {
     name: submission.name ?? defaultJobName(submission.argv),
     argv,
-    env: { ...submission.surroundings?.env, ...env },
+    env: { ...submission.surroundings?.env, ...activationOf(submission), ...env },
     outputs,
     lock: submission.lock === undefined ? null : parseLockName(submission.lock),
     retries: submission.retries ?? jobFields.retries.kind.usual,

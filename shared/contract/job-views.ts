@@ -92,6 +92,8 @@ export const jobSchema = z.object({
       bytesLeft: z.optional(z.number()),
       /** With `done`, if the tasks fetch files on demand: what they have. One that opens another file waits for the submitter. */
       sentAhead: z.optional(z.enum(['named', 'project'])),
+      /** Whether a new job that sends the project ahead could take over the unfinished tasks. */
+      maySendFolder: z.optional(z.boolean()),
     }),
   ),
   /** Progress of file transfers to or from the job's workers, if any are known. */

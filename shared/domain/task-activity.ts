@@ -8,6 +8,8 @@ export const taskActivities = [
   'setting-up',
   'starting',
   'running',
+  'awaiting-file',
+  'awaiting-answer',
   'returning',
   'ended',
 ] as const;

@@ -1,3 +1,5 @@
+import type { ContentHash } from './ids.ts';
+
 /** What a worker needs to show a task the submitter's files. Paths are those of a view (`ports/view-source.ts`), and lead through no link. */
 export interface ViewDetails {
   /** The folder that the task's folder stands for. */
@@ -16,6 +18,15 @@ export interface ViewDetails {
   readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
   /** For a project that runs in the background: what else lies in the folders that are sent ahead. See `services/files/view/sent-project.ts`. */
   readonly unsent?: readonly UnsentEntry[] | undefined;
+  /** For a job in the background: the typed files and folders that the task's folder lacks. See `services/files/view/select-copies.ts`. */
+  readonly copies?: readonly TypedCopy[] | undefined;
+}
+
+export interface TypedCopy extends UnsentEntry {
+  /** A folder whose entries are all among the copies, in the order of the submitter's disk. */
+  readonly isListed?: boolean | undefined;
+  /** Where a file's bytes are, if they were copied. */
+  readonly content?: { readonly hash: ContentHash; readonly at: number } | undefined;
 }
 
 /** `entry` is a `SourceEntry`, with its 64-bit numbers in decimal. */

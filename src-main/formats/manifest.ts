@@ -4,7 +4,7 @@ import { environmentDetailsField } from './environments.ts';
 import { count, ifValid, orElse, hashField, flag, byName } from './fields.ts';
 import { entriesField } from './staged-entries.ts';
 import { encryptedVariablesField } from './job-variables.ts';
-import { isViewPath, nameHashesSchema, unsentEntriesSchema } from './view-requests.ts';
+import { isViewPath, nameHashesSchema, typedCopiesSchema, unsentEntriesSchema } from './view-requests.ts';
 
 const elementCount = count.check(z.gte(1), z.lte(tasksPerLongJobMax));
 const fullList = z.union([
@@ -64,6 +64,7 @@ export const manifestSchema = z.object({
       fonts: z.array(viewPath),
       names: z.optional(nameHashesSchema),
       unsent: z.optional(unsentEntriesSchema),
+      copies: z.optional(typedCopiesSchema),
     }),
   ),
   workspace: z.optional(

@@ -1,6 +1,6 @@
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import { isObject } from '../../shared/domain/json.ts';
-import type { StagedEntry, StagedFile, AbsentEntry, ResultEntry } from '../../shared/domain/task.ts';
+import type { JobManifest, StagedEntry, StagedFile, AbsentEntry, ResultEntry } from '../../shared/domain/task.ts';
 import type { StoredBlob, StoredFile } from '../ports/content-store.ts';
 import { parsedBy } from './fields.ts';
 
@@ -104,6 +104,10 @@ export const presentEntries = (entries: readonly ResultEntry[]): readonly Staged
 
 export const filesOf = (entries: readonly ResultEntry[]): readonly StagedFile[] =>
   entries.filter((entry) => entry.type === 'file');
+
+/** The contents of the typed files that stand in for a submitter which is away. */
+export const copiedFilesOf = ({ view }: Pick<JobManifest, 'view'>): readonly StoredFile[] =>
+  (view?.copies ?? []).flatMap(({ content, entry }) => (content ? { ...content, bytes: entry.bytes } : []));
 
 export const totalFileBytes = (entries: readonly ResultEntry[]): number =>
   filesOf(entries).reduce((sum, file) => sum + file.bytes, 0);

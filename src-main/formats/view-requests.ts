@@ -51,6 +51,18 @@ export const unsentEntriesSchema = z
   .array(z.object({ path: pathField, entry: entryField }))
   .check(z.maxLength(unsentEntriesMax));
 
+export const typedCopiesMax = 5_000;
+export const typedCopiesSchema = z
+  .array(
+    z.object({
+      path: pathField,
+      entry: entryField,
+      isListed: z.optional(z.boolean()),
+      content: z.optional(z.object({ hash: hashField, at: count })),
+    }),
+  )
+  .check(z.maxLength(typedCopiesMax));
+
 export const encodeEntry = (entry: SourceEntry): EncodedEntry => ({
   ...entry,
   device: String(entry.device),

@@ -144,6 +144,8 @@ export interface RunningProcess {
   kill(graceMs: number, interruptMs?: number): void;
   /** Suspends or resumes the whole process tree. Has no effect on Windows. */
   hold(isHeld: boolean): void;
+  /** While the process waits for another machine or a person, its time limit does not run. */
+  setWaiting(isWaiting: boolean): void;
 }
 
 /** Starts processes. When this process dies, for any reason, every process tree it started dies too. */

@@ -261,7 +261,8 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
       child.pid = report.pid;
       const kill = (graceMs: number, interruptMs = 0): void => this.#kill(report.id, graceMs, interruptMs);
       const hold = (isHeld: boolean): void => this.#link?.send({ type: 'hold', id: report.id, isHeld });
-      child.started(ok({ pid: report.pid, exit: child.exit, kill, hold }));
+      const setWaiting = (isWaiting: boolean): void => this.#link?.send({ type: 'waiting', id: report.id, isWaiting });
+      child.started(ok({ pid: report.pid, exit: child.exit, kill, hold, setWaiting }));
       return;
     }
     if (report.type === 'output') return void child.output(Buffer.from(report.base64, 'base64'));

@@ -79,6 +79,9 @@ function handleCommand(command: HelperCommand): void {
     case 'hold':
       withChild(command.id, (child) => child.setSuspended(command.isHeld));
       return;
+    case 'waiting':
+      withChild(command.id, (child) => child.setWaiting(command.isWaiting));
+      return;
     case 'heed':
       for (const child of children.values()) child.acknowledgeOutput(command.path, command.offset);
       return;

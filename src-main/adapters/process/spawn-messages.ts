@@ -30,6 +30,13 @@ export interface SuspendProcessCommand {
   readonly isHeld: boolean;
 }
 
+/** Pauses (`isWaiting`) or resumes a process's time limit. */
+export interface SetWaitingCommand {
+  readonly type: 'waiting';
+  readonly id: number;
+  readonly isWaiting: boolean;
+}
+
 /** The next chunk of a process's stdin; an empty chunk closes it. The helper replies `taken` when it is ready for more. */
 export interface WriteStdinCommand {
   readonly type: 'input';
@@ -68,6 +75,7 @@ export type HelperCommand =
   | StartProcessCommand
   | KillProcessCommand
   | SuspendProcessCommand
+  | SetWaitingCommand
   | WriteStdinCommand
   | AcknowledgeOutputCommand
   | HelperLeaseCommand;

@@ -78,6 +78,7 @@ export class SupervisedProcess {
   #hasSentSigterm = false;
   #exited = false;
   #isSuspended = false;
+  #isWaiting = false;
   /** Suspended processes that a signal to the tree may not reach. */
   readonly #stoppedDescendants: number[] = [];
   #limit: PausableTimeout | null = null;
@@ -179,9 +180,15 @@ export class SupervisedProcess {
     if (this.#isSuspended === isHeld || this.#exited || this.#killReason !== null || process.platform === 'win32')
       return;
     this.#isSuspended = isHeld;
-    this.#limit?.setRunning(!isHeld);
+    this.#limit?.setRunning(!isHeld && !this.#isWaiting);
     if (isHeld) void this.#suspendAll();
     else this.#signal('SIGCONT');
+  }
+
+  setWaiting(isWaiting: boolean): void {
+    if (this.#exited || this.#killReason !== null) return;
+    this.#isWaiting = isWaiting;
+    this.#limit?.setRunning(!isWaiting && !this.#isSuspended);
   }
 
   /** Sends SIGSTOP to the tree's members until a scan finds no new ones. */

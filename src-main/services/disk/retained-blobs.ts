@@ -8,6 +8,7 @@ import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import { decidingNumber, isDeleted, isOpen, type Job } from '../../core/tasks/job.ts';
 import { isLongJob } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { copiedFilesOf } from '../../formats/staged-entries.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
 import { failedMsMax } from '../common/retention-periods.ts';
 import { readManifest, readOutputList, type ResultList } from '../files/manifests/manifest-codec.ts';
@@ -175,9 +176,10 @@ async function readInputs(store: ContentStore, manifest: ContentHash) {
   if (found === null) return null;
   const { shared, items, environment } = found;
   const packages = blobsOfEnvironment(environment).map(({ hash }) => hash);
+  const copies = copiedFilesOf(found).map(({ hash }) => hash);
   const files = [...shared, ...items.flatMap((item) => item.inputs)]
     .flatMap(hashesOf)
-    .concat(packages, chunksOf(found));
+    .concat(packages, copies, chunksOf(found));
   // What is in the store of a job that is read in place can be cut or read again.
   return {
     blobs: [...new Set(files)],

@@ -80,6 +80,7 @@ export class StayAwake {
       pid: process.pid,
       exit: process.exit,
       kill: (graceMs, interruptMs) => process.kill(graceMs, interruptMs),
+      setWaiting: (isWaiting) => process.setWaiting(isWaiting),
       hold: (isHeld) => {
         process.hold(isHeld);
         if (isHeld === this.#running.has(process)) setRunning(!isHeld);

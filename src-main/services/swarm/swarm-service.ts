@@ -51,7 +51,7 @@ export interface InviteParameters {
 }
 
 export interface SwarmDependencies
-  extends OverviewDependencies, HandoverParts, OnlyCopyEvidence, Omit<RemovingPeer, 'recovery'> {
+  extends OverviewDependencies, Omit<HandoverParts, 'hints'>, OnlyCopyEvidence, Omit<RemovingPeer, 'recovery'> {
   readonly reachabilityProbe: ReachabilityProbe;
   readonly cloneDetector: Pick<CloneDetector, 'reports' | 'keepKey'>;
   readonly rpc: PeerRpc;

@@ -26,7 +26,7 @@ export class FakeProcessRunner implements ProcessRunner {
       exit.resolve({ type: 'killed', dropped: none });
     };
     const hold = (isHeld: boolean): void => void this.holds.push(isHeld);
-    return ok({ pid: this.started.length, exit: exit.promise, kill, hold });
+    return ok({ pid: this.started.length, exit: exit.promise, kill, hold, setWaiting: () => undefined });
   }
 
   acknowledgeOutput(): void {}

@@ -56,6 +56,9 @@ export const status = {
   'status.onlySubmitterAssigns': 'only it may start the tasks of this job',
   'status.runsUnmovableTask': 'it runs a task that no other machine can take over',
   'status.holdsAwaitedLock': 'it holds the lock {lock}, which the job waits for',
+  'status.lockNeedsCurrentFiles': 'each task gets your current files from it when it has the lock {lock}',
+  'status.awaitsAnswerHere': 'a task waits for your answer',
+  'status.typedNotSentAhead': 'a task that reads {names} needs it, since that was not sent ahead',
   'status.noDeputy': 'no other machine can take over this job now',
   'status.inputsNotCopied': 'Keep this machine on until {name} has a copy of the job.',
   'status.inputCopyDelayed':

@@ -60,6 +60,10 @@ export const status: Record<keyof typeof english, string> = {
   'status.onlySubmitterAssigns': 'nur er darf die Aufgaben dieses Auftrags starten',
   'status.runsUnmovableTask': 'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',
   'status.holdsAwaitedLock': 'er hält die Sperre {lock}, auf die der Auftrag wartet',
+  'status.lockNeedsCurrentFiles':
+    'jede Aufgabe bekommt von ihm deine aktuellen Dateien, wenn sie die Sperre {lock} hat',
+  'status.awaitsAnswerHere': 'eine Aufgabe wartet auf deine Antwort',
+  'status.typedNotSentAhead': 'eine Aufgabe, die {names} liest, braucht ihn, denn das wurde nicht vorab gesendet',
   'status.noDeputy': 'kein anderer Rechner kann diesen Auftrag gerade übernehmen',
   'status.inputsNotCopied': 'Lass diesen Rechner an, bis {name} eine Kopie des Auftrags hat.',
   'status.inputCopyDelayed':

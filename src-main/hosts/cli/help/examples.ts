@@ -57,7 +57,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   release: ['skein release 81'],
   priority: ['skein priority 81 high'],
   remove: ['skein remove 81 82'],
-  handover: ['skein handover'],
+  handover: ['skein handover', 'skein handover --send-folders'],
   plans: ['skein plans'],
   plan: ['skein plan show backup', 'skein plan now backup --wait'],
   'plan show': ['skein plan show backup'],

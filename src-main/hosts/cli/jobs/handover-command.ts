@@ -3,6 +3,8 @@ import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { ProgressLine } from '../terminal/progress-line.ts';
+import { canPrompt } from '../terminal/prompt.ts';
+import { sendFoldersAhead } from './send-folders-ahead.ts';
 
 export function addHandoverCommand(program: Command, run: ActionFactory): void {
   program
@@ -11,31 +13,33 @@ export function addHandoverCommand(program: Command, run: ActionFactory): void {
     .description(
       'copy inputs and results to other machines now, so that jobs can go on while this machine is off or asleep, and wait until that is done (exit code 6 if this machine is still needed)',
     )
+    .option(
+      '--send-folders',
+      'without asking, restart the unfinished tasks of jobs that fetch files on demand, with their project sent ahead',
+    )
     .action(
-      run(async (context) => {
+      run(async (context, { sendFolders = false }: { sendFolders?: boolean }) => {
+        const asks = canPrompt(context) && context.format !== 'json' && context.machine === undefined;
+        if (sendFolders || asks) await sendFoldersAhead(context, sendFolders);
         const neededFor = await handOver(context);
         if (!context.outJson('Handover', { neededFor }) && neededFor.length === 0) {
           context.note('You can close this machine now.');
-          await noteFilesOnDemand(context);
+          await noteFilesOnDemand(context, !sendFolders && !asks);
         }
         return neededFor.length === 0 ? exitCodes.done : exitCodes.preconditionFailed;
       }),
     );
 }
 
-/** Names the jobs whose tasks may still wait for this machine, with the commands that send their folders ahead. */
-async function noteFilesOnDemand(context: CliContext): Promise<void> {
+/** Names the jobs whose tasks may still wait for this machine. */
+async function noteFilesOnDemand(context: CliContext, offersFlag: boolean): Promise<void> {
   const { client } = await context.node();
   const jobs = (await client.tasks.list()).view.jobs.filter(({ handover }) => handover?.sentAhead !== undefined);
   if (jobs.length === 0) return;
   const ids = new Intl.ListFormat('en', { type: 'disjunction' }).format(jobs.map(({ id }) => String(id)));
   context.note(`If a task of job ${ids} needs a file or folder that was not sent ahead, it waits until you are back.`);
-  const [first, second] = jobs.filter(({ handover }) => handover?.sentAhead === 'named');
-  if (first === undefined) return;
-  const job = second === undefined ? first.id : 'JOB';
-  context.note(
-    `To send the folder ahead, start the unfinished tasks again: skein cancel ${job} && skein again ${job} --failed --project`,
-  );
+  if (offersFlag && jobs.some(({ handover }) => handover?.maySendFolder === true))
+    context.note('To send the folder ahead: skein handover --send-folders');
 }
 
 /** Shows the progress of a handover, and then prints and returns what still needs this machine. */

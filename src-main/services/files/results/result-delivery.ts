@@ -11,6 +11,7 @@ import type { CommandOf } from '../../../core/state-machine/command.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { isDeleted, priorityOf, type Job, type Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
+import type { SubmissionRecord } from '../../../formats/job-records.ts';
 import { pause } from '../../common/backoff.ts';
 import { resolveExisting } from '../paths/real-path.ts';
 import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './records/attempt-names.ts';
@@ -146,8 +147,9 @@ export class ResultDelivery {
     return tasks.length;
   }
 
-  usesView(job: JobId): boolean {
-    return this.#jobs.get(job)?.record?.view !== undefined;
+  /** How the job's tasks get their files. */
+  inputRulesOf(job: JobId): Partial<Pick<SubmissionRecord, 'view' | 'selection' | 'policy' | 'workflowStartedAt'>> {
+    return this.#jobs.get(job)?.record ?? {};
   }
 
   /** The folder and files that a job works on, for the list of jobs. */

@@ -27,6 +27,7 @@ import { malformed, type Exchange } from '../../common/exchange.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { NameHashes } from './name-hashes.ts';
 import type { SentProject } from './sent-project.ts';
+import type { TypedCopies } from './typed-copies.ts';
 
 /** A worker's attempts share one. */
 export const newRequestLimiter = (): KeyedLimiter => new KeyedLimiter(concurrentRequestsMax);
@@ -36,8 +37,9 @@ export interface RemoteSourceOptions {
   readonly submitterName: string;
   /** Null if the job has none, or its task gets the files as they are now, as under a lock. */
   readonly names: NameHashes | null;
-  /** Answers for the submitter while that is unreachable. */
+  /** These answer for the submitter while that is unreachable. */
   readonly project?: SentProject | undefined;
+  readonly copies?: TypedCopies | undefined;
   readonly isConnected?: () => boolean;
   readonly rpc: PeerRpc;
   readonly limiter: KeyedLimiter;
@@ -85,14 +87,16 @@ export class RemoteSource implements ViewSource, ChangeReceiver {
   }
 
   async lookUp(path: string, signal: AbortSignal): Promise<SourceEntry | null> {
-    const { names, project } = this.#options;
+    const { names, project, copies } = this.#options;
     if (this.lacks(path)) return null;
+    const copied = copies?.entryAt(path);
+    const known = project?.entryAt(path) ?? (names?.hasFolder(path) === true ? unseenFolder : undefined);
     return this.#call(signal, {
       type: requests.viewLookUp,
       request: { ask: 'look-up', asked: { path } },
       path,
       receive: ({ entry }) => entry && decodeEntry(entry),
-      fallback: project?.entryAt(path) ?? (names?.hasFolder(path) === true ? unseenFolder : undefined),
+      fallback: copied === undefined ? known : copied,
     });
   }
 
@@ -104,7 +108,7 @@ export class RemoteSource implements ViewSource, ChangeReceiver {
       request: { ask: 'list', asked },
       path,
       receive: receiveEntries,
-      fallback: this.#options.project?.entriesOf(path),
+      fallback: this.#options.copies?.entriesOf(path) ?? this.#options.project?.entriesOf(path),
     });
     return entries ?? 'denied';
   }
@@ -115,16 +119,27 @@ export class RemoteSource implements ViewSource, ChangeReceiver {
       request: { ask: 'open', asked: { file, program: program.slice(0, programCharsMax) } },
       path: file.path,
       receive: ({ isGranted }) => (isGranted ? 'granted' : 'denied'),
+      fallback: this.#options.copies?.hasContentOf(file) === true ? 'granted' : undefined,
     });
   }
 
-  read(file: FileVersion, start: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
-    return this.#call(signal, {
+  async read(file: FileVersion, start: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
+    const { copies } = this.#options;
+    const call = {
       type: requests.viewRead,
       request: { ask: 'read', asked: { file, start, length } },
       path: file.path,
-      receive: (_served, exchange) => exchange.buffer(length),
-    });
+      receive: (_served: unknown, exchange: Exchange): Promise<Uint8Array> => exchange.buffer(length),
+    } as const;
+    if (copies?.hasContentOf(file) !== true) return this.#call(signal, call);
+    const receive: (served: unknown, exchange: Exchange) => Promise<Uint8Array | null> = call.receive;
+    // The submitter sends only the range, and another machine the whole file.
+    return (
+      (await copies.read(file, start, length)) ??
+      (await this.#call(signal, { ...call, receive, fallback: null })) ??
+      (await copies.fetchAndRead(file, start, length, signal)) ??
+      this.#call(signal, call)
+    );
   }
 
   listAhead(path: string, signal: AbortSignal): Promise<readonly ListedEntry[] | null> {
@@ -190,6 +205,7 @@ export class RemoteSource implements ViewSource, ChangeReceiver {
     signal: AbortSignal,
     call: Call<Request, Served, Value>,
   ): Promise<Value | null> {
+    if (this.#options.isConnected?.() === false) return null;
     const response = await this.#send(call, signal).catch(fallbackOnFailure(null));
     return response !== null && 'value' in response ? response.value : null;
   }

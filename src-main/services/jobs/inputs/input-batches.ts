@@ -1,7 +1,7 @@
 import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import type { Claim } from '../../files/copies/copy-store.ts';
-import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
+import { copiedFilesOf, filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 
 /** Inputs are copied in task order, this many bytes at a time, so that a partial copy is usable. */
 export const batchBytes = 16 * 1_024 ** 2;
@@ -18,7 +18,7 @@ export interface InputBatch {
 }
 
 /** Divides a job's inputs into the batches that `InputCopies` fetches: first the shared inputs, then those of the tasks. */
-export function planInputBatches({ shared, items, environment }: JobManifest): InputBatch[] {
+export function planInputBatches({ shared, items, environment, view }: JobManifest): InputBatch[] {
   const repeats = new Map<string, number>();
   const filesByTask = items.map(({ inputs, unread = [], named }) => [
     ...filesOf(inputs).map(({ hash, at, bytes }) => ({ id: `${hash} ${at}`, bytes })),
@@ -31,9 +31,10 @@ export function planInputBatches({ shared, items, environment }: JobManifest): I
   ]);
 
   const lastUses = new Map(filesByTask.flatMap((files, task) => files.map(({ id }) => [id, task] as const)));
-  const packageBytes = blobsOfEnvironment(environment).reduce((sum, { bytes }) => sum + bytes, 0);
+  const otherBlobs = [...blobsOfEnvironment(environment), ...copiedFilesOf({ view })];
+  const otherBytes = otherBlobs.reduce((sum, { bytes }) => sum + bytes, 0);
 
-  let batch: InputBatch = { tasks: [], bytes: totalFileBytes(shared) + packageBytes, finished: 0 };
+  let batch: InputBatch = { tasks: [], bytes: totalFileBytes(shared) + otherBytes, finished: 0 };
   const batches = [batch];
   let freeBytes = 0;
   for (const [task, files] of filesByTask.entries()) {

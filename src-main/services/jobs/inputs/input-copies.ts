@@ -17,7 +17,7 @@ import { noSpaceForCopy, type Replicator, type ReplicatorOptions } from '../../f
 import type { ManifestParts } from '../../files/manifests/manifest-parts.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
 import { requests } from '../../../formats/requests.ts';
-import { filesOf } from '../../../formats/staged-entries.ts';
+import { copiedFilesOf, filesOf } from '../../../formats/staged-entries.ts';
 import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
 import { noTimeoutMs } from '../../replica/replica.ts';
 import type { SchedulingView } from '../assign/scheduling-view.ts';
@@ -324,7 +324,7 @@ class JobCopy {
       await parts.prepareShared(this.#job, manifest, options);
       const lists = [this.#job.manifest, ...chunksOf(manifest)].map((hash) => ({ hash, at: 0, bytes: 0 }));
       const packages = blobsOfEnvironment(manifest.environment).map(({ hash, bytes }) => ({ hash, at: 0, bytes }));
-      return [...lists, ...filesOf(manifest.shared), ...packages];
+      return [...lists, ...filesOf(manifest.shared), ...copiedFilesOf(manifest), ...packages];
     }
     const limiter = new ConcurrencyLimiter(parallelRequests);
     const inputsOf = (task: number) => limiter.run(() => parts.inputsOf(this.#job, manifest, task, options));

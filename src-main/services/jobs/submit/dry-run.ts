@@ -13,11 +13,14 @@ export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices
     entries.flatMap((entry) =>
       entry.type === 'folder' ? [] : { path: entry.path, bytes: entry.type === 'file' ? entry.bytes : 0 },
     );
+  const copies = (plan.view?.copies ?? []).flatMap(({ found, hasContent }) =>
+    hasContent === true ? { path: found.local, bytes: found.entry.bytes } : [],
+  );
   return {
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     warnings: planWarnings(plan),
-    files: describeFiles(plan.shared),
+    files: [...describeFiles(plan.shared), ...copies],
     tasks: taskPlaceholderValues(plan).map((values, index) => {
       const file = plan.items[index]?.file;
       return {

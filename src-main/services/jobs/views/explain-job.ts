@@ -20,6 +20,8 @@ import { readJobStatus, readTaskStatus, type StatusSources } from './status-fact
 import { formatAdvice } from './job-advice.ts';
 import { adviceForSuspended, whyNotOn } from './job-obstacle.ts';
 import { machineState, swarmFacts } from './machine-facts.ts';
+import { phasesOfJob } from './task-phases.ts';
+import { awaitsSubmitter } from './task-status.ts';
 import { bottleneckOf } from './job-bottleneck.ts';
 
 const historyTasksMax = 20;
@@ -117,7 +119,9 @@ function describeStatus(peer: ExplainDependencies, { job, task, narrowed }: Subj
 }
 
 const formatDeputyNote = (peer: ExplainDependencies, job: Job): Text =>
-  job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
+  job.endedAt !== null ||
+  peer.jobs.view.isSubmitterPresent(job) ||
+  phasesOfJob(peer, job).values().some(awaitsSubmitter)
     ? ''
     : phrase`${msg('status.continuesWithout', { name: nodeRef(peer.membership, job.submitter).name })} `;
 

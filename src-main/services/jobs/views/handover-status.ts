@@ -2,7 +2,10 @@
 import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { joined, storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Lock } from '../../../core/locks/records.ts';
@@ -10,19 +13,14 @@ import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
 import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { CopyDelays } from '../inputs/copy-delays.ts';
 import { inputReplicaCandidates } from '../inputs/input-copies.ts';
-import type { JobManager } from '../assign/job-manager.ts';
-import type { Replica } from '../../replica/replica.ts';
+import { phasesOfJob, type PhaseSources } from './task-phases.ts';
 
-export interface HandoverDependencies {
+export interface HandoverDependencies extends PhaseSources {
   readonly self: NodeId;
-  readonly membership: MembershipSet;
-  readonly replica: Replica;
-  readonly jobs: JobManager;
   readonly copyDelays: CopyDelays;
   readonly delivery: ResultDelivery;
 }
@@ -38,11 +36,41 @@ const done = (): HandoverStatus => ({ state: 'done', words: msg('status.mayClose
 /** Whether an unfinished local job would continue if this machine were shut down now. */
 export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverStatus {
   const status = statusOfSentFiles(peer, job, new Set());
-  if (status?.state !== 'done' || !(job.spec.needsView === true || peer.delivery.usesView(job.id))) return status;
+  if (status === undefined) return status;
+  const { view } = peer.delivery.inputRulesOf(job.id);
+  if (job.spec.needsView !== true && view === undefined) return status;
   const isProject = fileModeOf(job.spec).sendsFolder;
+  const offer = !isProject && status.state !== 'needed' && isReplaceable(peer, job) && { maySendFolder: true };
+  if (status.state !== 'done') return { ...status, ...offer };
+
+  if (
+    phasesOfJob(peer, job)
+      .values()
+      .some(({ step }) => step === 'awaiting-answer')
+  )
+    return needed(msg('status.awaitsAnswerHere'));
+  if (view?.uncopied !== undefined)
+    return needed(msg('status.typedNotSentAhead', { names: formatNameList(view.uncopied.map(readableName)) }));
   const remedy = isProject ? [] : [msg('status.sendFolderAhead')];
   const words = joined([status.words, msg('status.unsentFileWaits'), ...remedy], ' ');
-  return { ...status, words, sentAhead: isProject ? 'project' : 'named' };
+  return { ...status, ...offer, words, sentAhead: isProject ? 'project' : 'named' };
+}
+
+/** Whether the job can be cancelled, and its unfinished tasks be submitted as a new one, without harm to them or to another job. */
+function isReplaceable(peer: HandoverDependencies, job: Job): boolean {
+  const { id, spec, counts, arranged } = job;
+  // A task that may race has no lock, state or message, and no promise to start only once.
+  const isOrdinary = traitsOf(spec).whyNoRace === null;
+  if (
+    spec.isScheduled === true ||
+    arranged?.held === true ||
+    counts.failed + counts['timed-out'] + counts.cancelled > 0
+  )
+    return false;
+  if (!isOrdinary || peer.delivery.inputRulesOf(id).workflowStartedAt !== undefined) return false;
+  const dependsOnIt = (other: Job): boolean =>
+    jobDependenciesOf(other.spec).some((dependency) => dependency.job === id);
+  return ![...peer.replica.state().tasks.unfinishedJobs()].some(dependsOnIt);
 }
 
 /** Leaves aside the files that tasks fetch on demand. */
@@ -69,10 +97,18 @@ function statusOfSentFiles(peer: HandoverDependencies, job: Job, seen: Set<JobId
   const lock = job.spec.lock === null ? null : state.locks.get(job.spec.lock);
   if (!hasAllStarted && lock !== null && holdsLockAgainst(peer.self, lock, job.id))
     return needed(msg('status.holdsAwaitedLock', { lock: lock.name }));
+  if (!hasAllStarted && job.spec.lock !== null && getsCurrentFiles(peer, job))
+    return needed(msg('status.lockNeedsCurrentFiles', { lock: job.spec.lock }));
   if (view.needsSubmitter(job)) return needed(msg('status.onlySubmitterAssigns'));
   if (runsHere && (!traitsOf(job.spec).mayRepeat || job.spec.eachMachine === true))
     return needed(msg('status.runsUnmovableTask'));
   return copyStatus(peer, job, job.taskCount);
+}
+
+/** Without the submitter, such a task would start from the files as they were submitted, and miss what the one before has changed. */
+function getsCurrentFiles({ delivery }: HandoverDependencies, { id, spec }: Job): boolean {
+  const { selection, policy, view } = delivery.inputRulesOf(id);
+  return view !== undefined || (selection !== undefined && returnsFiles(spec) && policy?.holdsInputs === true);
 }
 
 /** Whether the machine holds the lock for something other than the job's own tasks. */

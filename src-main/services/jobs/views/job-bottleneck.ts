@@ -12,7 +12,14 @@ interface BottleneckDependencies extends PhaseSources {
 }
 
 /** No bottleneck is named while a task is in one of these steps. The cost model ignores them, and the job's status shows them. */
-const unmodelled: readonly TaskPhase['step'][] = ['installing', 'setting-up', 'suspended', 'unreachable'];
+const unmodelled: readonly TaskPhase['step'][] = [
+  'installing',
+  'setting-up',
+  'suspended',
+  'unreachable',
+  'awaiting-file',
+  'awaiting-answer',
+];
 
 /** What limits the job's speed. Empty if that is unknown, or if `statusText`, which is shown next to it, says the same. */
 export function bottleneckOf(peer: BottleneckDependencies, job: Job, statusText: Text = ''): Bottleneck {

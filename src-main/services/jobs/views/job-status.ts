@@ -14,7 +14,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { liveCount, type Job } from '../../../core/tasks/job.ts';
 import { metStopCondition } from '../../../core/tasks/stop-condition.ts';
 import { transferText } from '../../files/transfer/transfer-progress.ts';
-import { describePhase, kindOfPhase, type Measurements, type TaskPhase } from './task-status.ts';
+import { awaitsSubmitter, describePhase, kindOfPhase, type Measurements, type TaskPhase } from './task-status.ts';
 
 const machinesNamed = 3;
 
@@ -50,6 +50,7 @@ const countedAs = {
   suspended: 'suspended',
   unreachable: 'unreachable',
   queued: 'waiting',
+  waiting: 'waiting',
 } as const;
 
 /** Counts the unfinished tasks of these jobs by what they are doing. Those without a phase count as waiting. */
@@ -122,7 +123,8 @@ function describeRunning(
 ): Text[] {
   const { phases, files, timeLeft, transfer } = facts;
   const setup = phases.find(({ step }) => step === 'installing' || step === 'setting-up');
-  const timeLeftNote = timeLeft === '' || suspended + unreachable > 0 ? '' : phrase`, ${timeLeft}`;
+  const awaiting = phases.filter(awaitsSubmitter);
+  const timeLeftNote = timeLeft === '' || suspended + unreachable + awaiting.length > 0 ? '' : phrase`, ${timeLeft}`;
   const transferNote =
     transfer === null ? '' : phrase`, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
   return [
@@ -137,6 +139,9 @@ function describeRunning(
       : phrase`${msg('task.percentDone', { percent: files.percent })}${timeLeftNote}`,
     suspended === 0 ? '' : msg('task.suspendedCount', { count: suspended }),
     unreachable === 0 ? '' : msg('task.unreachableCount', { count: unreachable }),
+    awaiting.length === 0
+      ? ''
+      : msg('task.awaitingCount', { count: awaiting.length, machine: awaiting[0]?.submitter ?? '' }),
     setup === undefined ? '' : describeAll(setup, { ...facts, transfer: null }),
   ];
 }

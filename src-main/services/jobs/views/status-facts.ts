@@ -13,7 +13,7 @@ import type { EtaEstimator } from './eta-estimator.ts';
 import { jobStatus, type JobFacts } from './job-status.ts';
 import { isDeliveryStuck, pendingResultsOf } from './pending-results.ts';
 import { phaseOfTask, phasesOfJob, type PhaseSources } from './task-phases.ts';
-import { kindOfPhase, taskStatus, type TaskPhase } from './task-status.ts';
+import { awaitsSubmitter, kindOfPhase, taskStatus, type TaskPhase } from './task-status.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
 
 export interface StatusSources extends PhaseSources, AbsenceDependencies {
@@ -44,6 +44,7 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
   const { tasks } = peer.replica.state();
   const phases = phasesOfJob(peer, job);
   const [first] = phases.values();
+  const [firstIndex = 0] = first !== undefined && awaitsSubmitter(first) ? phases.keys() : [];
   const isQueued = first !== undefined && kindOfPhase(first) === 'queued';
   const onlyTask = job.taskCount === 1 && job.endedAt !== null ? tasks.task(job.id, 0) : null;
   const firstOfFailedJob = job.state === 'failed' && job.counts.succeeded === 0 ? tasks.task(job.id, 0) : null;
@@ -62,7 +63,7 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
     deferredOn: delivery?.deferred?.workers.map((node) => nodeRef(peer.membership, node).name) ?? [],
     files: filesOf(peer, job, phases),
     transfer: first === undefined ? null : peer.transferProgress.progressOf(job.id, null),
-    progress: peer.progress.progressOf(job.id, 0),
+    progress: peer.progress.progressOf(job.id, firstIndex),
   });
 }
 

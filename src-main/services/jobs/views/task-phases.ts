@@ -12,7 +12,7 @@ import type { ProgramRegistry } from '../../programs/program-registry.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
-import { kindOfPhase, type TaskPhase } from './task-status.ts';
+import { awaitsSubmitter, kindOfPhase, type TaskPhase } from './task-status.ts';
 
 export interface PhaseSources {
   readonly clock: Clock;
@@ -38,6 +38,8 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
     const hasProcess = step === 'running' || step === 'setting-up';
     if (hasProcess && unavailability !== null && attempt.submitter !== node)
       return { step: 'suspended', node, machine, why: formatUnavailability(unavailability, peer.clock.wall()) };
+    if (awaitsSubmitter({ step }))
+      return { step, node, machine, submitter: nodeRef(peer.membership, attempt.submitter).name };
     if (step === 'installing') return { step, node, machine, installs: installedBy(peer, attempt) };
     return { step, node, machine };
   };
@@ -46,9 +48,10 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
 const installedBy = ({ replica, programs }: PhaseSources, { key }: Pick<LiveAttempt, 'key'>): string =>
   programs.titleOfPackages(replica.state().tasks.job(key.job)?.spec.environment?.packages ?? []);
 
-/** Lower for more active phases. Among queued tasks, those that wait for memory or disk space come first. */
+/** Lower for more active phases. Among queued tasks, those that wait for memory or disk space come first. A process that waits comes before them. */
 const rankOf = (phase: TaskPhase): number =>
-  2 * taskStatusKinds.indexOf(kindOfPhase(phase)) + Number(phase.step === 'queued');
+  2 * taskStatusKinds.indexOf(awaitsSubmitter(phase) ? 'suspended' : kindOfPhase(phase)) +
+  Number(phase.step === 'queued');
 
 /** The open attempts on a machine, or some of them, with their phases. Running ones come first. */
 export function attemptsOn(

@@ -20,6 +20,8 @@ export interface TaskPhase {
   readonly machine: string;
   /** What it is installing. */
   readonly installs?: string;
+  /** The machine for which it waits. */
+  readonly submitter?: string;
   /** Why it is suspended. */
   readonly why?: Text;
   /** What its machine announced before it became unreachable. */
@@ -52,9 +54,15 @@ const kinds = {
   queued: 'queued',
   'awaiting-memory': 'queued',
   'awaiting-disk': 'queued',
+  'awaiting-file': 'waiting',
+  'awaiting-answer': 'waiting',
 } as const satisfies Record<TaskPhase['step'], TaskStatusKind>;
 
 export const kindOfPhase = ({ step }: TaskPhase): (typeof kinds)[TaskPhase['step']] => kinds[step];
+
+/** Whether the task's process waits for a file of its submitter's, or for an answer about one. */
+export const awaitsSubmitter = ({ step }: Pick<TaskPhase, 'step'>): boolean =>
+  step === 'awaiting-file' || step === 'awaiting-answer';
 
 export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, facts: TaskFacts): Unrendered<TaskStatus> {
   const { phase, waitReason, results, nameOf } = facts;
@@ -113,6 +121,13 @@ export function describePhase(phase: TaskPhase, { transfer, progress }: Measurem
       return msg('task.awaitingMemory', { machine });
     case 'awaiting-disk':
       return msg('task.awaitingDisk', { machine });
+    case 'awaiting-file':
+    case 'awaiting-answer': {
+      const id = step === 'awaiting-file' ? 'task.awaitingSomeFile' : 'task.awaitingSomeAnswer';
+      // Only those who may read the job's output are told the path.
+      const reason = progress?.text || msg(id, { machine: phase.submitter ?? '' });
+      return msg('task.waitsOnMachine', { reason, machine });
+    }
     default:
       return assertNever(step);
   }

@@ -21,7 +21,7 @@ function machine() {
   });
   const startTask = async () => {
     const { promise: exit, resolve } = Promise.withResolvers<ProcessExit>();
-    const start = async () => ok({ pid: 1, exit, kill: vi.fn(), hold: vi.fn() });
+    const start = async () => ok({ pid: 1, exit, kill: vi.fn(), hold: vi.fn(), setWaiting: vi.fn() });
     const task = unwrapResult(
       await awake.watchRunner({ start, acknowledgeOutput: vi.fn(), stop: vi.fn() }).start({} as ProcessRequest),
     );

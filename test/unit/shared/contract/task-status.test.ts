@@ -84,7 +84,7 @@ function createScene() {
       stores: { of: none },
       view: { isConnected: () => facts.isConnected, workers: () => [], connected: () => new Set([node]) },
     },
-    delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
+    delivery: { reasonOf: none, stateOf: none, awaited: () => [], inputRulesOf: () => ({}) },
     clock: systemClock,
     jobInfo: { sourceOf: () => facts },
     etaEstimator: { format: () => '' },

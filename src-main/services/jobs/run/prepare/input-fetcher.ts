@@ -92,6 +92,14 @@ export class InputFetcher {
     if (!fetched.ok) throw new FailureError(fetched.failure);
   }
 
+  /** Fetches a blob for which the task's process waits. */
+  async whileRunning(hash: ContentHash, signal: AbortSignal): Promise<void> {
+    const isAnnounced = this.#attempt.work.spec.private !== true;
+    const options = { ...this.#fetchOptions(signal), isAnnounced, priority: () => 'awaited' as const };
+    const fetched = await this.#options.exchange.fetch([hash], options);
+    if (!fetched.ok) throw new FailureError(fetched.failure);
+  }
+
   #fetchOptions(signal: AbortSignal): BlobFetchOptions {
     const { replica, connected } = this.#options;
     const { work } = this.#attempt;

@@ -24,6 +24,7 @@ import type { AppendedTexts } from '../../../../formats/ledger.ts';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { ProjectToEmpty } from '../../../files/projects/emptied-workspaces.ts';
+import type { CopySelection } from '../../../files/view/select-copies.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import type { CommandTemplate } from '../parse/command-template.ts';
 import type { ParsedTable } from '../parse/table-parser.ts';
@@ -162,6 +163,9 @@ export interface ViewPlan {
   readonly scope: ViewScope;
   /** The absolute paths that lead into the view, as the command and its variables spell them. */
   readonly spellings: readonly string[];
+  /** See `copy-plan.ts`. */
+  readonly copies?: CopySelection['copies'];
+  readonly uncopied?: CopySelection['uncopied'];
 }
 
 /** The last stage. Only the steps of a real submission add to it: the packages that were solved, and the pieces of split files. */

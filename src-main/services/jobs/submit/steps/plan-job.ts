@@ -3,6 +3,7 @@ import type { ResolvedSubmission } from '../../../../../shared/contract/submissi
 import { FailureError } from '../../../../../shared/domain/failure.ts';
 import { needsLocalEnvironment } from '../../variables/activated-environment.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
+import { withCopies, type CopyPlanDependencies } from '../plan/copy-plan.ts';
 import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
 import { hasOtherSystem, onlyInViews, planView, preferringViews, typedPathsOf } from '../plan/view-plan.ts';
@@ -15,7 +16,14 @@ import { resolveJob } from '../stages/resolve-job.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { locateSubmission } from '../stages/resolve-submission.ts';
 
-export interface SubmissionPlanDependencies extends InputSetDependencies, TasksDependencies, OutlookDependencies {}
+export interface SubmissionPlanDependencies
+  extends
+    InputSetDependencies,
+    TasksDependencies,
+    OutlookDependencies,
+    Omit<CopyPlanDependencies, 'store' | 'answers'> {
+  readonly answers: InputSetDependencies['answers'] & CopyPlanDependencies['answers'];
+}
 
 /** Without `submitting`, nothing is written or run. Throws a FailureError. */
 export async function planJob(
@@ -26,6 +34,17 @@ export async function planJob(
 ): Promise<SubmissionPlan> {
   const job = await resolveJob(peer, submission, messages);
   const workers = possibleWorkersFor(peer, job.requestedSpec);
+  const plan = await planFor(peer, job, workers, submitting);
+  // Tasks on this machine need no copies.
+  return workers.every(({ node }) => node === peer.self) ? plan : withCopies(peer, plan);
+}
+
+async function planFor(
+  peer: SubmissionPlanDependencies,
+  job: ResolvedJob,
+  workers: readonly PossibleWorker[],
+  submitting: Submitting | undefined,
+): Promise<SubmissionPlan> {
   const choice = job.rules.mapsPaths ? viewChoiceFor(peer, job.submission, workers) : null;
   if (needsLocalEnvironment(job.submission, choice !== null && !hasOtherSystem(workers)))
     return planOnDemand(peer, job, workers, submitting);

@@ -26,11 +26,13 @@ import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { deliveryPolicyOf } from '../../../../formats/delivery-policy.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import type { InputStorage } from './input-storage.ts';
+import { storeCopies, type StoreCopiesDependencies } from './store-copies.ts';
 import { viewDetailsOf, type ViewDetailsDependencies } from './view-details.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] &
   ResultLookupDependencies &
   ViewDetailsDependencies &
+  StoreCopiesDependencies &
   EmptyingDependencies & { readonly jobUploads: JobUploads };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
@@ -64,7 +66,8 @@ export async function storeSubmission(
   const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
   // A job that is followed ends with its command, so it never runs without this machine.
   const project = mode.sendsFolder && isFollowed !== true ? plan.shared : undefined;
-  const view = plan.view && (await viewDetailsOf(peer, plan.view, project));
+  const { copies, uncopied } = (plan.view && (await storeCopies(peer, plan.view, options))) ?? {};
+  const view = plan.view && { ...(await viewDetailsOf(peer, plan.view, project)), copies };
   const {
     hash: manifest,
     sharedIn,
@@ -103,7 +106,7 @@ export async function storeSubmission(
       linkedInputs: await linkedInputs(plan.job.folder.root, plan.job.submission.inputs, plan.shared),
       sentFrom,
       selection: refreshesInputs ? selectionOf(plan) : undefined,
-      view: plan.view?.scope,
+      view: plan.view && { ...plan.view.scope, uncopied },
       identity: policy.apply && !policy.isApartFromInputs ? await identityOf(folder) : undefined,
       outsideFolder: await outsideFolderOf(plan, selecting.roots ?? []),
       uncompared: workspace?.uncompared?.slice(),

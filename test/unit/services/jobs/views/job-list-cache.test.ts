@@ -36,7 +36,7 @@ describe('the job list cached by a window', () => {
     taskQuestions: { open: () => [], refusalOf: () => undefined },
     progress: unknown,
     jobInfo: { sourceOf: () => undefined },
-    delivery: { ...unknown, reasonOf: () => null },
+    delivery: { ...unknown, reasonOf: () => null, inputRulesOf: () => ({}) },
     absentInputs: { reasonOf: () => null },
   } as unknown as JobListDependencies;
   const submit = async (name: string): Promise<void> => {

@@ -37,7 +37,12 @@ async function peerWith({ stateOf = none, sourceOf = () => undefined }: Record<s
     etaEstimator: { endOf: none, format: () => '' },
     progress: { progressOf: none },
     jobInfo: { sourceOf: ({ id }: { id: number }) => (id === brokenJob ? sourceOf() : undefined) },
-    delivery: { stateOf: (id: number) => (id === brokenJob ? stateOf() : null), reasonOf: none, awaited: () => [] },
+    delivery: {
+      stateOf: (id: number) => (id === brokenJob ? stateOf() : null),
+      reasonOf: none,
+      awaited: () => [],
+      inputRulesOf: () => ({}),
+    },
     taskQuestions: { open: () => [], refusalOf: () => undefined },
     absentInputs: { reasonOf: none },
   } as unknown as JobListDependencies;

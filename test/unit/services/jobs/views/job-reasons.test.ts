@@ -36,7 +36,7 @@ const peerWith = (hints = {}) =>
       },
     },
     taskActivities: { activityOf: () => 'running', runningCountOf: () => 0 },
-    delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
+    delivery: { reasonOf: none, stateOf: none, awaited: () => [], inputRulesOf: () => ({}) },
     clock: systemClock,
     jobInfo: { sourceOf: none },
     etaEstimator: { format: () => '', endOf: none },

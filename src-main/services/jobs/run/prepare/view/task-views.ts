@@ -19,6 +19,7 @@ import type { MachineViews } from '../../../../files/view/machine-views.ts';
 import { NameHashes } from '../../../../files/view/name-hashes.ts';
 import { newRequestLimiter, RemoteSource, type RemoteSourceOptions } from '../../../../files/view/remote-source.ts';
 import { SentProject } from '../../../../files/view/sent-project.ts';
+import { TypedCopies, type CopiedBlobs } from '../../../../files/view/typed-copies.ts';
 import { lineageOf } from '../../../../files/view/view-paths.ts';
 import type { Replica } from '../../../../replica/replica.ts';
 import type { JobViews } from '../../../inputs/job-views.ts';
@@ -46,11 +47,12 @@ interface ViewedAttempt {
   readonly folder: AttemptFolder;
   readonly isConfined: boolean;
   readonly signal: AbortSignal;
+  readonly blobs: CopiedBlobs;
   readonly onWaiting: (reason: Text | null) => void;
 }
 
 /** What a source knows without its submitter. */
-type Known = Pick<RemoteSourceOptions, 'names' | 'project' | 'isConnected'>;
+type Known = Pick<RemoteSourceOptions, 'names' | 'project' | 'copies' | 'isConnected'>;
 
 /** What all tasks of a job share. */
 const prepared = new WeakMap<ViewDetails, { readonly places: OwnPlaces; readonly known: Known }>();
@@ -72,7 +74,7 @@ export class TaskViews {
   }
 
   /** Null if the job uses no view, or this machine has none. The caller must dispose of it. */
-  async for({ work, manifest, folder, isConfined, signal, onWaiting }: ViewedAttempt): Promise<TaskView | null> {
+  async for({ work, manifest, folder, isConfined, signal, blobs, onWaiting }: ViewedAttempt): Promise<TaskView | null> {
     const { self, machineViews, connected } = this.#options;
     const { view: details } = manifest;
     if (details === undefined || !(await machineViews.isAvailable())) return null;
@@ -87,7 +89,8 @@ export class TaskViews {
     const { runsInWorkspace } = fileModeOf(work.spec, manifest);
     const mountPoints = isConfined ? await this.#mountPointsAround(details, runsInWorkspace) : null;
     const name = this.#takeName();
-    const openSource = () => this.#sourceOf(work, { ...known, isConnected }, onWaiting);
+    const copies = details.copies && new TypedCopies(details.copies, blobs);
+    const openSource = () => this.#sourceOf(work, { ...known, copies, isConnected }, onWaiting);
     return new TaskView({
       details,
       places,

@@ -47,7 +47,13 @@ async function start({ submitter = 'anna', platform = process.platform, jobEnv =
   const runner = home.wrapRunner({
     start: async (request) => {
       env = request.env;
-      return ok({ pid: 1, exit: exit.promise, kill: () => undefined, hold: () => undefined });
+      return ok({
+        pid: 1,
+        exit: exit.promise,
+        kill: () => undefined,
+        hold: () => undefined,
+        setWaiting: () => undefined,
+      });
     },
   });
   const output = { stdoutPath: '', stderrPath: '', outputBytesMax: 0, timeoutMs: null };

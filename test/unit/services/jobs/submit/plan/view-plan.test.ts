@@ -75,7 +75,8 @@ function plan(argv: readonly string[], options: Partial<Submission> = {}, swarm:
       onceNamed: () => [],
     },
     jobs: { view: { workers: () => [] } },
-    answers: { of: async () => answers },
+    ...node(),
+    answers: { of: async () => answers, pathsOf: async () => [] },
     projectLogs: { deliveredIn: async () => new Set() },
     replica: { state: () => ({ levels: { level: supportedLevel }, inventory: { attributesOf } }) },
   });
@@ -149,6 +150,15 @@ describe('where every machine has a view', () => {
     expect(sentBy(whole)).toContain('b.txt');
     const named = await plan(['python', 'fit.py'], { answers: [{ ...wholeFolder, travels: false }] });
     expect([named.view, named.spec.needsView]).toEqual([undefined, undefined]);
+  });
+
+  it('a typed file elsewhere is copied for a job in the background, and only named for one that is awaited', async () => {
+    const argv = ['tool', '../other/c.csv', '../Exports/new.txt'];
+    expect(await plan(argv)).toMatchObject({ inputBytes: 'other/c.csv'.length, view: { uncopied: [] } });
+    expect(await plan(argv, { isAwaited: true })).toMatchObject({
+      inputBytes: 0,
+      view: { copies: [], uncopied: [join(home, 'other/c.csv')] },
+    });
   });
 
   it('a task cannot ask if the caller waits without a terminal', async () => {

@@ -42,7 +42,7 @@ const statFields = {
 };
 const entryField = z.union([
   z.object({ ...statFields, type: z.enum(['file', 'folder']) }),
-  z.object({ ...statFields, type: z.literal('link'), target: text(pathCharsMax) }),
+  z.object({ ...statFields, type: z.literal('link'), target: text(pathCharsMax), isNew: z.optional(z.literal(true)) }),
 ]);
 type EncodedEntry = z.infer<typeof entryField>;
 

@@ -24,7 +24,15 @@ interface EntryStat {
 
 /** The result of `lstat` on the submitter. Devices, sockets and pipes do not exist in a view. */
 export type SourceEntry = EntryStat &
-  ({ readonly type: 'file' | 'folder' } | { readonly type: 'link'; readonly target: string });
+  (
+    | { readonly type: 'file' | 'folder' }
+    | {
+        readonly type: 'link';
+        readonly target: string;
+        /** In a listing: the link was made since the submission. The view looks it up before it uses the target. */
+        readonly isNew?: true | undefined;
+      }
+  );
 
 export interface ListedEntry {
   readonly name: string;

@@ -188,6 +188,13 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('ls')).toBe('job.sh\nn.txt');
   });
 
+  it('fails if it follows a link that was swapped since, but not if it only lists it', async () => {
+    const { sh } = await folder({ a: '1\n', b: '2\n', 'job.sh': 'echo ready; read go; echo *; cat ?ink; true' });
+    const swap = 'eventually grep -q ready ../swapped.out; ln -sf b link; echo go';
+    const run = `{ ${swap}; } | skein run --on cy -- sh job.sh > ../swapped.out 2>&1 || cat ../swapped.out`;
+    expect(await sh(`ln -s a link; ${run}`)).toMatch(/a b job\.sh link.*link has changed.*skein again/s);
+  });
+
   it('goes on without its submitter until it needs a file, and then waits for it without its slot', async () => {
     const { sh, cwd } = await folder({ 'n.txt': '1\n' });
     // Without a sandbox, an absolute path inside a program is the worker's.

@@ -60,6 +60,7 @@ export class FileSystem {
         return attrOut(node);
       case 'readlink':
         if (node.type !== 'link') throw new Refusal('EINVAL');
+        resolver.confirm(node);
         log.read(node);
         return Buffer.from(toFsPath(node.target));
       case 'symlink':

@@ -1,8 +1,8 @@
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { ListedEntry, SourceEntry } from '../../../ports/view-source.ts';
 import type { BackingFolder } from './backing-folder.ts';
-import { childPath, type FileNode, type FolderNode, type Name, type Origin } from './nodes.ts';
-import { MustWait } from './outcomes.ts';
+import { childPath, type FileNode, type FolderNode, type LinkNode, type Name, type Origin } from './nodes.ts';
+import { MustWait, Refusal } from './outcomes.ts';
 import type { ReadLog } from './read-log.ts';
 import type { SourceClient } from './source-client.ts';
 import type { Tree } from './tree.ts';
@@ -60,6 +60,18 @@ export class NameResolver {
       this.#log.add('denied', path);
     };
     throw new MustWait(this.#source.shared(`list:${path}`, { method: 'list', path, program: program() }, store));
+  }
+
+  /** Returns once the link's target may be used. */
+  confirm(link: LinkNode): void {
+    const path = link.given?.origins[0].path;
+    if (link.state === 'gone') throw new Refusal('ENOENT');
+    if (link.state === 'usable' || path === undefined) return;
+    const store = (entry: SourceEntry | 'lacks' | null): void => {
+      const isSame = entry !== 'lacks' && entry?.type === 'link' && entry.target === link.target;
+      link.state = isSame ? 'usable' : 'gone';
+    };
+    throw new MustWait(this.#source.shared(`confirm:${path}`, { method: 'lookUp', path }, store));
   }
 
   #listAhead(folder: FolderNode, origin: Origin): MustWait {

@@ -84,6 +84,8 @@ export interface FileNode extends NodeBase {
 export interface LinkNode extends NodeBase {
   readonly type: 'link';
   readonly target: string;
+  /** A link that a listing has marked as new is `unconfirmed` until it has been looked up. */
+  state: 'usable' | 'unconfirmed' | 'gone';
 }
 
 /** The kernel implements these by itself. */

@@ -8,7 +8,8 @@ import { nowNs, type FolderNode, type Name, type NodeBase, type Origin, type Vie
 import { RangeSet } from './range-set.ts';
 
 export type NewNode =
-  { readonly type: 'file' | 'folder' | 'pipe' | 'socket' } | { readonly type: 'link'; readonly target: string };
+  | { readonly type: 'file' | 'folder' | 'pipe' | 'socket' }
+  | { readonly type: 'link'; readonly target: string; readonly isNew?: true | undefined };
 
 export interface Folders {
   readonly backing: Pick<BackingFolder, 'localPathOf'>;
@@ -190,7 +191,7 @@ export class Tree {
         return { ...base, type: 'file', local: new LocalFile(path, { exists }), remote, change: 'none' };
       }
       case 'link':
-        return { ...base, type: 'link', target: kind.target };
+        return { ...base, type: 'link', target: kind.target, state: kind.isNew === true ? 'unconfirmed' : 'usable' };
       default:
         return { ...base, type: kind.type };
     }

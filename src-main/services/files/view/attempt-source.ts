@@ -84,7 +84,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   async lookUp(path: string): Promise<SourceEntry | null> {
     const found = await this.#find(path);
     if (found === null) return null;
-    this.files.checkLink(found);
+    if (this.#files.isNewLink(found)) throw this.#files.changed(found.local);
     this.served.addSeen(found);
     return found.entry;
   }
@@ -225,7 +225,10 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const all = await this.#files.entriesOf(folder);
     const entries = await filterInTurns(all, (found) => this.#exists(found));
     this.served.addListed(folder, entries, all);
-    return entries.map(({ path: entryPath, entry }) => ({ name: nameOf(entryPath), entry }));
+    return entries.map((found) => ({
+      name: nameOf(found.path),
+      entry: this.#files.isNewLink(found) ? { ...found.entry, isNew: true } : found.entry,
+    }));
   }
 
   /** Null if the task does not get the file. */

@@ -46,6 +46,12 @@ export const stampOf = ({ dev, ino, size, mtimeNs, ctimeNs }: BigIntStats): File
     ctimeMs: toMs(ctimeNs),
   });
 
+/** Null if nothing is there. Throws a FailureError on other errors. */
+export async function stampAt(local: string): Promise<FileStamp | null> {
+  const stats = await lstat(toFsPath(local), { bigint: true }).catch(nullIfNotFound(local));
+  return stats && stampOf(stats);
+}
+
 export const versionOf = (stamp: FileStamp): string => formatStamp(stamp, 'contents');
 
 /** Stats the entry at `location` by the path `via`. Null if it is missing, or a device, socket or pipe. Throws on other errors. */

@@ -1,14 +1,16 @@
 /** The submitter's files as they were at one moment, as far as the disk and the job's own undo copies still have them. */
+import { dirname } from 'node:path';
 import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { withReadFailure } from '../../common/file-failure.ts';
-import { readRange, type Found, type Location } from './disk-entries.ts';
+import { readRange, stampAt, type Found, type Location } from './disk-entries.ts';
 import type { DiskTree } from './disk-tree.ts';
 import { isOriginalOf, type OwnChanges } from './own-changes.ts';
-import { childOf } from './view-paths.ts';
+import { childOf, toViewPath } from './view-paths.ts';
 
 export interface SubmittedFilesOptions {
   readonly job: JobId;
@@ -28,6 +30,8 @@ type Folder = Location & Pick<Found, 'original'>;
 /** Methods throw a FailureError. */
 export class SubmittedFiles {
   readonly #options: SubmittedFilesOptions;
+  /** The inodes of the folders that were found to be in their place, by local path. */
+  readonly #foldersInPlace = new Map<string, number>();
 
   constructor(options: SubmittedFilesOptions) {
     this.#options = options;
@@ -48,12 +52,13 @@ export class SubmittedFiles {
   }
 
   /** A link that was made since the submission may lead to other files, which are older than that themselves. */
-  checkLink(found: Found): void {
-    if (found.entry.type === 'link' && this.#isNewer(found)) throw this.changed(found.local);
+  isNewLink({ entry, stamp }: Found): boolean {
+    return entry.type === 'link' && this.#isLater(stamp.changedMs);
   }
 
   /** Returns the file, if it has this version and had it at the submission. */
   async unchanged(file: Found, version: string): Promise<Found> {
+    if (file.original === undefined) await this.#checkInPlace(dirname(file.local));
     if (this.#isUnchanged(file, version)) return file;
     const original = await this.#originalOf(file, version);
     if (original === null) throw this.changed(file.local);
@@ -90,13 +95,35 @@ export class SubmittedFiles {
 
   #isUnchanged(file: Found, version: string): boolean {
     const isSame = file.original === undefined ? file.entry.version === version : isOriginalOf(file, version);
-    return file.entry.type === 'file' && isSame && !this.#isNewer(file);
+    return file.entry.type === 'file' && isSame && !this.#isLater(file.stamp.changedMs);
   }
 
   /** A time in the future comes from another clock, such as a camera's, and would fail every later run too. */
-  #isNewer({ stamp: { changedMs } }: Found): boolean {
+  #isLater(timeMs: number): boolean {
     const { asOf, clock } = this.#options;
-    return Math.floor(changedMs) > asOf && changedMs <= clock.wall() + roundingMs;
+    return Math.floor(timeMs) > asOf && timeMs <= clock.wall() + roundingMs;
+  }
+
+  /** Throws if this folder, or one above it, has come here since the submission. Its files keep their old times then. */
+  async #checkInPlace(local: string): Promise<void> {
+    const parent = dirname(local);
+    if (parent === local) return;
+    const stamp = await stampAt(local);
+    if (stamp === null || this.#foldersInPlace.get(local) === stamp.inode) return;
+    if (await this.#wasRenamed(local, stamp)) throw this.changed(local);
+    await this.#checkInPlace(parent);
+    this.#foldersInPlace.set(local, stamp.inode);
+  }
+
+  /** A rename changes a folder's ctime and its parent's. New entries change its mtime too, and a new mode leaves the parent alone. */
+  async #wasRenamed(local: string, { changedMs, modifiedMs }: FileStamp): Promise<boolean> {
+    if (!this.#isLater(changedMs) || this.#isLater(modifiedMs)) return false;
+    const parent = await stampAt(dirname(local));
+    if (parent === null || !this.#isLater(parent.changedMs) || parent.changedMs < changedMs - roundingMs) return false;
+    // The job itself may have set the mode.
+    const { ownChanges } = this.#options;
+    const before = async () => ownChanges?.entryBefore({ path: toViewPath(local), local }, null);
+    return !(await withReadFailure(local, before));
   }
 
   /** Null unless the job itself has changed the file from this version. */

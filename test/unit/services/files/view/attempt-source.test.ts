@@ -92,6 +92,24 @@ describe('a file', () => {
     expect(await (await disk.run()).cat(name)).toBe('new');
   });
 
+  it('in a folder that was swapped for an older one fails the task, unlike one that got neighbours', async () => {
+    const disk = await submitterDisk({ 'project/data/a/x': 'now', 'project/old/a/x': 'then', 'project/src/y': 'y' });
+    const job = await disk.submit();
+    const running = disk.taskOn(job.attempt());
+    expect(await running.cat('project/data/a/x')).toBe('now');
+    await job.passTime();
+    await chmod(disk.local('project/data'), 0o700);
+    expect(await disk.taskOn(job.attempt()).cat('project/data/a/x')).toBe('now');
+
+    await rename(disk.local('project/data'), disk.local('project/new'));
+    await rename(disk.local('project/old'), disk.local('project/data'));
+    await disk.save({ 'project/src/z': '' });
+    for (const task of [running, disk.taskOn(job.attempt())]) {
+      await expect(failingInEnglish(task.cat('project/data/a/x'))).rejects.toMatchObject(again);
+      expect(await task.cat('project/src/y')).toBe('y');
+    }
+  });
+
   it.each(['edited', 'deleted'])('that is %s between two reads fails the task', async (what) => {
     const disk = await submitterDisk({ 'project/a.txt': 'old' });
     const job = await disk.submit();

@@ -109,6 +109,8 @@ export const jobSchema = z.object({
       delivered: z.number(),
       pending: z.number(),
       folder: z.string(),
+      /** If results have gone outside `folder`: the first six folders that have got any, which may include it. */
+      places: z.optional(z.array(z.string())),
       error: textSchema,
       /** Sentences about results that were stored under an unexpected name. */
       remarks: z.array(textSchema),

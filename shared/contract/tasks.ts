@@ -200,6 +200,8 @@ export const tasks = {
         submittedBy,
         /** Unreachable machines, which may go on running a cancelled task until they are back. */
         mayStillRunOn: z.optional(z.array(nodeRefSchema)),
+        /** On the submitting machine: the subfolder in which the files of one of the running tasks will arrive, if it has written any. */
+        partialResultsIn: z.optional(z.string()),
       }),
     ),
   /** Stops a job's tasks on this machine, whoever submitted it. Those that may be repeated go to other machines. */

@@ -27,15 +27,21 @@ export async function cancelTasks(
   const by = nodeRef(peer.membership, peer.self).name;
   const indices = index === null ? null : [index];
   const { tasks } = peer.replica.state();
-  const runsSelectedTask = (node: NodeId): boolean =>
-    tasks.openOn(node).some(({ key }) => key.job === job && (index === null || key.index === index));
+  const selectedOn = (node: NodeId) =>
+    tasks.openOn(node).filter(({ key }) => key.job === job && (index === null || key.index === index));
   const workers = [...(tasks.job(job)?.where ?? [])];
-  const unreachable = workers.filter((node) => !peer.jobs.view.isConnected(node) && runsSelectedTask(node));
+  const unreachable = workers.filter((node) => !peer.jobs.view.isConnected(node) && selectedOn(node).length > 0);
+  const [running] = workers.flatMap(selectedOn);
 
   const cancelled = await proposeChange(peer, { type: 'tasks-cancelled', job, indices, by, reason });
-  const answer = { cancelled, job: { id: job, name: selected.spec.name }, ...whose };
-  if (unreachable.length === 0) return answer;
-  return { ...answer, mayStillRunOn: unreachable.map((node) => nodeRef(peer.membership, node)) };
+  const partialResultsIn = running && (await peer.delivery.subfolderIfCancelled(job, running.key.index));
+  return {
+    cancelled,
+    job: { id: job, name: selected.spec.name },
+    ...whose,
+    ...(unreachable.length > 0 && { mayStillRunOn: unreachable.map((node) => nodeRef(peer.membership, node)) }),
+    ...(partialResultsIn && { partialResultsIn }),
+  };
 }
 
 /** The answer also says if inputs have changed since the job was submitted. */

@@ -1,23 +1,44 @@
 /** What a task changes in its view is changed on the submitter. For more random scripts: `SEED=1 RUNS=50 npm test -- delivered-changes`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import type { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { householdWithViews } from '../large-work/household.ts';
+import { Dice } from './dice.ts';
 import { hasFuse } from './has-fuse.ts';
 import { randomScript } from './random-script.ts';
 
 const slow = { timeout: 180_000 };
 const firstSeed = Number(process.env['SEED'] ?? 1);
-const seeds = Array.from({ length: Number(process.env['RUNS'] ?? 2) }, (_, index) => firstSeed + index);
+const seedsOf = (runs: number): number[] =>
+  Array.from({ length: Number(process.env['RUNS'] ?? runs) }, (_, index) => firstSeed + index);
+const faults = ['killed worker', 'lost link', 'killed submitter'] as const;
 
 const tree = String.raw`find . -type f -printf '%p %m ' -exec sh -c 'cksum < "$0"' {} \; -o -printf '%p %y %m %l\n' | sort`;
 /** The times that were given or set. Undo gives some files the current time. */
 const times = String.raw`find . -type f ! -newermt 2020-01-01 -printf '%p %Ts\n' | sort`;
 
-describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
-  const { folder } = householdWithViews();
+async function killAndStart(node: NodeProcess): Promise<void> {
+  await node.kill();
+  await node.start();
+}
 
-  it.each(seeds)('are those of a local run, and undo takes them back, for script %i', slow, async (seed) => {
+/** Runs `work` while the machine is cut off from the others. */
+async function withoutLink({ api, name }: NodeProcess, work: () => Promise<void>): Promise<void> {
+  await api.outages.begin({ machine: name, forMs: 60_000 });
+  try {
+    for await (const { view } of await api.outages.watch()) if (view.own !== null) break;
+    await work();
+  } finally {
+    await api.outages.end();
+  }
+}
+
+describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
+  const { folder, machine } = householdWithViews();
+
+  it.each(seedsOf(2))('are those of a local run, and undo takes them back, for script %i', slow, async (seed) => {
     const { cwd, sh } = await folder();
     const { script, files } = randomScript(cwd, seed, 4 + (seed % 5) * 5);
     writeFileSync(join(cwd, 'script'), script);
@@ -33,6 +54,43 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     const undone = await sh('cd job/work; skein undo last --yes 2>&1 || true');
     expect(await listing('job'), `${about}\n${undone}`).toBe(await listing('start'));
   });
+
+  it.each(seedsOf(faults.length))(
+    'are those of a local run, or none, amid a lost link or a kill, for script %i',
+    slow,
+    async (seed) => {
+      const { cwd, sh } = await folder();
+      const { script } = randomScript(cwd, seed, 15);
+      const dice = new Dice(`fault ${seed}`);
+      // The task stops at a random line, or after its last. Without a sandbox, an absolute path inside a program is the worker's.
+      const lines = script.split('\n');
+      const stopsAt = dice.oneIn(2) ? lines.length : 1 + dice.below(lines.length);
+      const stop = `: > ${cwd}-stopped; until [ -e ${cwd}-go ]; do sleep 0.01; done`;
+      await sh('cp -a start job');
+      for (const side of ['start', 'local', 'job'])
+        writeFileSync(join(cwd, side, 'work', 'script'), lines.toSpliced(stopsAt, 0, stop).join('\n'));
+      const job = await sh('cd job/work; skein submit --on cy -- sh script ../out');
+      await sh(`eventually test -e ${cwd}-stopped`);
+
+      const goOn = async (): Promise<void> => {
+        writeFileSync(`${cwd}-go`, '');
+        // This only picks the moment: while the task runs, reports or uploads, or while its results are placed.
+        await sleep(dice.below(300));
+      };
+      const fault = faults[seed % faults.length];
+      if (fault === 'lost link') await withoutLink(machine('cy'), goOn);
+      else await goOn().then(() => killAndStart(machine(fault === 'killed submitter' ? 'ada' : 'cy')));
+
+      const said = await sh(`skein wait ${job} 2>&1 || echo "exit code $?"`);
+      const about = `${cwd}\n${fault} at line ${stopsAt}\n${script}\n${said}`;
+      const listing = (side: string) => sh(`set +x; cd ${side}; rm -rf work/*' (failed)'; ${tree}`);
+      const hasFailed = said.includes('exit code');
+      expect(hasFailed && fault !== 'killed worker', about).toBe(false);
+      expect(await listing('job'), about).toBe(await listing(hasFailed ? 'start' : 'local'));
+      const undone = await sh(`cd job/work; skein undo ${job} --yes 2>&1 || true`);
+      expect(await listing('job'), `${about}\n${undone}`).toBe(await listing('start'));
+    },
+  );
 
   it.each(['submit -k', 'here'])('add up when the tasks of %s append to the same files', slow, async (form) => {
     const task = 'for file in old new ../out/new; do echo $1 >> $file.log; done';
@@ -54,6 +112,34 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     );
   });
 
+  it.each(['', '--output old.log'])('include the old lines of an unsent file with --into %s', slow, async (flags) => {
+    const { sh } = await folder({ 'work/task.sh': 'echo 1 >> old.log', 'work/old.log': '0\n' });
+    const job = `skein run --on bob --into ../out ${flags} -- sh < task.sh`;
+    expect(await sh(`cd work; ${job}; cat old.log ../out/old.log`)).toBe('0\n0\n1');
+  });
+
+  it('fail a step that only hands its results on, if they lie outside or lack their content', slow, async () => {
+    const steps = `steps:
+      first: { command: sh task.sh ../out, on: bob }
+      second: { each-result: first, command: 'cat {}', stdout: '{name}.copy', on: bob }`;
+    const { sh } = await folder({ 'work/steps.yaml': steps, 'work/old': '0\n', 'out/kept': '' });
+    const run = (script: string) =>
+      sh(`cd work; echo '${script}' > task.sh; skein submit -f steps.yaml --wait 2>&1 || echo failed`);
+    expect(await run('echo 1 | tee part $1/new')).toMatch(/only hands its results on.*out\/new.*failed$/s);
+    expect(await run('mv $(echo dlo | rev) part')).toMatch(/appended to old without having the content.*failed$/s);
+  });
+
+  it('are named by the folders that they went to, also after a cancellation', slow, async () => {
+    const { sh, cwd } = await folder({ 'work/a': '', 'out/kept': '' });
+    const said = await sh('cd work; skein submit --on bob --wait -- cp a ../out/a 2>&1');
+    expect(said).toContain(`Outputs are in ${cwd}/out.`);
+
+    const job = await sh(`cd work; skein submit --on bob -- sh -c 'echo half > part; echo ready; sleep 600'`);
+    await sh(`eventually sh -c 'skein logs ${job} | grep -q ready'`);
+    expect(await sh(`skein cancel ${job} 2>&1`)).toContain(`“job ${job} (cancelled)”`);
+    expect(await sh(`eventually cat 'work/job ${job} (cancelled)/part'`)).toBe('half');
+  });
+
   it('are all left undone if one needs an answer that nobody can give', slow, async () => {
     const task = 'echo new > new; rm old; echo new > ../elsewhere';
     const { sh } = await folder({ 'work/task.sh': task, 'work/old': '' });
@@ -70,6 +156,7 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     const run = (script: string) => sh(`echo '${script}' | skein run --on bob -- sh 2>&1 > /dev/null || echo failed`);
     expect(await run('git status; echo 1 | tee node_modules/.cache/a node_modules/.cache/b')).toBe('');
     expect(await run('echo 1 > node_modules/x/b')).toMatch(/do not come back.*: node_modules$/);
+    expect(await run('echo 1 > .git/hooks/pre-commit')).toMatch(/do not come back.*: \.git$/);
     expect(await run(`${git} commit --allow-empty -m second`)).toMatch(/changed the git repository.*failed$/s);
     expect(await sh(tree)).toBe(before);
   });

@@ -37,6 +37,7 @@ export const results = {
   'results.renamedButGone':
     '{path} was deleted or moved while the job ran, and is back under the name that the command gave it.',
   'results.partialOutput': 'The output of {task} from before it failed is in {folder}.',
+  'results.cancelledOutput': 'The output of {task} from before it was cancelled is in {folder}.',
   'results.manifestGone': 'The list of tasks has gone from the content store; the results stay there.',
   'results.submitterUnreachable': 'The submitter could not be reached to take the outputs.',
   'results.submitterRefused': 'The submitter refused the outputs: {reason}',
@@ -79,6 +80,12 @@ export const results = {
     'The task changed or moved {path}, which is a private key. Run that step on your own machine.',
   'results.changeRefused': 'The task changed {path}, which this job may not change.',
   'results.changesStayed': 'Changes to dependencies and settings do not come back, so these are as they were: {names}',
+  'results.stepChangesOutside': 'This step only hands its results on to later steps, but it has changed {names}.',
+  'results.giveStepFolder': 'Give the step an “into” folder of its own. Its changes are then made here too.',
+  'results.stepLacksContent':
+    'The step has renamed, linked or appended to {names} without having the content, and so cannot hand it on.',
+  'results.addStepInput': 'Add that to the step’s “input”.',
+  'results.changesNotRecorded': 'The task’s changes could not be recorded on the submitting machine.',
   'results.moveStays': 'The task moved a file to or from {path}, and changes there do not come back.',
   'results.nothingChanged': 'nothing was changed here. {reason}',
   'results.gitChangesStay':

@@ -40,6 +40,7 @@ export const results: Record<keyof typeof english, string> = {
   'results.renamedButGone':
     '{path} wurde während des Auftrags gelöscht oder verschoben und ist unter dem Namen zurück, den der Befehl vergeben hat.',
   'results.partialOutput': 'Was <t>{task}</t> vor dem Scheitern hinterließ, ist in {folder}.',
+  'results.cancelledOutput': 'Was <t>{task}</t> vor dem Abbruch hinterließ, ist in {folder}.',
   'results.manifestGone': 'Die Liste der Aufgaben ist aus dem Dateispeicher verschwunden; die Ergebnisse bleiben dort.',
   'results.submitterUnreachable': 'Der Auftraggeber war nicht erreichbar, um die Ergebnisse zu nehmen.',
   'results.submitterRefused': 'Der Auftraggeber hat die Ergebnisse abgelehnt: <t>{reason}</t>',
@@ -85,6 +86,14 @@ export const results: Record<keyof typeof english, string> = {
   'results.changeRefused': 'Die Aufgabe hat {path} geändert, was dieser Auftrag nicht ändern darf.',
   'results.changesStayed':
     'Änderungen an Abhängigkeiten und Einstellungen kommen nicht zurück, daher ist unverändert: {names}',
+  'results.stepChangesOutside':
+    'Dieser Schritt reicht seine Ergebnisse nur an spätere Schritte weiter, hat aber {names} geändert.',
+  'results.giveStepFolder':
+    'Gib dem Schritt mit „into“ einen eigenen Ordner. Dann werden seine Änderungen auch hier ausgeführt.',
+  'results.stepLacksContent':
+    'Der Schritt hat {names} umbenannt, verknüpft oder verlängert, ohne den Inhalt zu haben, und kann ihn daher nicht weiterreichen.',
+  'results.addStepInput': 'Trage das beim Schritt unter „input“ ein.',
+  'results.changesNotRecorded': 'Die Änderungen der Aufgabe konnten beim Auftraggeber nicht festgehalten werden.',
   'results.moveStays':
     'Die Aufgabe hat eine Datei nach oder aus {path} verschoben, und Änderungen dort kommen nicht zurück.',
   'results.nothingChanged': 'hier wurde nichts geändert. {reason}',

@@ -42,3 +42,7 @@ export function outcomeExitCode(detail: JobDetail, oneTask: boolean): number {
 
 /** `81.3` selects one task, `81` and `last` a job. */
 export const selectsOneTask = (selector: string): boolean => /^(\d+|last)\.\d+$/.test(selector);
+
+/** Those files arrive only after the job has ended, when the command may have exited. */
+export const describePartialResults = (folder: string): string =>
+  `Any files that a running task has written will arrive in a folder such as “${folder}”.`;

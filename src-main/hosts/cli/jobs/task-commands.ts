@@ -21,7 +21,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { formatFields } from '../terminal/format-table.ts';
 import { formatArgv, formatCountOf, formatTimeAgo } from '../terminal/format.ts';
 import { groupJobFlags } from '../help/help-groups.ts';
-import { selectsOneTask } from './job-outcome.ts';
+import { describePartialResults, selectsOneTask } from './job-outcome.ts';
 import { noteSubmitter } from './job-control-commands.ts';
 import { jobTable } from './job-table.ts';
 import { offerDownload } from '../submit/offer-download.ts';
@@ -367,7 +367,7 @@ function formatTasksOf(selector: string, count: number): string {
 
 async function cancel(context: CliContext, flags: { reason?: string }, selector: string): Promise<number> {
   const { client } = await context.node();
-  const { cancelled, job, submittedBy, mayStillRunOn } = await client.tasks.cancel({
+  const { cancelled, job, submittedBy, mayStillRunOn, partialResultsIn } = await client.tasks.cancel({
     selector,
     reason: flags.reason ?? '',
   });
@@ -377,6 +377,7 @@ async function cancel(context: CliContext, flags: { reason?: string }, selector:
   const name = numbered === selector || !job?.name ? '' : ` (${job.name})`;
   context.note(`Cancelled ${formatTasksOf(numbered, cancelled)}${name}.`);
   noteSubmitter(context, submittedBy);
+  if (partialResultsIn !== undefined) context.note(describePartialResults(partialResultsIn));
   for (const { name } of mayStillRunOn ?? [])
     context.note(`${name} is offline, and may go on running its tasks until it is back.`);
   return exitCodes.done;

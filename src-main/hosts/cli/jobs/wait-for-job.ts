@@ -12,6 +12,8 @@ import { printFailure } from '../terminal/failure-output.ts';
 import { TaskQuestionPrompt } from '../terminal/task-question-prompt.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
 
+const placesShownMax = 5;
+
 /**
  * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
  * Throws `timed-out` after `timeoutMs`. Unless `asks` is false, the tasks' questions are asked, or fail them if there is no terminal.
@@ -110,9 +112,14 @@ export async function reportJobOutcome(
 export function reportResultFiles(context: CliContext, job: Job): void {
   const { delivery } = job;
   if (delivery === null) return;
-  if (delivery.delivered > 0) context.note(`Outputs are in ${delivery.folder}.`);
+  if (delivery.delivered > 0) context.note(describeOutputPlaces(delivery));
   for (const remark of resultRemarks(job)) context.note(remark);
   if (delivery.error !== '') context.note(`Some outputs are missing: ${delivery.error}`);
+}
+
+export function describeOutputPlaces({ folder, places = [folder] }: NonNullable<Job['delivery']>): string {
+  const others = places.length > placesShownMax ? ' and other folders' : '';
+  return `Outputs are in ${places.slice(0, placesShownMax).join(', ')}${others}.`;
 }
 
 /** Remarks about results that were renamed or are still on other machines. */

@@ -15,7 +15,7 @@ export async function cancelOnInterrupt(
     if (isInterrupted) return left.resolve(null);
     isInterrupted = true;
     context.note(`Cancelling job ${job}. To take back what it has done so far: skein undo ${job}`);
-    void canceller.cancel(reasonOfSignal(signal), () => left.resolve(null));
+    void canceller.cancel(reasonOfSignal(signal), () => left.resolve(null), { namesFolder: true });
   });
   let code: number | null = null;
   try {

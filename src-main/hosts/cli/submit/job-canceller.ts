@@ -6,6 +6,7 @@ import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { untilUnanswered } from '../connection/stop-request.ts';
+import { describePartialResults } from '../jobs/job-outcome.ts';
 
 /** How long a command that leaves without waiting for its job still waits for the node to confirm the cancellation. */
 const lastConfirmationMs = 2_000;
@@ -31,11 +32,11 @@ export class JobCanceller {
 
   /**
    * Resolves when the node has answered, and calls `giveUp` if the command should stop waiting for it. Only the first call
-   * has an effect.
+   * has an effect. If `namesFolder`, the user is told where the files of running tasks go.
    */
-  cancel(reason: string, giveUp: () => void): Promise<void> {
+  cancel(reason: string, giveUp: () => void, { namesFolder = false } = {}): Promise<void> {
     if (this.#request !== null) return this.#request.answered;
-    const answered = this.#send(reason);
+    const answered = this.#send(reason, namesFolder);
     this.#request = { reason, answered };
     void untilUnanswered(this.#context, answered, this.#closing.signal).then(() => {
       this.#isUnanswered = true;
@@ -46,8 +47,10 @@ export class JobCanceller {
 
   /** Call before the command exits. Returns whether the cancellation was left to the node, which the user is told. */
   async close({ hasEnded }: { readonly hasEnded: boolean }): Promise<boolean> {
-    const request = hasEnded || this.#closing.signal.aborted ? null : this.#request;
-    const isDeferred = request !== null && (this.#isUnanswered || !(await this.#isConfirmed(request.answered)));
+    const request = this.#closing.signal.aborted ? null : this.#request;
+    // The job's end may be seen before the answer, which can have news for the user.
+    const isConfirmed = request === null || (!this.#isUnanswered && (await this.#isConfirmed(request.answered)));
+    const isDeferred = !isConfirmed && !hasEnded;
     this.#closing.abort();
     if (isDeferred) this.#defer(request.reason);
     return isDeferred;
@@ -58,14 +61,17 @@ export class JobCanceller {
     return Promise.race([answered.then(() => true), late]);
   }
 
-  async #send(reason: string): Promise<void> {
+  async #send(reason: string, namesFolder: boolean): Promise<void> {
     const context = this.#context;
     const { signal } = this.#closing;
     const selector = String(this.#job);
     try {
       if (await this.#interrupt(reason)) return;
       // Whoever loses a lock must still be able to stop the work that they have started.
-      await reconnectorOf(context).retry(signal, ({ client }) => client.tasks.cancel({ selector, reason, fences: [] }));
+      const { partialResultsIn } = await reconnectorOf(context).retry(signal, ({ client }) =>
+        client.tasks.cancel({ selector, reason, fences: [] }),
+      );
+      if (namesFolder && partialResultsIn !== undefined) context.note(describePartialResults(partialResultsIn));
     } catch (error) {
       if (signal.aborted) return;
       context.note(`Job ${selector} could not be cancelled: ${english(context.failureOf(error).message)}`);

@@ -17,7 +17,7 @@ import { feedInput } from './standard-input.ts';
 import { afterEarlierJobs } from '../submit/earlier-jobs.ts';
 import { JobCanceller, reasonOfSignal } from '../submit/job-canceller.ts';
 import { errorWhileFollowing, submitWithProgress } from '../submit/submit-job.ts';
-import { resultRemarks } from '../jobs/wait-for-job.ts';
+import { describeOutputPlaces, resultRemarks } from '../jobs/wait-for-job.ts';
 import { printFailure } from '../terminal/failure-output.ts';
 import { TaskQuestionPrompt } from '../terminal/task-question-prompt.ts';
 import { formatJobWait, WaitNotice } from '../terminal/wait-notice.ts';
@@ -64,7 +64,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
     context.note(
       `${runsInWorkspace ? 'Stopping' : 'Cancelling'} job ${id}. Press Ctrl+C again to exit without waiting.`,
     );
-    void canceller.cancel(reasonOfSignal(signal), () => detach.abort());
+    void canceller.cancel(reasonOfSignal(signal), () => detach.abort(), { namesFolder: true });
   });
   const onInputError = (error: unknown): void => {
     if (!detach.signal.aborted)
@@ -162,7 +162,7 @@ async function finish(
   const { job, tasks } = detail;
   const attempt = tasks[0]?.attempts.at(-1);
   if (job.delivery !== null && job.delivery.delivered > 0 && job.delivery.folder !== expectedFolder)
-    context.note(`Outputs are in ${job.delivery.folder}.`);
+    context.note(describeOutputPlaces(job.delivery));
   for (const remark of resultRemarks(job)) context.note(remark);
   if (job.delivery !== null && job.delivery.error !== '') {
     context.note(`skein: outputs of job ${job.id} are not all in ${job.delivery.folder}: ${job.delivery.error}`);

@@ -18,7 +18,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
 import { createFolder } from '../writer/create-folder.ts';
-import { taskEndedBy } from './records/attempt-names.ts';
+import { taskEndedBy, wasCancelled } from './records/attempt-names.ts';
 import { absenceOf, freeBytesAt, knownExistingPartOf } from './placing/destination.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
@@ -191,6 +191,7 @@ export class DeliveryIo {
       const writing = this.placer.place(job, {
         ...attempt,
         list,
+        isCancelled: wasCancelled(task, name),
         isFromWindows,
         isForeign: worker !== undefined && this.#isForeign(worker),
         isOnSubmitter: worker === replica.self,
@@ -203,6 +204,8 @@ export class DeliveryIo {
     if (placed === null) return { type: 'obsolete' };
 
     await records.recordRemarks(manifest, placed.remarks);
+    // Only a task in a view can write outside the results folder.
+    if (job.record.view !== undefined) await records.recordPlaces(manifest, placed.places);
     await records.recordDelivered(manifest, name);
     store.placed(placed.contents);
     if (!attempt.failed) await this.pieces.discard(job, task.index);

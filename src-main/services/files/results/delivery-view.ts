@@ -17,6 +17,8 @@ export interface ResultDeliveryState {
   readonly delivered: number;
   readonly pending: number;
   readonly folder: string;
+  /** If results have gone to other folders: the first few that have got any. */
+  readonly places?: string[];
   readonly error: Text;
   /** Sentences for the user about where results were placed. */
   readonly remarks: Text[];
@@ -111,6 +113,7 @@ export function describeDelivery(
     delivered,
     pending,
     folder: record?.folder ?? '',
+    ...(record?.places.some((place) => place !== record.folder) && { places: [...record.places] }),
     error,
     remarks: [
       ...firstRemarks([...joinFailures(tasks, { id, record }), ...remarks]),

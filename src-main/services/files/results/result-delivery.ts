@@ -249,6 +249,13 @@ export class ResultDelivery {
     return this.#io.placer.taskSubfolder(...args);
   }
 
+  /** The subfolder for the files that a task has written if it is cancelled now; null if they get none, or do not come here. */
+  async subfolderIfCancelled(id: JobId, index: number): Promise<string | null> {
+    const job = this.#jobs.get(id);
+    if (job === undefined || !hasRecord(job) || job.record.splits !== undefined) return null;
+    return this.taskSubfolder(job, { index, failed: true, isCancelled: true });
+  }
+
   /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
   setWaitReason(job: JobId, reason: Text): void {
     const ownJob = this.#jobs.get(job);

@@ -201,5 +201,6 @@ function hasChangedRepository({ created, edited, deleted }: Difference): boolean
   return [...files, ...deleted].some(isRepositoryState);
 }
 
+/** Submodules and linked work trees have their state in subfolders of `.git`. */
 export const isRepositoryState = (path: string): boolean =>
-  /(^|\/)\.git\/(HEAD$|config$|packed-refs$|refs\/|objects\/)/.test(path);
+  /(^|\/)\.git\/((modules|worktrees)\/.+\/)?(HEAD$|config$|packed-refs$|refs\/|objects\/)/.test(path);

@@ -37,5 +37,8 @@ export async function acceptChanges(
   const resultsFolder = await resolveExisting(record.folder);
   const accepted = await judgeChanges(changes, { source, userFiles, folder, resultsFolder, signal });
   await records.recordAccepted(job.manifest, name, accepted);
+  // Delivery would take a record that it cannot read for one that a crash has cut short, and leave out these changes.
+  if ((await records.acceptedOf(job.manifest, name)) === null)
+    throw failureError('precondition-failed', msg('results.changesNotRecorded'));
   return accepted.staying;
 }

@@ -2,6 +2,7 @@
  * A file that a task has renamed without reading it, or whose mode or time it has set, has no blob. Usually it needs none, because the user's
  * own file is moved or changed. Where it must be written after all, its content is taken from that file.
  */
+import { assert } from '../../../../../shared/assert.ts';
 import { failureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { isAsWritten } from '../../../../../shared/domain/file-stamp.ts';
@@ -67,10 +68,22 @@ async function storeOriginal({ file, path }: Original, store: ContentStore, hold
   hold.keep([file.hash]);
   if (await store.has(file.hash)) return true;
   const [stat] = await store.statReader.stat([path]);
-  if (stat?.type !== 'file' || stat.bytes !== file.bytes) return false;
+  return stat?.bytes === file.bytes && (await storeAsItIs(path, store, hold))?.hash === file.hash;
+}
+
+/** Stores a file of the user's as a blob of its own. Null if there is no such file. Throws on disk errors. */
+export async function storeAsItIs(
+  path: string,
+  store: ContentStore,
+  hold: BlobPin,
+): Promise<Omit<StagedFile, 'path'> | null> {
+  const [stat] = await store.statReader.stat([path]);
+  if (stat?.type !== 'file') return null;
   const [stored] =
-    file.bytes <= pieceBytes
+    stat.bytes <= pieceBytes
       ? [unwrapResult(await store.putBytes(await readFile(toFsPath(path)), hold))]
       : unwrapResult(await store.stage([{ ...stat, absolute: path }], { hold, isSettled: true }));
-  return stored?.hash === file.hash;
+  assert(stored !== undefined, 'each file is stored');
+  const { hash, bytes } = stored;
+  return { type: 'file', hash, at: 0, bytes, mode: stat.mode & 0o777, modifiedMs: stat.modifiedMs };
 }

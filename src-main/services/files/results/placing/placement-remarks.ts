@@ -25,7 +25,8 @@ export async function placementRemarks(delivery: TaskDelivery): Promise<readonly
 function partialOutput({ job, task, policy, subfolder, entries }: TaskDelivery): readonly Text[] {
   if (!task.failed || policy.placesFailedResults || entries.length === 0) return [];
   const producer = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
-  return [msg('results.partialOutput', { task: producer, folder: subfolder ?? '' })];
+  const id = task.isCancelled === true ? 'results.cancelledOutput' : 'results.partialOutput';
+  return [msg(id, { task: producer, folder: subfolder ?? '' })];
 }
 
 /** An edited input has arrived at another path than it was read from, so that the original stays unchanged. */

@@ -7,6 +7,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { fateOf } from '../../../../core/delivery/file-fate.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { KeyedMutex } from '../../../common/concurrency.ts';
 import { readPaths } from '../../history/read-paths.ts';
 import { areSameFiles } from '../../history/same-files.ts';
@@ -88,8 +89,9 @@ export class ResultFolder {
     this.remarks.push(...remarks);
     const root = await realFolder(this.#root);
     const paths = await ResultPaths.in(root, this.#source, this.remarks);
+    using hold = this.#source.store.hold();
     if (subfolder !== null) {
-      await this.#appendShared(entries, paths);
+      await this.#appendShared(entries, paths, hold);
       await paths.enter(subfolder);
     }
 
@@ -114,8 +116,8 @@ export class ResultFolder {
     const steps = new ResultSteps(
       this.#source,
       located.map(({ path }) => path),
+      hold,
     );
-    using hold = this.#source.store.hold();
     await this.#placeFiles(await withKeptContents(located, this.#source, hold), steps);
     await this.#finishFolders(folders, paths);
     await this.#logDivertedFolders(folders, entries, paths);
@@ -168,14 +170,14 @@ export class ResultFolder {
   }
 
   /** Appends to the files that all tasks share. These are in the job's folder even if the task has a subfolder. */
-  async #appendShared(entries: readonly StagedEntry[], paths: ResultPaths): Promise<void> {
+  async #appendShared(entries: readonly StagedEntry[], paths: ResultPaths, hold: BlobPin): Promise<void> {
     const shared: LocatedResult[] = [];
     for (const file of filesOf(entries)) {
       if (appendRuleOf(file, this.#source.appends) === null) continue;
       const result = await paths.locate(file);
       if (result !== null) shared.push(result);
     }
-    await this.#placeBatch(shared, new ResultSteps(this.#source, []), ({ action }) => action === 'append');
+    await this.#placeBatch(shared, new ResultSteps(this.#source, [], hold), ({ action }) => action === 'append');
   }
 
   /**

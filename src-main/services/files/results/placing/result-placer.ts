@@ -6,7 +6,7 @@
  * - A *held* result waits for `skein apply`; see `hold-ignored-results.ts`.
  * - A *renamed input* needs no writing, because the user's own file is moved when the job has ended; see `folder-changes.ts`.
  */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
@@ -35,6 +35,8 @@ export interface PlacedResults {
   readonly contents: readonly ContentHash[];
   /** Sentences for the user about where the results were placed. */
   readonly remarks: readonly Text[];
+  /** The job's results folder if it has got results, and the other folders that have. */
+  readonly places: readonly string[];
 }
 
 export class ResultPlacer {
@@ -69,6 +71,7 @@ export class ResultPlacer {
     return {
       contents: filesOf(results.entries).map((file) => file.hash),
       remarks: await placementRemarks(delivery),
+      places: placesOf(delivery),
     };
   }
 
@@ -93,7 +96,7 @@ export class ResultPlacer {
   /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
   taskSubfolder(
     job: Omit<ResultsJob, 'submittedAt'>,
-    task: Pick<EndedTask, 'index' | 'failed'>,
+    task: Pick<EndedTask, 'index' | 'failed' | 'isCancelled'>,
   ): Promise<string | null> {
     return taskSubfolderOf(this.#context, job, task);
   }
@@ -177,3 +180,12 @@ export class ResultPlacer {
 
 const entriesAt = ({ entries }: TaskDelivery, paths: ReadonlySet<string>): readonly StagedEntry[] =>
   entries.filter(({ path }) => paths.has(path));
+
+function placesOf({ job, entries, view }: TaskDelivery): readonly string[] {
+  const places = entries.flatMap(({ type, path }) => {
+    const outside = leadsOutside(path) ? view.outside.get(path) : undefined;
+    if (outside === undefined) return job.record.folder;
+    return type === 'folder' ? outside : dirname(outside);
+  });
+  return [...new Set(places)];
+}

@@ -5,10 +5,12 @@
 import { basename, dirname, join } from 'node:path';
 import { assert } from '../../../../../shared/assert.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import type { StagedFile } from '../../../../../shared/domain/task.ts';
 import { storedText, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { BesideReason, Fate } from '../../../../core/delivery/file-fate.ts';
 import type { ChangeLine, Version } from '../../../../formats/change-log.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { Metadata } from '../../../../ports/user-files.ts';
 import { type PathState, readPaths, unreadable } from '../../history/read-paths.ts';
 import { isSameVersion } from '../../history/versions.ts';
@@ -17,6 +19,7 @@ import { realFolder } from '../../paths/real-path.ts';
 import type { Content, Origin, Step } from '../../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
 import { addedText, type Findings, hasContentOf, isSavedSince, type TaskFacts } from './file-facts.ts';
+import { storeAsItIs } from './kept-contents.ts';
 import { creationMode, resultMode } from './result-modes.ts';
 import type { PathRules } from './result-paths.ts';
 import { contentOf } from './placing-steps.ts';
@@ -68,8 +71,11 @@ export class ResultSteps {
   readonly #rules: StepRules;
   /** The paths of this task's results. A file that needs another name must not get one of these. */
   readonly #reserved: Set<string>;
+  readonly #hold: BlobPin;
 
-  constructor(rules: StepRules, paths: Iterable<string>) {
+  /** `hold` keeps the blobs that the steps need. */
+  constructor(rules: StepRules, paths: Iterable<string>, hold: BlobPin) {
+    this.#hold = hold;
     this.#rules = rules;
     this.#reserved = new Set(paths);
   }
@@ -235,15 +241,16 @@ export class ResultSteps {
     let size = stat?.bytes ?? 0;
 
     // If the results folder does not have the file, it starts as a copy of the input.
-    if (stat === null && given?.type === 'file') {
+    const start = stat === null ? (given ?? (await this.#unsentOriginalOf(entry))) : undefined;
+    if (start?.type === 'file') {
       const copy = changes.creating(
         path,
-        this.#rules.givenVersion(entry.path) ?? changes.versionOf(given),
-        contentOf(given),
+        this.#rules.givenVersion(entry.path) ?? changes.versionOf(start),
+        contentOf(start),
       );
       steps.push({ ...copy, lines: copy.lines.filter(({ kind }) => kind !== 'placed') });
       before = null;
-      size = given.bytes;
+      size = start.bytes;
     }
 
     const createMode = stat === null && steps.length === 0 ? creationMode(entry, { umask, defaultAclBits }) : undefined;
@@ -264,6 +271,14 @@ export class ResultSteps {
     }
     const logged = isNew ? { offset: size, text: added.text, before } : undefined;
     return [...steps, changes.appending(path, { part, createMode, metadata }, logged)];
+  }
+
+  /** The user's file to which a task has appended in its view, without having its content. */
+  async #unsentOriginalOf({ path }: StagedFile): Promise<StagedFile | undefined> {
+    const { appends, store } = this.#rules;
+    const source = appends?.judged?.has(path) === true ? this.#rules.sourceOf(path) : null;
+    const stored = source === null ? null : await storeAsItIs(source, store, this.#hold);
+    return stored === null ? undefined : { ...stored, path };
   }
 
   /** A job fails by such lines, so its step waits until they can be logged. */

@@ -24,6 +24,8 @@ export interface EndedTask {
   /** The name of its deciding attempt. */
   readonly name: string;
   readonly failed: boolean;
+  /** It counts as failed only because it was cancelled. */
+  readonly isCancelled?: boolean;
   readonly list: ResultList;
   readonly isFromWindows: boolean;
   /** Its worker has another system or processor than this machine. */

@@ -17,12 +17,14 @@ const namesByManifest = new WeakMap<JobManifest, readonly string[]>();
 export async function taskSubfolderOf(
   context: Context,
   job: Job,
-  { index, failed }: Pick<EndedTask, 'index' | 'failed'>,
+  { index, failed, isCancelled }: Pick<EndedTask, 'index' | 'failed' | 'isCancelled'>,
 ): Promise<string | null> {
   const own = job.record.perTask ? await ownFolderOf(context, job, index) : null;
   if (!failed) return own === null ? null : sanitizePath(own, process.platform);
   if (own === null && (await context.caches.policyOf(job)).placesFailedResults) return null;
-  const name = phrase`${own ?? formatProducer({ job: job.id, taskCount: job.taskCount }, index)} (failed)`;
+  // The jobs of releases up to 0.9, which have no stored policy, have the files of cancelled tasks under `failed` too.
+  const outcome = isCancelled === true && job.record.policy !== undefined ? 'cancelled' : 'failed';
+  const name = phrase`${own ?? formatProducer({ job: job.id, taskCount: job.taskCount }, index)} (${outcome})`;
   return sanitizePath(english(name), process.platform);
 }
 

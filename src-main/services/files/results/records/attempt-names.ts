@@ -18,6 +18,9 @@ export const decidingAttemptName = (task: Task): string => attemptName(task.inde
 export const storedAttemptNumber = (tasks: Pick<TaskTableView, 'task'>, key: AttemptKey): number =>
   findAttemptByKey(tasks.task(key.job, key.index), key)?.number ?? key.attempt;
 
+export const wasCancelled = (task: Task | null, name: string): boolean =>
+  task?.attempts.find(({ number }) => attemptName(task.index, number) === name)?.state === 'cancelled';
+
 /** The final states in which a task may have results. */
 export const deliveredStates = ['succeeded', 'failed', 'timed-out', 'cancelled'] as const;
 

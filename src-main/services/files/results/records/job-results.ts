@@ -21,6 +21,7 @@ import { type FileHandle, lstat, openForReading, type Stats } from '../../paths/
 import { realFolder, realPath } from '../../paths/real-path.ts';
 import { leadsOutside, ViewResults } from '../placing/accepted-changes.ts';
 import type { ResultDelivery } from '../result-delivery.ts';
+import { wasCancelled } from './attempt-names.ts';
 import type { SubmissionHistory } from './submission-history.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 
@@ -148,8 +149,9 @@ export class JobResults {
       task === null ||
       decidingNumber(task) !== number ||
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
+    const isCancelled = wasCancelled(task, name);
     const job = { ...this.#job, record: this.#history };
-    const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed });
+    const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed, isCancelled });
     return { name, index, folder: join(this.folder, subfolder ?? ''), isSetApart: failed && subfolder !== null };
   }
 

@@ -26,6 +26,7 @@ export const prefixes = {
   spilled: 'spilled ',
   refreshed: 'refreshed ',
   accepted: 'accepted ',
+  place: 'place ',
   cut: 'cut ',
   absent: 'absent ',
   postponed: 'postponed ',
@@ -98,6 +99,10 @@ function applyRemarkEvent(history: LiveHistory, event: string): void {
   if (event.startsWith(prefixes.notice)) {
     const notice = restoreMessages(payloadOf(event, prefixes.notice));
     if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
+  }
+  if (event.startsWith(prefixes.place)) {
+    const place = payloadOf(event, prefixes.place);
+    if (typeof place === 'string' && !history.places.includes(place)) history.places.push(place);
   }
   if (event.startsWith(prefixes.remark)) {
     const remark = payloadOf(event, prefixes.remark);

@@ -42,6 +42,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly absent?: AbsentInput | undefined;
   /** Sentences for the user about where outputs were placed. */
   readonly notices: Pick<ResultNotices, 'shown' | 'isBeside'>;
+  /** The first folders that have got results, without those inside one another. Empty unless the job uses a view. */
+  readonly places: readonly string[];
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
   readonly ended: boolean;
   /** The job's progress when it was last copied into the ledger. */
@@ -65,6 +67,7 @@ export interface LiveHistory extends SubmissionRecord {
   readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
+  readonly places: string[];
   splits?: SubmissionRecord['splits'];
   existing?: string | undefined;
   /** `existing` as it was at submission. */
@@ -92,6 +95,7 @@ export const newHistory = (record: SubmissionRecord): LiveHistory => ({
   accepted: new AttemptNumberMap(),
   appendOffsets: new AppendOffsets(),
   notices: new ResultNotices(),
+  places: [],
   existingAtFirst: record.existing,
   ended: false,
 });

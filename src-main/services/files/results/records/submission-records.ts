@@ -27,6 +27,7 @@ import { PartStore } from '../../manifests/part-store.ts';
 import { downloadsFolder } from '../../paths/downloads-folder.ts';
 import { splitFileOf } from '../../pieces/file-format.ts';
 import { outputsCollide } from '../placing/per-task-folders.ts';
+import { pathWithin } from '../../paths/path-matching.ts';
 import { ResultNotices } from './result-notices.ts';
 import { ServedRecords } from './served-records.ts';
 import { submissionVersion, upgradeRequest } from '../../../../formats/stored-submission.ts';
@@ -40,6 +41,9 @@ import {
   setSettlement,
 } from './submission-events.ts';
 import { type LiveHistory, newHistory, type SubmissionHistory } from './submission-history.ts';
+
+/** One more than a message names, so that it can tell that there are others. */
+const placesMax = 6;
 
 /** Identifies an attempt within the submission records. */
 export interface RecordedAttempt {
@@ -307,6 +311,16 @@ export class SubmissionRecords {
     const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
     for (const remark of remarks)
       if (notices.add(remark)) await this.#append(manifest, remarkLine(remark), { sync: false });
+  }
+
+  /** Not synced, like the remarks. */
+  async recordPlaces(manifest: ContentHash, places: readonly string[]): Promise<void> {
+    const history = await this.#historyOf(manifest);
+    for (const place of places.toSorted()) {
+      if (history === null || history.places.length >= placesMax) return;
+      const isKnown = history.places.some((known) => known === place || pathWithin(known, place) !== null);
+      if (!isKnown) await this.#record(manifest, prefixes.place + JSON.stringify(place), { sync: false });
+    }
   }
 
   async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {

@@ -25,16 +25,10 @@ export const editedInputsOf = (
 };
 
 /**
- * Splits entries into those that the task's output patterns select, directly or through a parent folder (`requested`), and
- * all others (`unrequested`). Matching is lenient because the worker's file system may be case-insensitive, and the worker
- * matches names with their invalid bytes replaced.
+ * Whether a task's output patterns select a path, directly or through a parent folder. Matching is lenient because the worker's
+ * file system may be case-insensitive, and the worker matches names with their invalid bytes replaced.
  */
-export function partitionRequestedOutputs(
-  entries: readonly ResultEntry[],
-  outputs: readonly string[],
-  task: TaskItem,
-  isEditedInput: EditedInputs = () => false,
-): { readonly requested: readonly ResultEntry[]; readonly unrequested: readonly ResultEntry[] } {
+export function outputMatcherOf(outputs: readonly string[], task: TaskItem): GlobMatcher {
   const matchers = elementsOf(task).flatMap((item) =>
     outputs.flatMap((output): readonly GlobMatcher[] => {
       // The glob is compiled only if the literal match fails for some path.
@@ -46,12 +40,21 @@ export function partitionRequestedOutputs(
       return [isUnder(normalizePattern(expandPlaceholders(output, item))), matchesGlob];
     }),
   );
+  return (path) => matchers.some((matches) => matches(lossyName(path)));
+}
 
+/** Splits entries into those that the task was asked for (`requested`), and all others (`unrequested`). */
+export function partitionRequestedOutputs(
+  entries: readonly ResultEntry[],
+  outputs: readonly string[],
+  task: TaskItem,
+  isEditedInput: EditedInputs = () => false,
+): { readonly requested: readonly ResultEntry[]; readonly unrequested: readonly ResultEntry[] } {
+  const isSelected = outputMatcherOf(outputs, task);
   const requested: ResultEntry[] = [];
   const unrequested: ResultEntry[] = [];
   for (const entry of entries) {
-    const isRequested =
-      isAbsent(entry) || isEditedInput(entry.path) || matchers.some((matches) => matches(lossyName(entry.path)));
+    const isRequested = isAbsent(entry) || isEditedInput(entry.path) || isSelected(entry.path);
     if (isRequested) requested.push(entry);
     else unrequested.push(entry);
   }

@@ -7,6 +7,7 @@ import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { elementsOf, expandPattern } from '../../../common/placeholders.ts';
+import { outputMatcherOf } from '../../../files/results/transport/requested-outputs.ts';
 import { storeResults, type ResultRules, type TaskResults } from '../../../files/task-changes/store-results.ts';
 import { withWrittenAbove } from '../../../files/task-changes/written-above.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
@@ -43,7 +44,9 @@ export async function collectResults(
   const rules: ResultRules = { alsoReturns, listsAbsent: isCarriedOut, mayMove: !mode.runsInWorkspace };
 
   const inputs = [...manifest.shared, ...own];
-  const view = closedView && new ViewChanges(closedView, { inputs, alsoReturns, isList: taskCount > 1, statReader });
+  const isSelected = outputMatcherOf(spec.outputs, item);
+  const view =
+    closedView && new ViewChanges(closedView, { inputs, alsoReturns, isSelected, isList: taskCount > 1, statReader });
   await using _ = await view?.writeTails();
   const ifUnmatched = mode.needsEveryOutput ? 'fail' : 'remark';
   const scanned = await folder.diff({
@@ -53,9 +56,10 @@ export async function collectResults(
     aliases: folder.submitterPaths,
   });
 
-  // Results that are only handed on, and those that go into the folder of a failed task, change none of the user's files.
-  if (hasSucceeded && spec.handOn !== 'only') await view?.report(signal);
-  else if (!hasSucceeded && mode.placesFailedResults) await view?.reportIfAccepted(signal);
+  // Results that go into the folder of a failed task change none of the user's files.
+  if (hasSucceeded) await view?.report(signal);
+  else if (mode.placesFailedResults) await view?.reportIfAccepted(signal);
+  if (hasSucceeded && spec.handOn !== undefined) view?.checkHandOn(spec.handOn);
   const changes = (await view?.addTo(scanned)) ?? scanned;
   // `git stash` would take the user's edits away, and keep them on this machine.
   if (

@@ -3,13 +3,19 @@ import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, unlink } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { FailureError, type Failure } from '../../../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
-import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { isOnlyLinked, isOutsideName, type Staying } from '../../../../formats/view-changes.ts';
+import {
+  isOnlyLinked,
+  isOutsideName,
+  type ChangedOriginal,
+  type ReportedChanges,
+  type Staying,
+} from '../../../../formats/view-changes.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { succeeds } from '../../../common/succeeds.ts';
@@ -31,9 +37,14 @@ export class ChangesRefusedError extends Error {
   }
 }
 
+/** What matters to a repository's owner besides git's own state: its hooks and ignore rules, and Mercurial's history. */
+const keptInRepository = /(^|\/)(\.git\/(hooks|info)|\.hg\/store)\//;
+
 interface ViewChangesOptions {
   readonly inputs: readonly StagedEntry[];
   readonly alsoReturns: ResultRules['alsoReturns'];
+  /** Whether the job's output patterns select a name. */
+  readonly isSelected: (name: string) => boolean;
   /** The job has other tasks, which may append to the same files. */
   readonly isList: boolean;
   readonly statReader: FileStatReader;
@@ -73,8 +84,7 @@ export class ViewChanges {
 
   /** Waits for the submitter if it must judge any change. Throws a `ChangesRefusedError`, or the reason of `signal`. */
   async report(signal: AbortSignal): Promise<void> {
-    const { alsoReturns } = this.#options;
-    const changes = alsoReturns === 'nothing' ? null : this.#journal.report(() => alsoReturns === 'everything');
+    const changes = this.#changesToReport();
     if (changes === null) return;
     const names = [...changes.created, ...changes.originals].map(({ name }) => name);
     const shown = this.#journal.pathOf(names.find(isOutsideName) ?? names[0] ?? '');
@@ -91,6 +101,22 @@ export class ViewChanges {
       if (!(error instanceof ChangesRefusedError)) throw error;
       this.#refusal = error.failure.message;
     });
+  }
+
+  /** Throws a `ChangesRefusedError` if later steps would lack a result, or a change would be made nowhere. */
+  checkHandOn(handOn: NonNullable<JobSpec['handOn']>): void {
+    const { alsoReturns, isSelected } = this.#options;
+    const outside = handOn === 'only' ? this.#changedOutside() : [];
+    if (outside.length > 0) {
+      const message = msg('results.stepChangesOutside', { names: this.#listOf(outside) });
+      throw new ChangesRefusedError(makeFailure('not-authorised', message, msg('results.giveStepFolder')));
+    }
+    const isHandedOn = (name: string): boolean =>
+      !isOutsideName(name) && !this.#stays(name) && (alsoReturns !== 'nothing' || isSelected(name));
+    const incomplete = this.#journal.originals.filter((original) => namesWithoutContent(original).some(isHandedOn));
+    if (incomplete.length === 0) return;
+    const message = msg('results.stepLacksContent', { names: this.#listOf(incomplete.map(({ name }) => name)) });
+    throw new ChangesRefusedError(makeFailure('precondition-failed', message, msg('results.addStepInput')));
   }
 
   /** Throws on disk errors. */
@@ -135,10 +161,33 @@ export class ViewChanges {
       remarks: [
         ...scanned.remarks,
         ...remarks,
+        // They fail only a task that must return everything.
+        ...(this.#options.alsoReturns === 'everything' ? [] : unreturnable),
         ...this.#describeUnselected(outside),
         ...(this.#refusal === null ? [] : [this.#refusal]),
       ],
     };
+  }
+
+  /** A job that returns only its outputs still needs the submitter for those whose content is there. */
+  #changesToReport(): ReportedChanges | null {
+    const { alsoReturns, isSelected } = this.#options;
+    if (alsoReturns !== 'nothing') return this.#journal.report(() => alsoReturns === 'everything');
+    const isOutput = (name: string): boolean => !isOutsideName(name) && isSelected(name);
+    const originals = this.#journal.originals.filter((original) => namesWithoutContent(original).some(isOutput));
+    return originals.length === 0 ? null : { originals, created: [] };
+  }
+
+  /** Leaves out caches. Where the submitter is not asked about those, any tool's folder counts as one. */
+  #changedOutside(): readonly string[] {
+    const originals = this.#journal.originals.filter((original) => !isOnlyLinked(original));
+    const names = new Set([
+      ...originals.flatMap(({ name, to }) => [name, to ?? name]),
+      ...this.#journal.created.keys(),
+    ]);
+    const isCache = (name: string): boolean =>
+      this.#options.alsoReturns === 'everything' ? this.#stays(name) : this.#journal.isInToolFolder(name);
+    return [...names].filter((name) => isOutsideName(name) && !isBytecode(name) && !isCache(name));
   }
 
   /** Outside the sandbox, the task's absolute paths begin with the view's folder. */
@@ -169,13 +218,12 @@ export class ViewChanges {
       const kind = this.#staying.get(top);
       if (!deleted.has(name)) written.add(top);
       hasChangedRepository ||= kind === 'repository' && isRepositoryState(name);
+      if (kind === 'repository' && keptInRepository.test(name)) lost.add(top);
       if (kind === 'dependencies' && !name.startsWith(`${top}/.`) && !isBytecode(name)) lost.add(top);
       if (kind === 'setting' && originals.some((original) => original.name === name)) lost.add(top);
     }
-    const describe = (tops: ReadonlySet<string>): Text[] => {
-      const names = formatNameList([...tops].map((name) => this.#shown(name)));
-      return tops.size === 0 ? [] : [msg('results.changesStayed', { names })];
-    };
+    const describe = (tops: ReadonlySet<string>): Text[] =>
+      tops.size === 0 ? [] : [msg('results.changesStayed', { names: this.#listOf([...tops]) })];
     // What a command installs may serve only itself, but a deletion alone is its result.
     return {
       remarks: describe(lost.intersection(written)),
@@ -188,9 +236,11 @@ export class ViewChanges {
   }
 
   /** Output patterns select nothing outside the job's folder. */
-  #describeUnselected(outside: readonly SelectedEntry[]): readonly Text[] {
-    if (this.#options.alsoReturns === 'everything' || outside.length === 0) return [];
-    return [msg('results.writtenAbove', { names: formatNameList(outside.map(({ path }) => this.#shown(path))) })];
+  #describeUnselected(created: readonly SelectedEntry[]): readonly Text[] {
+    const { alsoReturns } = this.#options;
+    if (alsoReturns === 'everything') return [];
+    const names = alsoReturns === 'nothing' ? this.#changedOutside() : created.map(({ path }) => path);
+    return names.length === 0 ? [] : [msg('results.writtenAbove', { names: this.#listOf(names) })];
   }
 
   async #entriesAt(names: readonly string[]): Promise<SelectedEntry[]> {
@@ -210,7 +260,17 @@ export class ViewChanges {
     return this.#view.localPathOf(this.#journal.pathOf(name));
   }
 
+  #listOf(names: readonly string[]): Text {
+    return formatNameList(names.map((name) => this.#shown(name)));
+  }
+
   #shown(name: string): string {
     return readableName(isOutsideName(name) ? `/${this.#journal.pathOf(name)}` : name);
   }
+}
+
+/** The results that the task has made from an original, and whose content this machine has only in part or not at all. */
+function namesWithoutContent({ name, to, isSent, content, links = [] }: ChangedOriginal): readonly string[] {
+  if (isSent || to === null || content === 'written') return [];
+  return to === name && content === 'kept' ? links : [to, ...links];
 }

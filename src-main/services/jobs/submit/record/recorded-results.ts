@@ -26,7 +26,7 @@ import { readOutputList } from '../../../files/manifests/manifest-codec.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
 import { statEach } from '../../../files/paths/existence.ts';
 import { withAppendMarks } from '../../../files/results/placing/appended-results.ts';
-import { decidingAttemptName } from '../../../files/results/records/attempt-names.ts';
+import { decidingAttemptName, wasCancelled } from '../../../files/results/records/attempt-names.ts';
 import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
 import type { SubmissionHistory } from '../../../files/results/records/submission-history.ts';
 import type { SubmissionRecords } from '../../../files/results/records/submission-records.ts';
@@ -98,7 +98,8 @@ export class RecordedResults {
     const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
-    const taskFolder = await delivery.taskSubfolder({ ...job, record }, { index: task.index, failed });
+    const ended = { index: task.index, failed, isCancelled: wasCancelled(task, name) };
+    const taskFolder = await delivery.taskSubfolder({ ...job, record }, ended);
     return withAppendMarks(
       placedResults(this, task.index, taskFolder, await spellingOf(this).spellEntries(entries)),
       record,

@@ -4,31 +4,24 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { filesOfPlan, namedFilesOf } from './planned-files.ts';
 import { valuesOfItem, type InputSet, type ResolvedJob } from './submission-plan.ts';
-import { refusePathsAbove } from '../check/paths-above.ts';
-import { OpenQuestionError, type AnswerDependencies } from '../questions/answers.ts';
+import type { AnswerDependencies } from '../questions/answers.ts';
 import { scopeOf, type FolderQuestionDependencies, type Scope } from '../questions/folder-question.ts';
 import { stayingSecrets } from '../questions/secret-question.ts';
 import type { RequestedInputs } from './requested-inputs.ts';
 
-export async function scopeOfJob(
+export const scopeOfJob = (
   peer: FolderQuestionDependencies,
-  job: ResolvedJob,
+  { submission, template, messages, mayUseViews }: ResolvedJob,
   requested: RequestedInputs,
-): Promise<Scope> {
-  const { submission, template, messages, mayUseViews } = job;
-  return scopeOf(peer, submission, {
+): Promise<Scope> =>
+  scopeOf(peer, submission, {
     argv: template.argv,
     // Other members write the messages of a queue, and must not be able to choose files of this machine.
     tasks: messages === null ? requested.items.map(valuesOfItem) : [],
     paths: () => filesOfPlan(requested).map(({ path }) => path),
     folders: requested.namedFolders,
     mayUseViews,
-  }).catch(async (error: unknown) => {
-    // No answer would help a command that names a path above the project.
-    if (error instanceof OpenQuestionError) await refusePathsAbove(job, requested.items, error.question.folder);
-    throw error;
   });
-}
 
 /** Takes out the secrets that stay here, and the tasks that they would get. */
 export async function leaveOutSecrets(peer: AnswerDependencies, inputs: InputSet): Promise<InputSet> {

@@ -20,6 +20,8 @@ import { taskPlaceholderValues } from '../plan/task-values.ts';
 import { planWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
 import { leaveOutSecrets, scopeOfJob } from '../plan/ask-questions.ts';
 import { selectInputs } from '../select/input-files.ts';
+import { OpenQuestionError } from '../questions/answers.ts';
+import type { Scope } from '../questions/folder-question.ts';
 import { isDelivered } from '../questions/delivered-files.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
@@ -90,12 +92,19 @@ async function selectFromDisk(peer: InputSetDependencies, job: ResolvedJob): Pro
   const patterns = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
   const named = await selectRequestedInputs(job, patterns, elements);
   const sendsNamedFiles = job.mode.findsFilesInCommand && job.rules.namedFiles;
-  const scope = sendsNamedFiles && !isOnDemand ? await scopeOfJob(peer, job, named) : 'named';
+  const scope = sendsNamedFiles && !isOnDemand ? await decideScope(peer, job, named) : 'named';
   if (scope === 'project' || scope === 'on-demand') return scope;
   if (!isOnDemand) await refusePathsAbove(job, elements.items);
   const warnings = [...tolerated, ...toleratedInFiles];
   return completeInputs(peer, job, named, { elements, scope, warnings });
 }
+
+/** Refuses a command that names a path above the project instead of asking, since no answer would help it. */
+const decideScope = (peer: InputSetDependencies, job: ResolvedJob, named: RequestedInputs): Promise<Scope> =>
+  scopeOfJob(peer, job, named).catch(async (error: unknown) => {
+    if (error instanceof OpenQuestionError) await refusePathsAbove(job, named.items, error.question.folder);
+    throw error;
+  });
 
 /** What has been found out about a job before its inputs are complete. */
 interface Findings extends Pick<InputSet, 'scope'> {

@@ -26,6 +26,7 @@ import { JournalChanges } from '../../../files/task-changes/journal-changes.ts';
 import type { ResultRules } from '../../../files/task-changes/store-results.ts';
 import { isRepositoryState } from '../../../files/task-changes/workspace-changes.ts';
 import type { ClosedView } from '../prepare/folder/closed-view.ts';
+import { temporaryFolder } from '../prepare/view/own-places.ts';
 
 /** A change of a task cannot be made, so none of them is returned. */
 export class ChangesRefusedError extends Error {
@@ -106,7 +107,7 @@ export class ViewChanges {
   /** Throws a `ChangesRefusedError` if later steps would lack a result, or a change would be made nowhere. */
   checkHandOn(handOn: NonNullable<JobSpec['handOn']>): void {
     const { alsoReturns, isSelected } = this.#options;
-    const outside = handOn === 'only' ? this.#changedOutside() : [];
+    const outside = handOn === 'only' ? this.#changedOutside().filter((name) => !this.#isScratch(name)) : [];
     if (outside.length > 0) {
       const message = msg('results.stepChangesOutside', { names: this.#listOf(outside) });
       throw new ChangesRefusedError(makeFailure('not-authorised', message, msg('results.giveStepFolder')));
@@ -188,6 +189,12 @@ export class ViewChanges {
     const isCache = (name: string): boolean =>
       this.#options.alsoReturns === 'everything' ? this.#stays(name) : this.#journal.isInToolFolder(name);
     return [...names].filter((name) => isOutsideName(name) && !isBytecode(name) && !isCache(name));
+  }
+
+  /** Only a single task returns its files at the top of `/tmp`, and whether a batch of a step has just one is chance. */
+  #isScratch(name: string): boolean {
+    const path = this.#journal.pathOf(name);
+    return dirname(path) === temporaryFolder && !this.#view.details.reached.includes(path);
   }
 
   /** Outside the sandbox, the task's absolute paths begin with the view's folder. */

@@ -15,7 +15,7 @@ from . import _worker
 FIELDS = """
     after allowDamaged answers apply argv asWritten assign atOnce awaitsWriters batch callerEnv canAsk cores createdFiles cutFirst cwd delivery
     download each eachResult env exclude expectSmaller failedOf firstOnly fixedInputs fresh gather gitignore gpus inheritsOutputs inputs interactive
-    isAwaited isFollowed isHarmless isOnTerminal isPiece isProjectImplied
+    isAwaited isFollowed isHarmless isOnTerminal isPiece isProjectAnswered isProjectImplied
     isSharded keepRunning list listSkipped lock matrix mayReadInPlace memoryBytes name namedFiles
     needs newOnly noCopy noOutput notOn on onEnd once onlyNamed origin outputFolder outputs overwrite policy port prefer priority private project
     public race realHome recipe repeatable replicas resultsTo retries sendsSecrets setup setupFiles shards skipOwnResults skipResults slots solveAgain

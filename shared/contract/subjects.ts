@@ -43,5 +43,5 @@ export const holdsOnce = ({ isWide }: Question, answers: readonly Answer[]): boo
 
 export const withWholeFolder = <Step extends { readonly submission: Submission }>(step: Step): Step => ({
   ...step,
-  submission: { ...step.submission, project: true },
+  submission: { ...step.submission, project: true, isProjectAnswered: true },
 });

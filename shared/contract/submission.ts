@@ -239,6 +239,8 @@ export const submissionSchema = z.object({
   isAwaited: z.optional(z.boolean()),
   /** The user has not asked for `project` in so many words, so it is refused in a folder such as Downloads. */
   isProjectImplied: z.optional(z.boolean()),
+  /** `project` is the answer to the question about the machines without a view, so the others get only what a task opens. */
+  isProjectAnswered: z.optional(z.boolean()),
   /**
    * The caller can ask the user. Otherwise a job that has a question only because of the machines without a view runs on the
    * others.

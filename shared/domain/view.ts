@@ -18,6 +18,8 @@ export interface ViewDetails {
   readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
   /** For a project that runs in the background: what else lies in the folders that are sent ahead. See `services/files/view/sent-project.ts`. */
   readonly unsent?: readonly UnsentEntry[] | undefined;
+  /** For a project that travels only for the machines without a view: the paths of the shared inputs that the others get too. */
+  readonly ahead?: readonly string[] | undefined;
   /** For a job in the background: the typed files and folders that the task's folder lacks. See `services/files/view/select-copies.ts`. */
   readonly copies?: readonly TypedCopy[] | undefined;
 }

@@ -77,6 +77,8 @@ const viewScopeSchema = z.object({
   isCurrent: optionalFlag,
   /** Whether a command waits for the job without a terminal, so that no question can be answered. */
   cannotAsk: optionalFlag,
+  /** Whether the user has answered that the project travels. A view then fetches its files without a question. */
+  isProjectAnswered: optionalFlag,
   /** The first of the typed files and folders that no other machine has, so that a task would wait for them. */
   uncopied: z.optional(z.array(z.string())),
 });

@@ -64,6 +64,7 @@ export const manifestSchema = z.object({
       fonts: z.array(viewPath),
       names: z.optional(nameHashesSchema),
       unsent: z.optional(unsentEntriesSchema),
+      ahead: z.optional(z.array(z.string())),
       copies: z.optional(typedCopiesSchema),
     }),
   ),

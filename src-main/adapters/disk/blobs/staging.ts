@@ -93,7 +93,7 @@ export async function stagingBytes(files: readonly FileToStore[], store: Staging
 async function readFiles(
   files: readonly FileToStore[],
   store: StagingStore,
-  { hold, signal, mayMove = false, progress }: StagingOptions,
+  { hold, signal, mayMove = false, isApart = false, progress }: StagingOptions,
 ): Promise<{ readonly stored: StoredFile[]; readonly isKnown: readonly boolean[] }> {
   const startedAt = Date.now();
   // Pinned before it is stored: an eviction may run while the other files are read.
@@ -102,7 +102,8 @@ async function readFiles(
     return store.keep(path, content, digests);
   };
   // Files that may be moved were just created and will not be at that path again, so they bypass the cache.
-  const stored = mayMove ? files.map(() => null) : await store.known.find(files, hold);
+  const cached = mayMove ? [] : await store.known.find(files, hold);
+  const stored = files.map(({ bytes }, at) => (isApart && bytes <= packedFileBytesMax ? null : (cached[at] ?? null)));
   const isKnown = stored.map((file) => file !== null);
   const groups = isKnown.includes(false) ? groupIntoBlobs(files, stored) : [];
   progress?.(stored.reduce((sum, file) => sum + (file?.bytes ?? 0), 0));

@@ -35,8 +35,9 @@ async function planAsProject(context: CliContext, { id }: Job): Promise<Project 
   const { client } = await context.node();
   const { submission: asked } = await client.tasks.asked({ selector: String(id) });
   if (asked === null) return null;
+  const { project, isProjectAnswered: _isProjectAnswered, ...options } = asked;
   // A folder such as Downloads is then refused.
-  const submission = { ...asked, project: true, isProjectImplied: true, skipOwnResults: true };
+  const submission = { ...options, project: project || true, isProjectImplied: true, skipOwnResults: true };
   return withAnswers(context, [{ submission }], async ([answered]) => {
     const { inputBytes } = await client.tasks.dryRun(await withCallerVariables(context, answered.submission));
     return { submission: answered.submission, inputBytes };

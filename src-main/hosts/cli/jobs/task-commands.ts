@@ -214,6 +214,7 @@ async function again(
     ...(flags.keepOrder === true && submission.split !== undefined && { cutFirst: true }),
     ...(flags.newOnly === true ? { newOnly: true } : {}),
     ...(flags.project === true && !submission.project && { project: true, onlyNamed: undefined }),
+    ...(flags.project === true && { isProjectAnswered: undefined }),
     ...(failedOf === undefined ? {} : { failedOf }),
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
   };

@@ -47,10 +47,11 @@ export class FileQuestions {
   readonly #root: string;
   readonly #oneAtATime = new ConcurrencyLimiter(1);
 
-  constructor({ root, answers }: JobScope, machine: MachineFolders, questioner: Questioner) {
+  constructor({ root, answers, isProjectAnswered }: JobScope, machine: MachineFolders, questioner: Questioner) {
     this.#questioner = questioner;
     this.#machine = machine;
     this.#root = toViewPath(root);
+    if (isProjectAnswered === true) this.#byFolder.set(this.#root, 'tree');
     for (const { subject, travels } of answers)
       if (subject.type === 'secret') this.#add({ type: 'path', path: resolve(root, subject.path), travels });
     for (const answer of questioner.remembered) this.#add(answer);

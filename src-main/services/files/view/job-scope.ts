@@ -23,6 +23,8 @@ export interface JobScope {
   readonly exclude: { readonly base: string; readonly patterns: readonly string[] };
   /** The user has answered "only the named files" for this folder and program, which makes the folder wide. */
   readonly isOnlyNamed?: boolean;
+  /** The user has answered that the project travels, which counts like “its folder” for `root`. */
+  readonly isProjectAnswered?: boolean;
   /** The submission's answers about secrets, git's patterns and `.git`. */
   readonly answers: readonly Answer[];
   /** Whether the job has `--gitignore`. */
@@ -46,9 +48,19 @@ export interface MachineFolders {
 /** Throws a FailureError for an unreadable ignore file. */
 export async function jobScopeOf(
   job: { readonly id: JobId; readonly taskCount: number },
-  { folder, root, typed, exclude, answers, isOnlyNamed = false, keepsIgnored = false, hasWebhook = false }: ViewScope,
+  scope: ViewScope,
   { runTool }: { readonly runTool: RunTool },
 ): Promise<JobScope> {
+  const {
+    folder,
+    root,
+    typed,
+    exclude,
+    answers,
+    isOnlyNamed = false,
+    keepsIgnored = false,
+    hasWebhook = false,
+  } = scope;
   const keepsSome = keepsIgnored || answers.some(({ subject, travels }) => subject.type === 'pattern' && !travels);
   return {
     job: job.id,
@@ -58,6 +70,7 @@ export async function jobScopeOf(
     typed,
     exclude,
     isOnlyNamed,
+    isProjectAnswered: scope.isProjectAnswered === true,
     answers,
     keepsIgnored,
     gitRules: keepsSome ? await readGitRules(runTool, [await realFolder(root)]) : undefined,

@@ -14,6 +14,7 @@ import type { StoredFile } from '../../../ports/content-store.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { noSpaceForCopy, type Replicator, type ReplicatorOptions } from '../../files/copies/replicator.ts';
+import { manifestInView } from '../../files/manifests/manifest-in-view.ts';
 import type { ManifestParts } from '../../files/manifests/manifest-parts.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
 import { requests } from '../../../formats/requests.ts';
@@ -213,10 +214,12 @@ class JobCopy {
   }
 
   async #copy(): Promise<void> {
-    const { manifests, exchange, copies, replicator, clock } = this.#options;
+    const { self, replica, manifests, exchange, copies, replicator, clock } = this.#options;
     if (this.#plan === null) {
       const hash = this.#job.manifest;
-      const manifest = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetchOptions(0)));
+      const whole = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetchOptions(0)));
+      const isInView = whole.view !== undefined && replica.state().inventory.attributesOf(self)?.hasView === true;
+      const manifest = isInView ? manifestInView(whole) : whole;
       this.#plan = { manifest, batches: planInputBatches(manifest) };
       this.#releaseFinished();
       if (this.#unverifiedTasks === 0 && totalBytes(this.#plan.batches) > undelayedBytesMax)

@@ -39,7 +39,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverSt
   if (status === undefined) return status;
   const { view } = peer.delivery.inputRulesOf(job.id);
   if (job.spec.needsView !== true && view === undefined) return status;
-  const isProject = fileModeOf(job.spec).sendsFolder;
+  const isProject = fileModeOf(job.spec).sendsFolder && view?.isProjectAnswered !== true;
   const offer = !isProject && status.state !== 'needed' && isReplaceable(peer, job) && { maySendFolder: true };
   if (status.state !== 'done') return { ...status, ...offer };
 

@@ -7,6 +7,7 @@ import type { Run } from '../../../../formats/ledger.ts';
 import { filesOf, isAbsent, presentEntries } from '../../../../formats/staged-entries.ts';
 import { withOwnHashes } from '../../ledger/own-hashes.ts';
 import { placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
+import { manifestInView } from '../../manifests/manifest-in-view.ts';
 import { readDifference } from '../../manifests/manifest-codec.ts';
 import { withPosixModes } from '../../manifests/windows-modes.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
@@ -65,13 +66,15 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   const refreshed = record.refreshed.get(task.name);
   const inputs = await readAttemptInputs(manifests, job.manifest, task.index, refreshed);
   if (inputs === null) throw failureError('not-found', msg('results.manifestGone'));
-  const { manifest: sent, item } = inputs;
+  const { item } = inputs;
   const givenAt = refreshed?.readAt ?? submissionTimeOf(job, context.clock);
 
   // A task that has failed into a subfolder changes nothing else, so its files from outside the job's folder go there too.
   const subfolder = await taskSubfolderOf(context, job, task);
   const run = await runOf(job, record);
   const accepted = task.failed && subfolder !== null ? null : await records.acceptedOf(job.manifest, task.name);
+  // Only a task in a view reports changes, and it describes the files that it was not sent.
+  const sent = accepted === null ? inputs.manifest : manifestInView(inputs.manifest);
   const view = new ViewResults(accepted ?? nothingAccepted, run.folder);
 
   // What the task returned. The list comes from the worker, and may name files that nobody asked for.

@@ -4,6 +4,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import { manifestInView } from '../../../files/manifests/manifest-in-view.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
@@ -79,12 +80,13 @@ export async function refreshTask(
 
 async function prepareWith(
   work: AttemptWork,
-  { manifest, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
+  { manifest: whole, item, own }: Pick<PreparedTask, 'manifest' | 'item' | 'own'>,
   pin: BlobPin,
   machine: PrepareContext,
   signal: AbortSignal,
 ): Promise<PreparedTask | AttemptEnd> {
-  const view = await machine.viewFor(manifest);
+  const view = await machine.viewFor(whole);
+  const manifest = view === null ? whole : manifestInView(whole);
   const context = view === null ? machine : { ...machine, launcher: machine.launcherIn(view) };
   const allInputs = [...manifest.shared, ...own];
   const invalidReason = findUnsupportedPath(allInputs);

@@ -163,6 +163,8 @@ export interface ViewPlan {
   readonly scope: ViewScope;
   /** The absolute paths that lead into the view, as the command and its variables spell them. */
   readonly spellings: readonly string[];
+  /** See `ViewDetails`. */
+  readonly ahead?: readonly string[];
   /** See `copy-plan.ts`. */
   readonly copies?: CopySelection['copies'];
   readonly uncopied?: CopySelection['uncopied'];

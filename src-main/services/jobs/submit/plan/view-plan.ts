@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { requirementsMax } from '../../../../../shared/domain/job-requirements.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { composed } from '../../../../os/composed-names.ts';
 import { wordsOfTasks } from '../../../common/command-words/task-words.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
@@ -14,7 +15,14 @@ import { Answers, type AnswerDependencies } from '../questions/answers.ts';
 import { folderAnswerFor, sendsOnlyNamed } from '../questions/folder-answer.ts';
 import { pathInRoots } from '../resolve/job-folder.ts';
 import type { PossibleWorker } from './possible-workers.ts';
-import { valuesOfItem, type ResolvedJob, type SubmissionPlan, type Tasks, type ViewPlan } from './submission-plan.ts';
+import {
+  valuesOfItem,
+  type ResolvedJob,
+  type SharedInput,
+  type SubmissionPlan,
+  type Tasks,
+  type ViewPlan,
+} from './submission-plan.ts';
 import { hasView } from './view-choice.ts';
 
 export async function typedPathsOf(
@@ -77,6 +85,26 @@ export async function planView(
     cannotAsk: (isFollowed === true || isAwaited === true) && canAsk !== true,
   };
   return { scope, spellings: [folder.root, ...(selecting.roots ?? []), ...typed.spellings] };
+}
+
+/**
+ * For a project that travels because of an answer: a machine with a view gets ahead only what it would get without that answer, and the
+ * ignore files. A set-up cannot fetch files, so a job with one sends the project to every machine.
+ */
+export async function withProjectOnDemand(view: ViewPlan, { job, spec, shared }: SubmissionPlan): Promise<ViewPlan> {
+  if (spec.setup !== undefined) return view;
+  const root = await realFolder(job.folder.root);
+  const typedPaths = view.scope.typed.flatMap((path) => pathInRoots([root, job.folder.root], path) ?? []);
+  const typed = new Map(typedPaths.map((path) => [composed(path), true]));
+  const isAhead = (entry: SharedInput): boolean =>
+    entry.reason !== 'folder' ||
+    // The disk has another version of such a file, or none.
+    (entry.type === 'file' && (entry.stored ?? entry.content) !== undefined) ||
+    /(^|\/)\.(git|skein)ignore$/.test(entry.path) ||
+    topAmong(typed, entry.path) !== undefined;
+  // The tasks' own files are typed too, but each task gets only its own.
+  const ahead = shared.filter((entry) => entry.reason !== 'task-file' && isAhead(entry)).map(({ path }) => path);
+  return { ...view, ahead, scope: { ...view.scope, isProjectAnswered: true } };
 }
 
 /** Whether a machine with a view has another system or processor, so that it gets no installed dependencies. */

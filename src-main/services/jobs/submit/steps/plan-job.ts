@@ -6,7 +6,14 @@ import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { withCopies, type CopyPlanDependencies } from '../plan/copy-plan.ts';
 import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
-import { hasOtherSystem, onlyInViews, planView, preferringViews, typedPathsOf } from '../plan/view-plan.ts';
+import {
+  hasOtherSystem,
+  onlyInViews,
+  planView,
+  preferringViews,
+  typedPathsOf,
+  withProjectOnDemand,
+} from '../plan/view-plan.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -71,7 +78,10 @@ async function planForEveryMachine(
   if (plan === null || plan.job.isOnDemand === true) return plan;
   const typed = await typedPathsOf(plan.job, plan.items);
   if (!isDecided && (typed.leavesFolder || (hasEveryMachine && plan.job.mode.sendsFolder))) return null;
-  return isOfNoUse && !typed.leavesFolder ? plan : { ...plan, view: await planView(peer, plan, typed) };
+  if (isOfNoUse && !typed.leavesFolder) return plan;
+  const view = await planView(peer, plan, typed);
+  const isAnswered = job.mode.sendsFolder ? job.submission.isProjectAnswered === true : plan.job.mode.sendsFolder;
+  return { ...plan, view: isAnswered && !isDecided ? await withProjectOnDemand(view, plan) : view };
 }
 
 async function planOnDemand(

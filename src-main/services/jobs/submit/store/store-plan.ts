@@ -108,8 +108,9 @@ export async function storePlan(
   const foldersToCreate = lackingFolders(plan.shared);
   const shared = [
     ...referenced.entries,
-    ...(await storeEntries(
+    ...(await storeSharedEntries(
       selected.filter((entry) => !isInPlace(entry)),
+      view?.ahead && new Set([...view.ahead, ...plan.items.flatMap(filesOfItem).map(({ path }) => path)]),
       store,
       storing,
     )),
@@ -198,6 +199,20 @@ export async function storePlan(
   if (hasUncopied || plan.items.some(({ file }) => file?.awaited))
     await onUncopied?.(written.hash, { shared: referenced.sources, tasks });
   return written;
+}
+
+/** A machine that gets only the paths in `apart` must not find the other files in their blobs. */
+async function storeSharedEntries(
+  entries: readonly SelectedEntry[],
+  apart: ReadonlySet<string> | undefined,
+  store: ContentStore,
+  options: StagingOptions,
+): Promise<readonly StagedEntry[]> {
+  if (apart === undefined) return storeEntries(entries, store, options);
+  const stored = new Map<string, StagedEntry>();
+  for (const [isApart, group] of Map.groupBy(entries, ({ path }) => apart.has(path)))
+    for (const entry of await storeEntries(group, store, { ...options, isApart })) stored.set(entry.path, entry);
+  return entries.flatMap(({ path }) => stored.get(path) ?? []);
 }
 
 /** Puts the files that planning has made into the store. Returns all entries without their reasons, which no worker needs. */

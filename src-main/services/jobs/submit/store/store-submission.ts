@@ -65,9 +65,9 @@ export async function storeSubmission(
   const refreshesInputs = canRefreshInputs(plan, options.storage);
   const published = workspace && { ...workspace, details: { ...workspace.details, followed } };
   // A job that is followed ends with its command, so it never runs without this machine.
-  const project = mode.sendsFolder && isFollowed !== true ? plan.shared : undefined;
+  const project = mode.sendsFolder && isFollowed !== true && plan.view?.ahead === undefined ? plan.shared : undefined;
   const { copies, uncopied } = (plan.view && (await storeCopies(peer, plan.view, options))) ?? {};
-  const view = plan.view && { ...(await viewDetailsOf(peer, plan.view, project)), copies };
+  const view = plan.view && { ...(await viewDetailsOf(peer, plan.view, project)), ahead: plan.view.ahead, copies };
   const {
     hash: manifest,
     sharedIn,

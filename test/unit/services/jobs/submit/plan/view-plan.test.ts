@@ -180,6 +180,21 @@ describe('where only some machines have a view', () => {
     expect(english(planned.remarks)[0]).toMatch(/left out: there/);
   });
 
+  it('an answer sends the project only to the others, and --project sends it to all', async () => {
+    const answers = [{ subject: { type: 'folder' }, travels: true } as const];
+    const options = { exclude: ['.env', 'id_rsa'] };
+    const argv = ['python', 'fit.py', 'data'];
+    for (const planned of [
+      await plan(argv, options, { ...mixed, answers }),
+      await plan(argv, { ...options, project: true, isProjectAnswered: true }, mixed),
+    ]) {
+      expect(sentBy(planned)).toContain('b.txt');
+      expect(planned.view?.ahead?.toSorted()).toEqual(['data', 'data/one.csv', 'fit.py']);
+    }
+    const { view } = await plan(argv, { ...options, project: true }, { ...mixed, answers });
+    expect([view !== undefined, view?.ahead]).toEqual([true, undefined]);
+  });
+
   it('a path that only a view can serve is neither asked about nor refused', async () => {
     const planned = await plan(['python', 'fit.py', '../other/c.csv'], { canAsk: true }, mixed);
     expect(planned.spec.needsView).toBe(true);

@@ -87,12 +87,16 @@ describe.skipIf(!canRun)('an environment file', { timeout: 300_000 }, () => {
 with skein.Executor(1, packages=pathlib.Path("requirements.txt"), on="bob") as pool:
     print(pool.submit(eval, "__import__('linked').value").result())`,
     });
-    const submit = `skein submit --wait --new-only --on bob --array 1-2 --with requirements.txt --stdout {index}.out -- python -c 'import linked; print(linked.value)'`;
+    const submit = `skein submit --only-named --wait --new-only --on bob --array 1-2 --with requirements.txt --stdout {index}.out -- python -c 'import linked; print(linked.value)'`;
     expect(await sh(`${wheel} wheels linked 1 one; ${submit} >&2; cat *.out`)).toBe('one\none');
     expect(await sh(`${submit} 2>&1`)).toContain('Nothing is new');
     expect(await sh(`PYTHONPATH=${join(import.meta.dirname, '../../../python')} ${python} -B main.py`)).toBe('one');
-    expect(await sh('! skein run --on bob --with python,pip -- python -c "import linked" 2>&1')).toContain('No module');
-    expect(await sh('! skein run --on bob --with broken.txt --setup "true; true" -- true 2>&1')).toContain('nosuch');
+    expect(await sh('! skein run --only-named --on bob --with python,pip -- python -c "import linked" 2>&1')).toContain(
+      'No module',
+    );
+    expect(await sh('! skein run --only-named --on bob --with broken.txt --setup "true; true" -- true 2>&1')).toContain(
+      'nosuch',
+    );
 
     const accept = `skein --home ${machine('bob').home} accept commands --from everyone`;
     await sh(`${accept} --ask`);
@@ -110,12 +114,18 @@ with skein.Executor(1, packages=pathlib.Path("requirements.txt"), on="bob") as p
       'needs.yml': 'channels: [bioconda]\ndependencies: [samtools]',
       'windows.yml': 'platforms: [win-64]\ndependencies: [tool]',
     });
-    expect(await sh('skein run --with export.yml -- tool 2>notices')).toBe('1.0');
+    expect(await sh('skein run --only-named --with export.yml -- tool 2>notices')).toBe('1.0');
     expect(await sh('cat notices')).toMatch(/not used: bioconda.*export.yml: prefix.*anew: tool, vc/s);
-    expect(await sh('! skein run --with needs.yml -- true 2>&1')).toMatch(/“samtools”.*not from bioconda/s);
-    expect(await sh('! skein run --with windows.yml -- tool 2>&1')).toContain('platforms of the environment file');
-    expect(await sh('skein submit --dry-run --gpus 1 --with tool -- tool 2>&1 || true')).toContain('lack CUDA');
-    expect(await sh('! skein run --with "tool>=>1" -- tool 2>&1')).toContain('Examples: ffmpeg');
+    expect(await sh('! skein run --only-named --with needs.yml -- true 2>&1')).toMatch(
+      /“samtools”.*not from bioconda/s,
+    );
+    expect(await sh('! skein run --only-named --with windows.yml -- tool 2>&1')).toContain(
+      'platforms of the environment file',
+    );
+    expect(await sh('skein submit --only-named --dry-run --gpus 1 --with tool -- tool 2>&1 || true')).toContain(
+      'lack CUDA',
+    );
+    expect(await sh('! skein run --only-named --with "tool>=>1" -- tool 2>&1')).toContain('Examples: ffmpeg');
     expect([...channel.asked]).toEqual(['conda-forge']);
   });
 

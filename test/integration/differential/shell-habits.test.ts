@@ -178,6 +178,7 @@ it('runs a scheduled pipeline over a growing table through restarts, as a shell 
   await sh(`mkdir out; cat > nightly.yaml <<'END'
 every: minute
 overwrite: true
+only-named: true
 steps:
   price:
     each-row: orders.csv

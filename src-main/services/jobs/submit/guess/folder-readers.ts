@@ -188,6 +188,8 @@ function simpleCommandsOf(words: readonly CommandWord[]): readonly (readonly Com
 function installedProgramOf([program, ...args]: readonly CommandWord[]): string | null {
   if (program?.role !== 'program' || shellSyntax.test(program.text)) return null;
   const name = nameOf(program);
+  // The programs of its code follow as commands of their own.
+  if (isPosixShell(name) && args.some(({ text }) => /^-[a-z]*c$/.test(text))) return null;
   const at = args.findIndex(({ text }) => !beforeOperand.test(text));
   const operand = args[at];
   if (operand === undefined) return isPosixShell(name) ? null : programName(program.text);

@@ -13,10 +13,7 @@ export function addHandoverCommand(program: Command, run: ActionFactory): void {
     .description(
       'copy inputs and results to other machines now, so that jobs can go on while this machine is off or asleep, and wait until that is done (exit code 6 if this machine is still needed)',
     )
-    .option(
-      '--send-folders',
-      'without asking, restart the unfinished tasks of jobs that fetch files on demand, with their project sent ahead',
-    )
+    .option('--send-folders', 'restart unfinished tasks with their folder sent ahead')
     .action(
       run(async (context, { sendFolders = false }: { sendFolders?: boolean }) => {
         const asks = canPrompt(context) && context.format !== 'json' && context.machine === undefined;

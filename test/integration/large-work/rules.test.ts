@@ -41,8 +41,9 @@ async function start(some: Record<string, string>, flags = '') {
   const out = await folder();
   const known = (await machine().api.tasks.list()).view.jobs.length;
   const beat = 'echo sec""ret >&2; while sleep 0.2; do touch $0 2> /dev/null; done';
+  const files = (kind: string) => (/^(here|split)/.test(kind) ? '' : '--only-named');
   const lines = Object.entries(some).map(
-    ([name, kind]) => `skein ${kind} ${flags} --only-named --name ${name} --on bob -- sh -c '${beat}' $OUT/${name} &`,
+    ([name, kind]) => `skein ${kind} ${flags} ${files(kind)} --name ${name} --on bob -- sh -c '${beat}' $OUT/${name} &`,
   );
   await sh(`OUT=${out.cwd}\n${lines.join('\n')}`);
   await expect

@@ -115,8 +115,11 @@ export interface StagingOptions {
   readonly signal?: AbortSignal | undefined;
   /** The source files are no longer needed, so they may be moved instead of copied. */
   readonly mayMove?: boolean;
-  /** Small files share blobs only with each other, even if they are stored already. Whoever gets them then gets no other files. */
-  readonly isApart?: boolean;
+  /**
+   * A small file that is stored already stays in its pack, even if that holds other files, which then travel with it. So a project in
+   * which one file has changed need not be sent again.
+   */
+  readonly reusesPacks?: boolean;
   /** Nobody is writing the files, however recently they were changed. */
   readonly isSettled?: boolean;
   /** Called for a file that changed during every attempt to read it, so the stored bytes may mix old and new data. */

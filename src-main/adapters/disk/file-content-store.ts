@@ -158,6 +158,7 @@ class FileContentStore implements ContentStore {
     statReader: this.statReader,
     known: this.#hashCache,
     pieced: async (hash) => openPieced(await this.pathOf(hash), digestsEnding),
+    pathOf: (hash) => this.pathOf(hash),
     temporary: () => this.#temporary(),
     keep: (path, content, digests) => this.#commit(path, content, digests),
   };

@@ -1,7 +1,7 @@
 import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
-import { contentHash } from '../../../../shared/domain/ids.ts';
+import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import {
@@ -36,6 +36,7 @@ export interface StagingStore {
   readonly clone: CloneFile;
   readonly known: FileHashCache;
   readonly pieced: ContentStore['pieced'];
+  readonly pathOf: (hash: ContentHash) => Promise<string | null>;
   /** Returns a new path for a temporary file. */
   temporary(): string;
   /** Moves a temporary file into the store. The blob is on disk when the promise resolves. */
@@ -93,7 +94,7 @@ export async function stagingBytes(files: readonly FileToStore[], store: Staging
 async function readFiles(
   files: readonly FileToStore[],
   store: StagingStore,
-  { hold, signal, mayMove = false, isApart = false, progress }: StagingOptions,
+  { hold, signal, mayMove = false, reusesPacks = false, progress }: StagingOptions,
 ): Promise<{ readonly stored: StoredFile[]; readonly isKnown: readonly boolean[] }> {
   const startedAt = Date.now();
   // Pinned before it is stored: an eviction may run while the other files are read.
@@ -102,8 +103,9 @@ async function readFiles(
     return store.keep(path, content, digests);
   };
   // Files that may be moved were just created and will not be at that path again, so they bypass the cache.
-  const cached = mayMove ? [] : await store.known.find(files, hold);
-  const stored = files.map(({ bytes }, at) => (isApart && bytes <= packedFileBytesMax ? null : (cached[at] ?? null)));
+  const cached = mayMove ? files.map(() => null) : await store.known.find(files, hold);
+  const mixed = reusesPacks ? new Set() : await packsWithOtherFiles(cached, store);
+  const stored = cached.map((file) => (file !== null && mixed.has(file.hash) ? null : file));
   const isKnown = stored.map((file) => file !== null);
   const groups = isKnown.includes(false) ? groupIntoBlobs(files, stored) : [];
   progress?.(stored.reduce((sum, file) => sum + (file?.bytes ?? 0), 0));
@@ -133,6 +135,23 @@ async function readFiles(
   });
   if (!mayMove) await store.known.record(read, startedAt);
   return { stored: whole, isKnown };
+}
+
+/** The packs that these files do not fill. Whoever gets one file of a pack gets all of them. */
+async function packsWithOtherFiles(
+  files: readonly (StoredFile | null)[],
+  { pathOf }: StagingStore,
+): Promise<ReadonlySet<ContentHash>> {
+  const packed = files.filter((file) => file !== null).filter(({ bytes }) => bytes <= packedFileBytesMax);
+  const mixed = new Set<ContentHash>();
+  for (const [hash, members] of Map.groupBy(packed, (file) => file.hash)) {
+    // Two names may stand for the same bytes.
+    const sizes = new Map(members.filter(({ bytes }) => bytes > 0).map(({ at, bytes }) => [at, bytes]));
+    const path = await pathOf(hash);
+    const size = path === null ? null : (await lstat(path)).size;
+    if (size !== sizes.values().reduce((sum, bytes) => sum + bytes, 0)) mixed.add(hash);
+  }
+  return mixed;
 }
 
 /** Groups the indexes of the files not yet stored, in file order. Each group becomes one blob. */

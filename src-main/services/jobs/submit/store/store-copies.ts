@@ -55,7 +55,7 @@ async function storeContents(
   // As much space again is left for the tasks and their results.
   if (files.length === 0 || !(await inputReader.hasRoomFor(2 * (await store.stagingBytes(selected, hold)))))
     return contents;
-  const staged = await store.stage(selected, { hold, signal, progress, isApart: true });
+  const staged = await store.stage(selected, { hold, signal, progress });
   if (!staged.ok && signal?.aborted === true) throw new FailureError(staged.failure);
   for (const [index, found] of files.entries()) {
     const stored = staged.ok ? staged.value[index] : undefined;

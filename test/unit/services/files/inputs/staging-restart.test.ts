@@ -1,4 +1,4 @@
-import { rm, utimes, writeFile } from 'node:fs/promises';
+import { readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
@@ -16,7 +16,7 @@ it('knows unchanged files after a restart, without reading them', { timeout: 30_
     const store = unwrapResult(
       await openContentStore(join(root, 'content'), undefined, null, undefined, undefined, log),
     );
-    return unwrapResult(await store.stage(files, { hold: store.hold() }));
+    return unwrapResult(await store.stage(files, { hold: store.hold(), reusesPacks: true }));
   };
   const files = await Promise.all(Array.from({ length: 100 }, (_, at) => select(`in/${at}`, `text ${at}`)));
   await sleep((await timestampResolutionMs(root)) + 5);
@@ -31,4 +31,14 @@ it('knows unchanged files after a restart, without reading them', { timeout: 30_
   expect(after.slice(1)).toEqual(before.slice(1));
   expect(after[0]?.hash).not.toBe(before[0]?.hash);
   await log.close();
+});
+
+it('stores a small file apart from those that it was packed with earlier', async () => {
+  const { root, select, store } = await temporaryStore();
+  const files = [await select('in/letter', 'private'), await select('in/note', 'public')];
+  await sleep((await timestampResolutionMs(root)) + 5);
+  const stage = async (some: typeof files) => unwrapResult(await store.stage(some, { hold: store.hold() }));
+  await stage(files);
+  const [note] = await stage(files.slice(1));
+  expect(await readFile((note && (await store.pathOf(note.hash))) ?? '', 'utf8')).toBe('public');
 });

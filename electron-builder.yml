@@ -1,5 +1,5 @@
 # How the desktop app is packaged. The programs are bundled (scripts/build/build-desktop.ts), so no node_modules is packed.
-# scripts/package/package-desktop.ts adds the headless package as resources/skein, the homepage and the postinst script.
+# scripts/package/package-desktop.ts adds the headless package as resources/skein, the homepage, the postinst script and the AppArmor profiles.
 appId: net.skein.desktop
 productName: Skein
 copyright: MIT licensed
@@ -51,8 +51,16 @@ linux:
 # The package name "skein" belongs to the headless package.
 deb:
   packageName: skein-desktop
-  # Electron links these, and electron-builder's own list lacks them. fuse3 is for files on demand.
-  fpm: ['--depends=libasound2t64 | libasound2', '--depends=libgbm1', '--depends=libatomic1', '--depends=fuse3']
+  # Electron links these, and electron-builder's own list lacks them. fuse3 is for files on demand, the last two for the sandbox.
+  fpm:
+    [
+      '--depends=libasound2t64 | libasound2',
+      '--depends=libgbm1',
+      '--depends=libatomic1',
+      '--depends=fuse3',
+      '--depends=bubblewrap',
+      '--depends=passt',
+    ]
 toolsets:
   # A static runtime. The default one loads libfuse2, which Ubuntu 24.04 and Debian 13 do not install.
   appimage: 1.0.3

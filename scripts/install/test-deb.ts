@@ -15,7 +15,17 @@ const scripts = import.meta.dirname;
 const manual = fileURLToPath(new URL('../../docs/installing.md', import.meta.url));
 const stepMsMax = 10 * 60_000;
 /** Packages that users have anyway, plus those that Skein's package depends on. */
-const packages = ['systemd', 'dbus', 'libpam-systemd', 'sudo', 'libstdc++6', 'libatomic1', 'fuse3'];
+const packages = [
+  'systemd',
+  'dbus',
+  'libpam-systemd',
+  'sudo',
+  'libstdc++6',
+  'libatomic1',
+  'fuse3',
+  'bubblewrap',
+  'passt',
+];
 const unit = `[Service]
 Type=oneshot
 ExecStart=/root/use.sh

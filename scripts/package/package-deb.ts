@@ -1,4 +1,4 @@
-/** Builds the Debian package, with a menu entry, icons and a systemd user service. */
+/** Builds the Debian package, with a menu entry, icons, a systemd user service and an AppArmor profile. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
@@ -6,16 +6,21 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemdUnit } from '../../src-main/hosts/cli/daemon/autostart.ts';
+import { appArmorPreamble, appArmorProfile } from '../../src-main/os/linux-remedies.ts';
 import { archiveSeconds, type ArchiveFile } from './package-archives.ts';
 
 const assets = fileURLToPath(new URL('../../assets/', import.meta.url));
 const architectures: Readonly<Record<string, string>> = { x64: 'amd64' };
-const serviceCommand = ['/usr/lib/skein/lib/node', '/usr/lib/skein/lib/out/node/main.js'];
+const bundledNode = '/usr/lib/skein/lib/node';
+const serviceCommand = [bundledNode, '/usr/lib/skein/lib/out/node/main.js'];
+const profile = `${appArmorPreamble}\n${appArmorProfile('skein', bundledNode)}\n`;
+
+/** A node gets its profile when it starts, so that is loaded before the services restart. */
+const maintainerScript = (): Buffer =>
+  Buffer.concat(['apparmor', 'services'].map((name) => readFileSync(join(assets, 'debian', name))));
 
 /** Files to copy from `assets/`, with their paths in the package. */
 const extras = [
-  { from: 'debian/services', path: 'DEBIAN/postinst', isProgram: true },
-  { from: 'debian/services', path: 'DEBIAN/prerm', isProgram: true },
   { from: 'debian/skein.desktop', path: 'usr/share/applications/skein.desktop' },
   { from: 'icon.svg', path: 'usr/share/icons/hicolor/scalable/apps/skein.svg' },
   { from: 'icons/48x48.png', path: 'usr/share/icons/hicolor/48x48/apps/skein.png' },
@@ -39,6 +44,9 @@ export async function writeDeb(into: string, { version, cpu, program }: DebOptio
     const tree = join(tempFolder, 'tree');
     const files: readonly ArchiveFile[] = [
       { path: 'DEBIAN/control', bytes: Buffer.from(controlOf(version, architecture, program)) },
+      { path: 'DEBIAN/postinst', bytes: maintainerScript(), isProgram: true },
+      { path: 'DEBIAN/prerm', bytes: maintainerScript(), isProgram: true },
+      { path: 'usr/lib/skein/apparmor-profile', bytes: Buffer.from(profile) },
       { path: 'usr/lib/systemd/user/skein.service', bytes: Buffer.from(systemdUnit(serviceCommand)) },
       ...program.map((file) => ({ ...file, path: `usr/lib/skein/${file.path}` })),
       ...extras.map(({ from, ...file }) => ({ ...file, bytes: readFileSync(join(assets, from)) })),
@@ -62,13 +70,13 @@ export async function writeDeb(into: string, { version, cpu, program }: DebOptio
   }
 }
 
-/** `Depends` lists the libraries that the official Node.js builds require, and fuse3 for files on demand. */
+/** `Depends` lists the libraries that the official Node.js builds require, fuse3 for files on demand, and two for the sandbox. */
 const controlOf = (version: string, architecture: string, program: readonly ArchiveFile[]): string => `Package: skein
 Version: ${version}
 Architecture: ${architecture}
 Maintainer: The Skein authors
 Installed-Size: ${Math.ceil(program.reduce((sum, { bytes }) => sum + bytes.length, 0) / 1_024)}
-Depends: libc6 (>= 2.28), libstdc++6 (>= 6), libatomic1, fuse3
+Depends: libc6 (>= 2.28), libstdc++6 (>= 6), libatomic1, fuse3, bubblewrap, passt
 Suggests: xdg-utils
 Section: net
 Priority: optional

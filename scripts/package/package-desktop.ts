@@ -4,6 +4,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { appArmorProfile } from '../../src-main/os/linux-remedies.ts';
 import { assignOwnUuids } from './mach-o-uuid.ts';
 import { platformOf, stageHeadless } from './package-headless.ts';
 
@@ -35,7 +36,7 @@ export async function packDesktop(options: DesktopOptions): Promise<void> {
       electronDist: options.electronDist,
       ...(options.isStandIn ? { electronFuses: null } : {}),
       extraMetadata: { homepage: homepageOf(process.env['SKEIN_HOMEPAGE'], gitRemote()) },
-      deb: { afterInstall: await writeAfterInstall() },
+      deb: { afterInstall: await writeAfterInstall(), appArmorProfile: await writeAppArmorProfiles() },
       // This hook runs before signing, so on macOS the bundled Node is signed with the app.
       async afterPack({ packager, appOutDir, electronPlatformName }) {
         const resources = packager.getResourcesDir(appOutDir);
@@ -67,14 +68,22 @@ function gitRemote(): string {
  * A custom postinst replaces electron-builder's, which installs the AppArmor profile that Chromium's sandbox needs on Ubuntu 24.04.
  * So ours, which restarts `skein service on` nodes after an update, is appended to it.
  */
-async function writeAfterInstall(): Promise<string> {
+const writeAfterInstall = async (): Promise<string> =>
+  extendTemplate('after-install.tpl', await readFile(join(root, 'assets/debian/services'), 'utf8'));
+
+/** electron-builder's profile is for the app, but the command line and systemd start the bundled Node too. */
+const writeAppArmorProfiles = (): Promise<string> =>
+  extendTemplate(
+    'apparmor-profile.tpl',
+    `${appArmorProfile('skein-desktop-node', '/opt/Skein/resources/skein/lib/node')}\n`,
+  );
+
+/** Writes one of electron-builder's templates for Linux with more text at its end, and returns that file. */
+async function extendTemplate(name: string, text: string): Promise<string> {
   const builder = createRequire(import.meta.resolve('electron-builder'));
-  const parts = [
-    builder.resolve('app-builder-lib/templates/linux/after-install.tpl'),
-    join(root, 'assets/debian/services'),
-  ];
-  const file = join(root, '.cache', 'after-install.tpl');
+  const template = await readFile(builder.resolve(`app-builder-lib/templates/linux/${name}`), 'utf8');
+  const file = join(root, '.cache', name);
   await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, (await Promise.all(parts.map((part) => readFile(part, 'utf8')))).join('\n'));
+  await writeFile(file, `${template}\n${text}`);
   return file;
 }

@@ -22,6 +22,7 @@ const tools = {
   nft: 'nftables',
   openssl: 'openssl',
   pandoc: 'pandoc',
+  pasta: 'passt',
   perl: 'perl',
   ps: 'procps',
   script: 'bsdutils',

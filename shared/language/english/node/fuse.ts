@@ -7,7 +7,6 @@ export const fuse = {
   'fuse.noFusermount': 'Fetching files on demand needs fusermount3, which is not installed here.',
   'fuse.mountRefused': 'This system does not let Skein mount a FUSE file system: {detail}',
   'fuse.allowDevice': 'Most systems allow that to every user: sudo chmod 666 /dev/fuse',
-  'fuse.installFusermount': 'Install the package fuse3. On Debian and Ubuntu: sudo apt install fuse3',
   'fuse.containerRemedy': 'If this is a container, start it with: {options}',
   'fuse.works': 'Tasks on this machine can fetch files on demand.',
   'fuse.onlyOwnTasks':

@@ -16,6 +16,10 @@ export const machine = {
   'machine.labelAsleep': 'Asleep',
   'machine.labelOff': 'Off',
   'machine.labelNeverSeen': 'Not connected yet',
+  'machine.installPackage': 'Install the package {name}.',
+  'machine.installPackageWith': 'Install the package {name}: {command}',
+  'machine.allowNamespaces':
+    'AppArmor restricts user namespaces here. Install Skein’s .deb package, or run this and then restart Skein: {command}',
   'machine.runsOne': 'Working on 1 task',
   'machine.runs': 'Working on {tasks} tasks',
   'machine.stillHasOne': '{state}, 1 task to finish',

@@ -9,7 +9,6 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.noFusermount': 'Um Dateien bei Bedarf zu holen, ist fusermount3 nötig. Es ist hier nicht installiert.',
   'fuse.mountRefused': 'Dieses System lässt Skein kein FUSE-Dateisystem einhängen: {detail}',
   'fuse.allowDevice': 'Die meisten Systeme erlauben das jedem Konto: sudo chmod 666 /dev/fuse',
-  'fuse.installFusermount': 'Installiere das Paket fuse3. Unter Debian und Ubuntu: sudo apt install fuse3',
   'fuse.containerRemedy': 'Falls dies ein Container ist, starte ihn mit: {options}',
   'fuse.works': 'Aufgaben auf diesem Rechner können Dateien bei Bedarf holen.',
   'fuse.onlyOwnTasks':

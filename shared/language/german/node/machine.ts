@@ -18,6 +18,10 @@ export const machine: Record<keyof typeof english, string> = {
   'machine.labelAsleep': 'Schläft',
   'machine.labelOff': 'Aus',
   'machine.labelNeverSeen': 'Noch nicht verbunden',
+  'machine.installPackage': 'Installiere das Paket {name}.',
+  'machine.installPackageWith': 'Installiere das Paket {name}: {command}',
+  'machine.allowNamespaces':
+    'AppArmor beschränkt hier Benutzer-Namensräume. Installiere das .deb-Paket von Skein, oder führe dies aus und starte Skein danach neu: {command}',
   'machine.runsOne': 'Arbeitet an 1 Aufgabe',
   'machine.runs': 'Arbeitet an {tasks} Aufgaben',
   'machine.stillHasOne': '<t>{state}</t>, noch 1 Aufgabe',

@@ -2,6 +2,7 @@ import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, real
 import { basename, dirname, join } from 'node:path';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { installRemedy } from '../../../os/linux-remedies.ts';
 import { listMounts } from '../../../os/mount-points.ts';
 import type { ViewFlaw } from '../../../ports/file-view.ts';
 import type { RunTool } from '../../../ports/helper-process.ts';
@@ -93,7 +94,7 @@ export class MountPoint {
         case 'succeeded':
           return this.#calls.receiveDescriptor(ours);
         case 'missing':
-          return absent(msg('fuse.noFusermount'), msg('fuse.installFusermount'));
+          return absent(msg('fuse.noFusermount'), installRemedy('fuse3'));
         case 'failed':
           return absent(msg('fuse.mountRefused', { detail: outcome.detail }), containerRemedy());
         case 'timed-out':

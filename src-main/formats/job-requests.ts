@@ -179,6 +179,15 @@ export const jobRequests = {
     retry: { firstMs: 500, longestMs: 10_000, triesMax: 5 },
   }),
 
+  /** A worker tells the submitter why an attempt may have failed, before it reports the attempt's end. */
+  remarkOnFailure: defineRequest({
+    service: 'failure-remarks',
+    who: anyMember,
+    request: explained(64 * KiB, z.object({ key: attemptKeyField, remarks: remarksField })),
+    response: message(256, z.object({})),
+    timeoutMs: 3_000,
+  }),
+
   /** A worker that leaves asks the submitter to fetch the output of these attempts. `taken` says for each whether it has all of it. */
   takeOutput: defineRequest({
     service: 'take-output',

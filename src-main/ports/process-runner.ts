@@ -1,4 +1,5 @@
 import type { Result } from '../../shared/domain/failure.ts';
+import type { Text } from '../../shared/language/message.ts';
 
 /** Resource limits that several processes share. Not supported on macOS. */
 export interface SharedResourceLimits {
@@ -106,6 +107,8 @@ export type ProcessExit =
     readonly leftInTemporary?: readonly StrayFile[];
     /** The path of one of them that its command names as a result, and that the submitter does not have. */
     readonly lostResult?: string;
+    /** How its surroundings, such as the sandbox, may have made it fail. */
+    readonly failureRemarks?: readonly Text[];
     /** Set if it did not have the real home. */
     readonly homeUse?: HomeUse;
   };

@@ -16,7 +16,6 @@ import { thisOwner } from '../../src-main/os/installed-tools.ts';
 import { makeTemporaryFolder } from '../../src-main/os/own-folders.ts';
 import type { AttemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
 import { Workspaces } from '../../src-main/services/files/workspaces/workspaces.ts';
-import { lastErrorLine } from '../../src-main/services/jobs/output/last-errors.ts';
 import { SandboxPolicy } from '../../src-main/services/jobs/run/admit/sandbox-policy.ts';
 import { baseEnvironment } from '../../src-main/services/jobs/run/attempt/task-environment.ts';
 import { TaskHome } from '../../src-main/services/jobs/run/prepare/home/task-home.ts';
@@ -54,6 +53,7 @@ interface Ran {
   readonly code: number | string;
   readonly out: string;
   readonly error: string;
+  readonly remarks?: string | undefined;
 }
 
 /**
@@ -88,7 +88,8 @@ async function run(
   const exit = await started.value.exit;
   const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
   const code = exit.type === 'exited' ? exit.exitCode : exit.type;
-  return { code, out: (await read(stdoutPath)).trim(), error: await read(stderrPath) };
+  const remarks = exit.failureRemarks?.map((text) => english(text)).join('\n') || undefined;
+  return { code, out: (await read(stdoutPath)).trim(), error: await read(stderrPath), remarks };
 }
 
 describe.skipIf(!hasSandbox)('the sandbox', () => {
@@ -249,19 +250,19 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     expect((await run(['touch', join(home, 'bin/plain')])).error).toContain('Read-only');
   });
 
-  it('is mentioned in the error when an executable is hidden, missing or not executable', async () => {
+  it('is mentioned when an executable is hidden, missing or not executable', async () => {
     const hidden = [['tool'], [join(home, 'private/tool')], ['wrapper']];
     for (const argv of [...hidden, ['./a=1'], ['no-interpreter'], ['not-executable'], ['sh', '-c', 'nothing']]) {
-      const { code, error } = await run(argv, { path: join(home, 'private') });
+      const { code, remarks } = await run(argv, { path: join(home, 'private') });
       expect(code).toBe(argv[0] === 'not-executable' ? 126 : 127);
-      expect(lastErrorLine(error)).toContain('sandbox');
+      expect(remarks).toContain('started in the sandbox');
     }
   });
 
-  it('is mentioned after other errors without replacing the error of the task, and not after a silent failure', async () => {
-    const { error } = await run(['cat', join(home, 'Documents/letter')]);
-    expect(error).toContain('sandbox');
-    expect(lastErrorLine(error)).toMatch(/^cat: /);
+  it('is mentioned after other errors without a view, apart from the output, and not after a silent failure', async () => {
+    const { error, remarks } = await run(['cat', join(home, 'Documents/letter')]);
+    expect(error).toMatch(/^cat: .*\n$/);
+    expect(remarks).toContain('failed in the sandbox');
     expect(await run(['false'])).toEqual({ code: 1, out: '', error: '' });
   });
 

@@ -74,6 +74,7 @@ export async function showJob(
   };
   const notices = [
     ...withheldNotices,
+    ...(hasCommandFailed && submitted ? submitted.failureRemarks.shown : []),
     ...(hasCommandFailed && submitted && record ? await missingInputNotices(record, submitted) : []),
     ...peer.hooks.failuresOf(job.manifest),
     ...unreturnedNotices(job, detail.tasks, manifest !== null && expectsEveryChange(manifest)),

@@ -23,6 +23,18 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('cat scripts/log.txt')).toBe('done');
   });
 
+  it('mentions the sandbox once and apart from the output, and only if it may have caused the failure', async () => {
+    const { sh } = await folder({ items: 'a\nb\n', 'test.sh': 'echo failed >&2; exit 1' });
+    const run = (command: string) => sh(`skein run --on bob -- ${command} 2>&1 || true`);
+    expect(await run('sh test.sh')).toMatch(/^(?!.*sandbox).*failed$/s);
+    expect(await run(`'echo a b'`)).toContain(`sh -c 'echo a b'`);
+    const said = await sh(
+      `skein submit --on bob --each-line items --wait -- sh -c 'no-such-tool "$0"' {} 2>&1 || true`,
+    );
+    expect(said.match(/started in the sandbox/g)).toHaveLength(1);
+    expect(await sh('skein logs last 2>&1 || true')).not.toContain('sandbox');
+  });
+
   it.skipIf(findSystemTool('pandoc') === null)('lets Pandoc find its picture', async () => {
     const { sh } = await folder({ 'report.md': '![A dot](figures/dot.png)\n' });
     await sh(`mkdir figures; echo ${dot} | base64 -d > figures/dot.png`);

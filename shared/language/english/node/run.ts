@@ -18,6 +18,10 @@ export const run = {
   'run.jobNumberReused': 'another job has the same number',
   'run.attemptReplaced': 'another run has replaced it',
   'run.useShell': 'to run a shell command, use: sh -c {program}',
+  'run.notStartedInSandbox':
+    'A program could not be found or started in the sandbox of the task’s machine, which hides most of the owner’s files.',
+  'run.failedInSandbox':
+    'A task failed in the sandbox of its machine, which hides most files that were not sent with the job.',
   'run.useInputFlag': 'to send your own file, add --input {program}',
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',

@@ -21,6 +21,10 @@ export const run: Record<keyof typeof english, string> = {
   'run.jobNumberReused': 'ein anderer Auftrag hat dieselbe Nummer',
   'run.attemptReplaced': 'ein anderer Lauf hat ihn ersetzt',
   'run.useShell': 'eine Zeile für eine Shell gibt man so an: sh -c {program}',
+  'run.notStartedInSandbox':
+    'Ein Programm ließ sich in der Sandbox des ausführenden Rechners nicht finden oder starten. Sie verbirgt die meisten Dateien seines Besitzers.',
+  'run.failedInSandbox':
+    'Eine Aufgabe ist in der Sandbox ihres Rechners fehlgeschlagen. Diese verbirgt die meisten Dateien, die nicht mitgeschickt wurden.',
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',

@@ -22,6 +22,7 @@ export const prefixes = {
   remark: 'remark ',
   added: 'added ',
   notice: 'notice ',
+  failureRemark: 'failure-remark ',
   published: 'told ',
   spilled: 'spilled ',
   refreshed: 'refreshed ',
@@ -99,6 +100,10 @@ function applyRemarkEvent(history: LiveHistory, event: string): void {
   if (event.startsWith(prefixes.notice)) {
     const notice = restoreMessages(payloadOf(event, prefixes.notice));
     if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
+  }
+  if (event.startsWith(prefixes.failureRemark)) {
+    const remark = restoreMessages(payloadOf(event, prefixes.failureRemark));
+    if (isObject(remark) && isMessage(remark['text'])) history.failureRemarks.add(remark['text']);
   }
   if (event.startsWith(prefixes.place)) {
     const place = payloadOf(event, prefixes.place);

@@ -42,6 +42,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly absent?: AbsentInput | undefined;
   /** Sentences for the user about where outputs were placed. */
   readonly notices: Pick<ResultNotices, 'shown' | 'isBeside'>;
+  /** What workers have said about why their tasks may have failed. */
+  readonly failureRemarks: Pick<ResultNotices, 'shown'>;
   /** The first folders that have got results, without those inside one another. Empty unless the job uses a view. */
   readonly places: readonly string[];
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
@@ -67,6 +69,7 @@ export interface LiveHistory extends SubmissionRecord {
   readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
+  readonly failureRemarks: ResultNotices;
   readonly places: string[];
   splits?: SubmissionRecord['splits'];
   existing?: string | undefined;
@@ -95,6 +98,7 @@ export const newHistory = (record: SubmissionRecord): LiveHistory => ({
   accepted: new AttemptNumberMap(),
   appendOffsets: new AppendOffsets(),
   notices: new ResultNotices(),
+  failureRemarks: new ResultNotices(),
   places: [],
   existingAtFirst: record.existing,
   ended: false,

@@ -17,6 +17,7 @@ import {
 import { lineLogs, records } from '../../../../formats/records.ts';
 import { serializeEntries } from '../../../../formats/staged-entries.ts';
 import { acceptedChangesSchema, type AcceptedChanges } from '../../../../formats/view-changes.ts';
+import { withForms } from '../../../../formats/texts.ts';
 import { LineLog } from '../../../../store/line-log.ts';
 import { listKeys, StoredRecord, type RecordType } from '../../../../store/record.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
@@ -311,6 +312,14 @@ export class SubmissionRecords {
     const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
     for (const remark of remarks)
       if (notices.add(remark)) await this.#append(manifest, remarkLine(remark), { sync: false });
+  }
+
+  /** Stores each sentence once, however many tasks have failed in the same way. */
+  async recordFailureRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
+    const history = await this.#historyOf(manifest);
+    for (const text of remarks)
+      if (history?.failureRemarks.add(text) === true)
+        await this.#append(manifest, prefixes.failureRemark + JSON.stringify(withForms({ text })), { sync: false });
   }
 
   /** Not synced, like the remarks. */

@@ -91,6 +91,12 @@ export class ResultDownloader {
     options.rpc.serve(requests.storeTails, ({ more, ...first }, { peer }) =>
       this.#receiveTails([first, ...more], peer),
     );
+    options.rpc.serve(requests.remarkOnFailure, async ({ key, remarks }, { peer }) => {
+      await this.#waitForLog(key);
+      const verdict = this.#validate(key, peer, 'remarks');
+      if (verdict.type === 'ours') await options.records.recordFailureRemarks(verdict.manifest, remarks);
+      return {};
+    });
   }
 
   async #receiveResults(
@@ -256,8 +262,8 @@ export class ResultDownloader {
     });
   }
 
-  /** Decides whether the machine `from` may send the results or output tails of this attempt. */
-  #validate(key: AttemptKey, from: NodeId, offered: 'results' | 'tails'): Verdict {
+  /** Decides whether the machine `from` may send the results, output tails or remarks of this attempt. */
+  #validate(key: AttemptKey, from: NodeId, offered: 'results' | 'tails' | 'remarks'): Verdict {
     const isResult = offered === 'results';
     const { replica, self } = this.#options;
     // The worker may be ahead of this machine in the log.

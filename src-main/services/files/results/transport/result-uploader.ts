@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { isDeferred } from '../../../../../shared/domain/created-files.ts';
-import { FailureError, unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError, fallbackOnFailure } from '../../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { attemptName } from '../../../../core/delivery/attempt-map.ts';
 import type { OutputSummary } from '../../../../core/tasks/commands.ts';
@@ -97,6 +98,12 @@ export class ResultUploader {
       filesOf(outputs.entries).map((file) => file.hash),
     );
     return summary;
+  }
+
+  /** Tells the submitter why an attempt may have failed. It is only a hint, so a submitter that is away does not get it. */
+  async remarkOnFailure({ key, submitter }: AttemptWork, remarks: readonly Text[]): Promise<void> {
+    if (remarks.length === 0) return;
+    await this.#options.rpc.ask(requests.remarkOnFailure, submitter, { key, remarks }).catch(fallbackOnFailure(null));
   }
 
   /** Offers the outputs to the submitter once. Returns null if the submitter asks for a retry. Throws a FailureError. */

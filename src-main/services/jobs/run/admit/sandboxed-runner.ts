@@ -1,26 +1,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { appendFile, stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { ok } from '../../../../../shared/domain/failure.ts';
-import { quoteShellArgument } from '../../../../../shared/domain/shell-quote.ts';
-import { english } from '../../../../../shared/language/message.ts';
-import { msg } from '../../../../../shared/language/msg.ts';
 import { makeTemporaryFolder } from '../../../../os/own-folders.ts';
-import type { ProcessExit, ProcessRequest, ProcessRunner } from '../../../../ports/process-runner.ts';
+import type { ProcessRunner } from '../../../../ports/process-runner.ts';
 import { temporaryPathIn, type Sandbox } from '../../../../ports/sandbox.ts';
-import { succeeds } from '../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
-import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
-import { isShellLine } from '../attempt/executable-name.ts';
 import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
 import { scratchInTmp } from '../attempt/tool-paths.ts';
-
-/**
- * The longest standard error that gets a note about the sandbox. Longer output may be split into several files, of
- * which the first must not grow.
- */
-const annotatedBytesMax = 1_024 * 1_024;
+import { sandboxRemarks } from './sandbox-remarks.ts';
 
 interface SandboxSetting {
   readonly sandbox: Sandbox;
@@ -55,10 +43,10 @@ export function sandboxedRunner(
         scratchName === undefined ? namedResultsOf(request.argv) : resultsInTmpOf(request.argv),
       );
       if (!started.ok) return started;
-      const exit = started.value.exit.then(async (processExit) => {
-        await succeeds(mentionSandbox(processExit, request));
-        return processExit;
-      });
+      const exit = started.value.exit.then(async (ended) => ({
+        ...ended,
+        failureRemarks: await sandboxRemarks(ended, request),
+      }));
       return ok({ ...started.value, exit });
     },
   };
@@ -68,24 +56,4 @@ export function sandboxedRunner(
 function resultsInTmpOf(argv: readonly string[]): (file: string) => boolean {
   const isNamedResult = namedResultsOf(argv);
   return (file) => isNamedResult(file) || (posix.dirname(file) === '/tmp' && !namedPathsOf(argv).includes(file));
-}
-
-/**
- * Appends a note to a failed process's stderr, because it cannot know that the sandbox hides an interpreter, library or
- * file.
- */
-async function mentionSandbox(exit: ProcessExit, { argv, stderrPath }: ProcessRequest): Promise<void> {
-  if (exit.type !== 'exited' || exit.exitCode === 0) return;
-  const { size } = await stat(stderrPath);
-  if (size === 0 || size > annotatedBytesMax) return;
-  if (exit.exitCode === notFoundExitCode && isShellLine(argv)) {
-    const hint = msg('run.useShell', { program: quoteShellArgument(argv[0] ?? '') });
-    return appendFile(stderrPath, `skein: ${english(hint)}\n`);
-  }
-  // Job summaries quote the last unindented line, so the note is indented unless it explains the failure itself.
-  const note =
-    exit.exitCode === notExecutableExitCode || exit.exitCode === notFoundExitCode
-      ? 'skein: a program could not be found or started in the sandbox of the task’s machine, which hides most of the owner’s files'
-      : '  skein: this task ran in the sandbox of its machine, which hides most of the owner’s files';
-  await appendFile(stderrPath, `${note}\n`);
 }

@@ -60,6 +60,8 @@ export async function finishAttempt(
   const remarks = [...(exit.remarks ?? []), ...(outside.remarks ?? [])];
   const ended = { ...task, exit: { ...exit, ...outside, remarks }, lostOutput, wasDiskFull };
   const end = await returnOutputs(work, ended, context, signal);
+  if (end.outcome.type === 'exited' && end.outcome.exitCode !== 0)
+    await context.uploader.remarkOnFailure(work, exit.failureRemarks ?? []);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };
 }
@@ -97,7 +99,10 @@ export async function endAfterError(
     const names = formatPackageNames(work.spec.environment?.packages ?? []);
     return missingRequirement(msg('packages.installFailed', { names, reason: error.failure.message }));
   }
-  if (error instanceof SetupError) return error.end;
+  if (error instanceof SetupError) {
+    await context.uploader.remarkOnFailure(work, error.failureRemarks);
+    return error.end;
+  }
   if (error instanceof FailureError)
     return { ...broken(error.failure.message, mayWorkElsewhere(error.failure)), failure: error.failure };
   throw error;

@@ -12,7 +12,7 @@ export interface FinishContext extends AttemptContext {
   readonly diskSpace: Pick<TaskDiskSpace, 'produced'>;
   /** Whether the process ran in the sandbox. */
   readonly isConfined: boolean;
-  readonly uploader: Pick<ResultUploader, 'deliver'>;
+  readonly uploader: Pick<ResultUploader, 'deliver' | 'remarkOnFailure'>;
   readonly readReporter: Pick<ReadReporter, 'report'>;
   readonly taskFiles: Pick<TaskFiles, 'put'>;
   readonly outsideResults: Pick<OutsideResults, 'check'>;

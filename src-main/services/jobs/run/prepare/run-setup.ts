@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
 import { chainCmdLines } from '../../../../windows/cmd-quoting.ts';
@@ -16,10 +17,12 @@ import type { PrepareContext } from './prepare-context.ts';
 /** Ends an attempt whose set-up did not succeed. */
 export class SetupError extends Error {
   readonly end: AttemptEnd;
+  readonly failureRemarks: readonly Text[];
 
-  constructor(end: AttemptEnd) {
+  constructor(end: AttemptEnd, failureRemarks: readonly Text[] = []) {
     super('setup-failed');
     this.end = end;
+    this.failureRemarks = failureRemarks;
   }
 }
 
@@ -99,13 +102,13 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
   const exitCode = shellExitCodeOf(exit);
   if (exitCode === undefined) throw new SetupError({ outcome: outcomeOf(exit, spec, signal), outputs: null });
 
-  const { leftInHome = [] } = exit;
+  const { leftInHome = [], failureRemarks } = exit;
   if (exitCode === 0 && leftInHome.length === 0) return;
   const outcome =
     exitCode === 0
       ? leftInHomeOutcome(leftInHome)
       : broken(msg('run.setupFailed', { exitCode, task: `${key.job}.${key.index}` }), false).outcome;
-  const error = new SetupError({ outcome: { ...outcome, inSetup: true }, outputs: null });
+  const error = new SetupError({ outcome: { ...outcome, inSetup: true }, outputs: null }, failureRemarks);
   failedSetups.set(spec, { error, round, tasks: new Set([key.index]) });
   throw error;
 }

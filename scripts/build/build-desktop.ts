@@ -33,6 +33,7 @@ const bundles = [
     file: 'node/terminal-host.js',
     format: 'es',
   },
+  { name: 'port-helper', entry: 'src-main/adapters/process/port-helper.ts', file: 'node/port-helper.js', format: 'es' },
   {
     name: 'file-worker',
     entry: 'src-main/adapters/disk/blobs/file-worker.ts',

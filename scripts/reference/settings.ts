@@ -42,6 +42,7 @@ const policy: Settings<Exclude<keyof OwnerPolicy, 'limits'> | keyof AcceptLimits
 const sandbox: Settings<keyof SandboxConfig> = {
   on: ['whether other members’ tasks run in a sandbox', 'yes, where it works', 'skein sandbox off'],
   network: ['whether sandboxed tasks may use the network', 'yes', 'skein sandbox --no-network'],
+  sharesNetwork: ['whether they also reach this machine’s local servers', 'no', 'skein sandbox --share-network'],
 };
 
 const nodeFlagValues: Readonly<Record<keyof typeof nodeFlags, readonly [values: string, byDefault: string]>> = {

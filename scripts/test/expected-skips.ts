@@ -10,6 +10,7 @@ const expectedSkips = [
   /: .*go next to a folder that an earlier job made read-only$/,
   // These depend on the kernel's configuration.
   /\/services\.ci\.test\.ts: reaches a server on ::1/,
+  /\/task-network\.ci\.test\.ts: /,
   /\/process-runner\.test\.ts: .*gets a low autogroup priority$/,
 ];
 

@@ -3,14 +3,18 @@ import { procedure } from './common-schemas.ts';
 
 const settingsSchema = z.object({
   on: z.boolean(),
-  /** Whether sandboxed tasks may use the network. */
+  /** Whether sandboxed tasks may use the network. They get one of their own, without this machine's local servers. */
   network: z.boolean(),
+  /** They use this machine's network instead, and so reach the servers on its `localhost`. It ends with `network: false`. */
+  sharesNetwork: z.optional(z.boolean()),
 });
 export type SandboxConfig = z.infer<typeof settingsSchema>;
 
 const sandboxSchema = z.extend(settingsSchema, {
   /** Why the sandbox does not work on this machine, according to a test run just now; null if it works. */
   flaw: z.nullable(z.string()),
+  /** Why sandboxed tasks have no outgoing access although they may, and the remedy. */
+  networkFlaw: z.optional(z.string()),
 });
 export type SandboxState = z.infer<typeof sandboxSchema>;
 

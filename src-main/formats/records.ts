@@ -85,7 +85,7 @@ export const machineRecords = {
   sandbox: defineRecord({
     file: 'sandbox.json',
     about: 'the [sandbox settings](settings.md#sandbox)',
-    format: json(z.object({ on: z.boolean(), network: flag })),
+    format: json(z.object({ on: z.boolean(), network: flag, sharesNetwork: z.optional(z.boolean()) })),
     bytesMax: KiB,
     ifDamaged: { use: { on: true, network: false } },
   }),

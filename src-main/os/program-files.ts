@@ -9,7 +9,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readStamp } from './read-stamp.ts';
 
-export const helperFiles = ['spawn-helper.js', 'file-worker.js', 'terminal-host.js', 'view-server.js'];
+export const helperFiles = [
+  'spawn-helper.js',
+  'file-worker.js',
+  'terminal-host.js',
+  'port-helper.js',
+  'view-server.js',
+];
 
 interface HeldFile {
   /** Relative to the node's folder in a copy. */

@@ -1,8 +1,21 @@
+import type { Socket } from 'node:net';
 import type { ByteStream } from './streams.ts';
 
-/** Where a local process listens: a loopback port (on either address, unless `host` names one), or a socket file. */
-export type LocalTarget =
-  { readonly port: number; readonly host?: '127.0.0.1' | '::1' | undefined } | { readonly path: string };
+/** A network on this machine that has a loopback interface of its own, as a sandbox does. */
+export interface OtherNetwork {
+  /** Rejects if nothing listens there. The socket allows half-open connections. */
+  connect(host: string, port: number, signal: AbortSignal): Promise<Socket>;
+}
+
+/** A loopback port: on either address, unless `host` names one. */
+export interface PortTarget {
+  readonly port: number;
+  readonly host?: '127.0.0.1' | '::1' | undefined;
+  readonly network?: OtherNetwork;
+}
+
+/** Where a local process listens: a port, or a socket file. */
+export type LocalTarget = PortTarget | { readonly path: string };
 
 /** A `ByteStream` without a peer. */
 export type LocalSocket = Omit<ByteStream, 'peer'>;

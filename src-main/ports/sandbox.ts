@@ -1,4 +1,5 @@
 import type { FixedEntry } from './file-view.ts';
+import type { OtherNetwork } from './local-sockets.ts';
 import type { ProcessRequest } from './process-runner.ts';
 
 /** Where a process finds the folder `temporary`. With a `root`, `/tmp` is part of that. */
@@ -24,6 +25,21 @@ export interface SandboxFlaw {
   readonly isAbsent: boolean;
 }
 
+/** A network that one process has to itself until it is disposed of. It has outgoing access, and none to this machine's loopback. */
+export interface OwnNetwork extends OtherNetwork, Disposable {
+  /** Why it has no outgoing access, and the remedy; null if it has. */
+  readonly flaw: string | null;
+  /** The words that run a command in it; none if it could not be made. */
+  readonly entry: readonly string[];
+  /** The content of its `/etc/resolv.conf`, if it needs one. */
+  readonly resolver: string | null;
+  /** Whether the kernel has counted a refused connection or an unreachable address in it, since it was lent. */
+  hasFailedToConnect(): boolean;
+}
+
+/** `shared` is this machine's network, with its servers. */
+export type SandboxNetwork = 'none' | 'shared' | OwnNetwork;
+
 /** Isolates processes from the user's files and from the network. */
 export interface Sandbox {
   /** Tests the sandbox and returns why it does not work on this machine; null if it works. */
@@ -35,6 +51,8 @@ export interface Sandbox {
   freePaths(wanted: readonly string[], reserved: readonly string[]): Promise<readonly string[]>;
   /** By absolute path, what the `root` of a request needs for the system and the tools. */
   mountPoints(): Promise<ReadonlyMap<string, FixedEntry>>;
+  /** Never rejects. A network may serve the processes of one `user` in turn; with null, it is a new one. */
+  lendNetwork(user: string | null): Promise<OwnNetwork>;
   /** Returns the request wrapped to run in the sandbox, where it can read the system-wide files. */
-  confine(request: ProcessRequest, paths: SandboxPaths, network: boolean): Promise<ProcessRequest>;
+  confine(request: ProcessRequest, paths: SandboxPaths, network: SandboxNetwork): Promise<ProcessRequest>;
 }

@@ -73,17 +73,19 @@ async function run(
   const folder = { root, progress: join(root, 'progress') } as AttemptFolder;
   const paths = await confinement.freePaths([at], workspaces.directory);
   using taskHome = new TaskHome({ workspaces, submitter: nodeId('guest'), isConfined, owner: thisOwner() });
-  const started = await taskHome.wrapRunner(isConfined ? confinement.wrapRunner(runner, folder) : runner).start({
-    mounts: paths.map((free) => ({ folder: cwd, path: free })),
-    argv,
-    cwd,
-    stdoutPath,
-    stderrPath,
-    outputBytesMax: 2 ** 26,
-    timeoutMs: null,
-    cores: 1,
-    env: { ...baseEnvironment, ...env, PATH: `${process.env['PATH'] ?? ''}:${path}` },
-  });
+  const started = await taskHome
+    .wrapRunner(isConfined ? confinement.wrapRunner(runner, folder, nodeId('guest')) : runner)
+    .start({
+      mounts: paths.map((free) => ({ folder: cwd, path: free })),
+      argv,
+      cwd,
+      stdoutPath,
+      stderrPath,
+      outputBytesMax: 2 ** 26,
+      timeoutMs: null,
+      cores: 1,
+      env: { ...baseEnvironment, ...env, PATH: `${process.env['PATH'] ?? ''}:${path}` },
+    });
   if (!started.ok) return { code: started.failure.code, out: '', error: english(started.failure.message) };
   const exit = await started.value.exit;
   const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
@@ -162,6 +164,11 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     const commandLine = (await run(['cat', '/proc/1/cmdline'], { env })).out;
     expect(commandLine).toContain('--unshare-all');
     expect(commandLine).not.toContain(value);
+  });
+
+  it('gives tasks different process ids, since programs take them for seeds', async () => {
+    const ids = await Array.fromAsync(Array(4), async () => (await run(['sh', '-c', 'echo $$'])).out);
+    expect(new Set(ids).size).toBeGreaterThanOrEqual(3);
   });
 
   it.each(['plain', 'nested', 'linked', 'prefix', 'npm', 'cargo', 'shim', 'venv', 'conda', 'asdf', 'volta'])(

@@ -110,6 +110,7 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.sandboxEnable':
     'Die Arbeit anderer von meinen Dateien fernhalten: Sie sieht die Programme dieses Systems und ihren eigenen Ordner',
   'settings.sandboxNetwork': 'Darf das Netz benutzen',
+  'settings.sandboxSharesNetwork': 'Darf auch die Server dieses Rechners erreichen, etwa eine Datenbank auf localhost',
   'settings.sandboxExcept': 'An, außer für {names}',
   'settings.fullRights': 'Volle Rechte',
   'settings.fullRightsHint':

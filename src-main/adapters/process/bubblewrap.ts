@@ -1,12 +1,22 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, writeFile } from 'node:fs/promises';
+import { randomInt } from 'node:crypto';
+import { mkdtemp, readlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { readKernelFile } from '../../os/kernel-files.ts';
+import { makeTemporaryFolder, removeTree } from '../../os/own-folders.ts';
 import type { ProcessRequest } from '../../ports/process-runner.ts';
-import { temporaryPathIn, type Sandbox, type SandboxFlaw, type SandboxPaths } from '../../ports/sandbox.ts';
+import {
+  temporaryPathIn,
+  type Sandbox,
+  type SandboxFlaw,
+  type SandboxNetwork,
+  type SandboxPaths,
+} from '../../ports/sandbox.ts';
+import { describeNetworkProblem, escapedExitCode, flawOfSelfTest } from './bubblewrap-flaws.ts';
+import { commandForEnv } from './command-escaping.ts';
 import { forgetMounts, freePaths, mountOptions, mountPoints, resolverPath } from './sandbox-mounts.ts';
 import { isWithin } from './sandbox-tool-mounts.ts';
-import { commandForEnv } from './command-escaping.ts';
-import { makeTemporaryFolder, removeTree } from '../../os/own-folders.ts';
+import { TaskNetworks } from './task-networks.ts';
 
 /** Long, because tasks are refused after a test that did not finish, and a machine that lends its processor is often busy. */
 const selfTestTimeoutMs = 60_000;
@@ -15,66 +25,92 @@ const selfTestTimeoutMs = 60_000;
  * SIGTERM and a terminal's Ctrl+C go to the whole process tree, but the wrappers must outlive the task so that it can clean up. The outer
  * shell ignores the signal for itself and bubblewrap, and `env` restores it for the task.
  */
-const ignoreSigterm = ['/bin/sh', '-c', 'trap "" TERM INT QUIT; exec "$0" "$@"'];
+const ignoreSigterm = 'trap "" TERM INT QUIT';
 const restoreSigterm = ['/usr/bin/env', '--default-signal=TERM,INT,QUIT'];
+
+/** The descriptors from which bubblewrap reads the content of a file. */
+const resolverDescriptor = '8';
+const lastIdDescriptor = '9';
+
+/**
+ * Every new namespace counts its processes from 1, but programs use their id for seeds and unique names. bubblewrap's first process
+ * writes this file while it still has the right to, and the later mounts cover it.
+ */
+const lastIdFile = '/proc/sys/kernel/ns_last_pid';
+const setLastId = ['--bind', lastIdFile, '/dev/ns_last_pid', '--file', lastIdDescriptor, '/dev/ns_last_pid'];
+/** Linux keeps the ids below this for the system when it starts again from the lowest. */
+const processIdMin = 300;
+
+/** The ids of tasks lie below this. Null if the system does not let them be chosen, as in most containers. */
+let processIdLimit: number | null = null;
+
+const networks = new TaskNetworks(describeNetworkProblem);
 
 /** A sandbox built on unprivileged Linux namespaces, using bubblewrap. */
 export const bubblewrap: Sandbox = {
   async flaw() {
-    if (process.platform !== 'linux') return absent('Skein has a sandbox on Linux only.');
+    if (process.platform !== 'linux') return { reason: 'Skein has a sandbox on Linux only.', isAbsent: true };
     forgetMounts();
-    const folder = await makeTemporaryFolder('sandbox');
-    try {
-      const canary = join(folder, 'canary');
-      const temporary = await mkdtemp(join(folder, 'own-'));
-      await writeFile(canary, '');
-      const selfTest = `[ ! -e "$0" ] && [ ! -w /etc ] && : > here && ! grep -qv 'lo:\\||' /proc/net/dev`;
-      const request = {
-        argv: ['/bin/sh', '-c', selfTest, canary],
-        cwd: temporary,
-        env: { PATH: process.env['PATH'] ?? '' },
-      };
-      const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder };
-      const { argv, ...outside } = await wrapCommand(request, paths, false);
-      return await runSelfTest(argv, outside);
-    } finally {
-      await removeTree(folder);
-    }
+    const limit = Number(readKernelFile('/proc/sys/kernel/pid_max')) || null;
+    const flaw = await selfTest(limit);
+    const cannotChooseIds = flaw?.reason.includes('ns_last_pid') === true;
+    processIdLimit = cannotChooseIds ? null : limit;
+    return cannotChooseIds ? selfTest(null) : flaw;
   },
   freePaths,
   mountPoints,
+  lendNetwork: (user) => networks.lend(user),
   confine: async (request, place, network) => ({
     ...request,
-    ...(await wrapCommand(request, place, network)),
+    ...(await wrapCommand(request, place, network, processIdLimit)),
     entersFolder: undefined,
   }),
 };
 
 type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'entersFolder' | 'env' | 'folders' | 'mounts' | 'root'>;
 
-async function wrapCommand(command: Command, paths: SandboxPaths, network: boolean): Promise<Command> {
+async function wrapCommand(
+  command: Command,
+  paths: SandboxPaths,
+  network: SandboxNetwork,
+  idLimit: number | null,
+): Promise<Command> {
   const { argv, cwd, entersFolder, env, mounts = [], root } = command;
   const { scratchName = '' } = paths;
-  const ownPath = process.env['PATH'] ?? '';
-  const temporaryPath = temporaryPathIn({ root });
+  const { entry = [], resolver = null } = typeof network === 'string' ? {} : network;
   const start = mounts.find(({ folder }) => isWithin(cwd, folder));
   // `--die-with-parent` would kill the processes that finish the command's work. The sandbox's first process belongs to the
   // command's tree, and takes all others with it when that is killed.
   const options = [
     ...['--unshare-all', '--cap-drop', 'ALL'],
-    ...(network ? ['--share-net'] : []),
-    ...(await mountOptions(command, paths, { network, resolver: network ? showFile(resolverPath()) : [] })),
+    ...(network === 'shared' || entry.length > 0 ? ['--share-net'] : []),
+    ...(idLimit === null ? [] : setLastId),
+    ...(await mountOptions(command, paths, { network: network !== 'none', resolver: resolverOptions(network) })),
     ...['--chdir', entersFolder ?? (start === undefined ? cwd : join(start.path, relative(start.folder, cwd)))],
   ];
-  const { carriers, envArguments } = carryVariables({ ...env, TMPDIR: join(temporaryPath, scratchName) });
+  const contents = new Map<string, string>();
+  if (resolver !== null) contents.set(resolverDescriptor, resolver);
+  if (idLimit !== null) contents.set(lastIdDescriptor, String(randomInt(processIdMin, idLimit)));
+  const { carriers, envArgument } = carryVariables({ ...env, TMPDIR: join(temporaryPathIn({ root }), scratchName) });
+  const inside = [...restoreSigterm, envArgument, ...commandForEnv(argv)];
   return {
-    argv: [...ignoreSigterm, 'bwrap', ...options, '--', ...restoreSigterm, ...envArguments, ...commandForEnv(argv)],
+    argv: [...outerShell(contents), ...entry, 'bwrap', ...options, '--', ...inside],
     cwd: '/',
-    env: { ...carriers, PATH: ownPath },
+    env: { ...carriers, PATH: process.env['PATH'] ?? '' },
   };
 }
 
-const showFile = (path: string): readonly string[] => ['--ro-bind-try', path, path];
+function resolverOptions(network: SandboxNetwork): readonly string[] {
+  if (network === 'shared') return ['--ro-bind-try', resolverPath(), resolverPath()];
+  return network === 'none' || network.resolver === null ? [] : ['--ro-bind-data', resolverDescriptor, resolverPath()];
+}
+
+/** Runs the words that follow it, with a descriptor for each of the `contents`. No line of those is the end mark of a here-document. */
+function outerShell(contents: ReadonlyMap<string, string>): readonly string[] {
+  const redirections = [...contents.keys()].map((descriptor) => `${descriptor}<<'.'`);
+  const documents = [...contents.values()].map((content) => `${content}\n.\n`);
+  return ['/bin/sh', '-c', `${ignoreSigterm}; exec "$0" "$@" ${redirections.join(' ')}\n${documents.join('')}`];
+}
 
 /**
  * Takes the job's variables into the sandbox. Under their own names they could influence the commands outside it, and on
@@ -87,28 +123,35 @@ function carryVariables(variables: Readonly<Record<string, string>>) {
   );
   const removals = Object.keys(carriers).map((carrier) => `-u ${carrier}`);
   const assignments = Object.keys(carriers).map((carrier) => `\${${carrier}}`);
-  return { carriers, envArguments: ['-S', [...removals, '--', ...assignments, 'PWD=${PWD}'].join(' ')] };
+  // The `env` of Ubuntu 26.04 needs the option and its text in one argument.
+  return { carriers, envArgument: `-S${[...removals, '--', ...assignments, 'PWD=${PWD}'].join(' ')}` };
 }
 
-const absent = (reason: string): SandboxFlaw => ({ reason, isAbsent: true });
-
-/** Runs the sandbox's self-test. Returns why it failed, or null if it passed. */
-const runSelfTest = (
-  [program = '', ...args]: readonly string[],
-  outside: Pick<ProcessRequest, 'cwd' | 'env'>,
-): Promise<SandboxFlaw | null> =>
-  new Promise((resolve) => {
+/** Returns why a trial program failed in the sandbox, or null if it passed. */
+async function selfTest(idLimit: number | null): Promise<SandboxFlaw | null> {
+  const folder = await makeTemporaryFolder('sandbox');
+  try {
+    const canary = join(folder, 'canary');
+    const temporary = await mkdtemp(join(folder, 'own-'));
+    await writeFile(canary, '');
+    const hasEscaped = '[ -e "$0" ] || [ -w /etc ] || [ "$(readlink /proc/self/ns/net)" = "$1" ]';
+    const script = `if ${hasEscaped}; then exit ${escapedExitCode}; fi; : > here`;
+    const request = {
+      argv: ['/bin/sh', '-c', script, canary, await readlink('/proc/self/ns/net').catch(() => '')],
+      cwd: temporary,
+      env: { PATH: process.env['PATH'] ?? '' },
+    };
+    const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder };
+    const { argv, ...outside } = await wrapCommand(request, paths, 'none', idLimit);
+    const [program = '', ...args] = argv;
     // The wrappers ignore SIGTERM.
     const options = { ...outside, timeout: selfTestTimeoutMs, killSignal: 'SIGKILL' } as const;
-    execFile(program, args, options, (error, _stdout, stderr) => {
-      const [firstLine = ''] = stderr.split('\n');
-      if (error === null) resolve(null);
-      else if (typeof error.code !== 'number')
-        resolve({ reason: 'Its test did not finish. The machine may be too busy.', isAbsent: false });
-      else if (/bwrap: not found|bwrap: No such/.test(stderr))
-        resolve(absent('It needs bubblewrap, which is not installed here: sudo apt install bubblewrap'));
-      else if (firstLine.startsWith('bwrap: '))
-        resolve(absent(`This system does not let bubblewrap work: ${firstLine.slice(7)}`));
-      else resolve({ reason: 'A trial program could reach what it should not.', isAbsent: false });
+    return await new Promise((resolve) => {
+      execFile(program, args, options, (error, _stdout, stderr) =>
+        resolve(error && flawOfSelfTest(typeof error.code === 'number' ? error.code : null, stderr)),
+      );
     });
-  });
+  } finally {
+    await removeTree(folder);
+  }
+}

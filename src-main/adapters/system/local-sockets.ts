@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
@@ -10,17 +10,14 @@ const connectionsMax = 1_024;
 
 export const localSockets: LocalSockets = {
   async connect(target, timeoutMs, isBulk = false) {
+    const network = 'port' in target ? target.network : undefined;
     let cause: unknown;
     for (const address of addressesOf(target)) {
-      const reader = isBulk ? new DoubleBufferedReader() : null;
-      const reading = reader === null ? {} : { onread: reader.onread };
-      const socket = connect({ ...address, ...reading, allowHalfOpen: true, noDelay: true });
+      const signal = AbortSignal.timeout(timeoutMs);
       try {
-        await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
-        return wrapSocket(socket, reader === null ? undefined : () => reader.chunks(socket));
+        if (network === undefined || 'path' in address) return await connectHere(address, signal, isBulk);
+        return wrapSocket(await network.connect(address.host, address.port, signal));
       } catch (error) {
-        socket.on('error', () => undefined);
-        socket.destroy();
         cause ??= error;
       }
     }
@@ -43,8 +40,24 @@ export const localSockets: LocalSockets = {
   },
 };
 
+type Address = { readonly path: string } | { readonly host: string; readonly port: number };
+
+async function connectHere(address: Address, signal: AbortSignal, isBulk: boolean): Promise<LocalSocket> {
+  const reader = isBulk ? new DoubleBufferedReader() : null;
+  const reading = reader === null ? {} : { onread: reader.onread };
+  const socket = connect({ ...address, ...reading, allowHalfOpen: true, noDelay: true });
+  try {
+    await once(socket, 'connect', { signal });
+    return wrapSocket(socket, reader === null ? undefined : () => reader.chunks(socket));
+  } catch (error) {
+    socket.on('error', () => undefined);
+    socket.destroy();
+    throw error;
+  }
+}
+
 /** A server that listens on “localhost” gets only one of the two addresses, and may get the other after a restart. */
-function addressesOf(target: LocalTarget): readonly NetConnectOpts[] {
+function addressesOf(target: LocalTarget): readonly Address[] {
   if ('path' in target) return [{ path: target.path }];
   const hosts = target.host === undefined ? [loopback, '::1'] : [target.host];
   return hosts.map((host) => ({ host, port: target.port }));

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { SandboxState } from '../../../shared/contract/sandbox.ts';
+  import type { SandboxConfig, SandboxState } from '../../../shared/contract/sandbox.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
@@ -15,7 +15,7 @@
   const { rules, stored, onsaved }: Props = $props();
   const app = useApp();
   /** The change that is being saved. If that fails, the boxes show the stored setting again. */
-  let pending = $state.raw<{ on?: boolean; network?: boolean } | null>(null);
+  let pending = $state.raw<Partial<SandboxConfig> | null>(null);
   const sandbox = $derived(stored.value && { ...stored.value, ...pending });
   const busy = $derived(pending !== null);
   const { accepts, fullRights } = $derived(rules.shown);
@@ -63,6 +63,17 @@
         text={t('settings.sandboxNetwork')}
         onchange={(network) => void choose({ network })}
       />
+      {#if sandbox.networkFlaw !== undefined}
+        <p class="hint">{sandbox.networkFlaw}</p>
+      {/if}
+      {#if sandbox.network}
+        <CheckBox
+          checked={sandbox.sharesNetwork === true}
+          disabled={busy}
+          text={t('settings.sandboxSharesNetwork')}
+          onchange={(sharesNetwork) => void choose({ sharesNetwork })}
+        />
+      {/if}
     {/if}
     {#if sandbox.on && accepted.length > 0}
       <div class="mt-2 grid gap-2" role="group" aria-labelledby="full-rights-title">

@@ -290,7 +290,7 @@ describe.skipIf(!hasFuse())('a view', () => {
           mounts: [{ folder: view.path, path: '/home/ada' }],
         } satisfies Partial<ProcessRequest>;
         const paths = { temporary, sharedMemory: temporary, files: [], hidden: worker.folder };
-        const { argv, env } = await bubblewrap.confine(request as unknown as ProcessRequest, paths, false);
+        const { argv, env } = await bubblewrap.confine(request as unknown as ProcessRequest, paths, 'none');
         expect(await startProcess(argv, env).ended).toEqual({ status: 0, stdout: '/home/ada\nb\n', stderr: '' });
         expect(changesIn(await journalOf(attempt))).toEqual(['created copy']);
       },

@@ -6,7 +6,7 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Folders and files whose strings never reach the UI: they are for the log, the disk, the wire, a terminal or the manual. */
 const nonUiFiles =
-  /^src-main\/(hosts|wire|ports|formats\/(records|host-records|home-contents)|os\/(read-list-file|libc|libsystem)|windows\/(win32|code-page|power|stored-path))|^src-main\/core\/(state-machine\/snapshot|levels\/|delivery\/file-fate)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(posix-spawn|logind|bubblewrap|battery|mac-memory|graphics|sleep-inhibitor))|^src-main\/swarm\/(verification-words|signed-records)\.ts|contract\/desktop|view\/consent-rules|firewall-rules|(bulk-connection|rpc-server|wait-queue|blob-protocol|python-imports)\.ts$/;
+  /^src-main\/(hosts|wire|ports|formats\/(records|host-records|home-contents)|os\/(read-list-file|linux-remedies|libc|libsystem)|windows\/(win32|code-page|power|stored-path))|^src-main\/core\/(state-machine\/snapshot|levels\/|delivery\/file-fate)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(posix-spawn|logind|bubblewrap|battery|mac-memory|graphics|sleep-inhibitor|resolver-settings|task-network))|^src-main\/swarm\/(verification-words|signed-records)\.ts|contract\/desktop|view\/consent-rules|firewall-rules|(bulk-connection|rpc-server|wait-queue|blob-protocol|python-imports)\.ts$/;
 /** Calls whose string arguments are for the log, for internal use or for another machine. */
 const nonUiCalls =
   /^(assert|malformed|corrupt|assertNever|new (Error|RegExp|AssertionError|Map)|.*\.(warn|info|debug|error|trace|abort|close|update|func|exec|startsWith|includes|regex|from|of|addEventListener|describe))$/;

@@ -20,6 +20,9 @@ export const run = {
   'run.useShell': 'to run a shell command, use: sh -c {program}',
   'run.notStartedInSandbox':
     'A program could not be found or started in the sandbox of the task’s machine, which hides most of the owner’s files.',
+  'run.connectionFailedInSandbox':
+    'A task could not connect to a server. In a sandbox, localhost is the task’s own: neither your machine nor the one that runs it.',
+  'run.sandboxLacksNetwork': 'A task failed in a sandbox without the network. That machine’s sandbox settings say why.',
   'run.failedInSandbox':
     'A task failed in the sandbox of its machine, which hides most files that were not sent with the job.',
   'run.useInputFlag': 'to send your own file, add --input {program}',

@@ -23,6 +23,10 @@ export const run: Record<keyof typeof english, string> = {
   'run.useShell': 'eine Zeile für eine Shell gibt man so an: sh -c {program}',
   'run.notStartedInSandbox':
     'Ein Programm ließ sich in der Sandbox des ausführenden Rechners nicht finden oder starten. Sie verbirgt die meisten Dateien seines Besitzers.',
+  'run.connectionFailedInSandbox':
+    'Eine Aufgabe konnte sich nicht mit einem Server verbinden. In einer Sandbox gehört localhost der Aufgabe: Es ist weder dein Rechner noch der, der sie ausführt.',
+  'run.sandboxLacksNetwork':
+    'Eine Aufgabe ist in einer Sandbox ohne Netz fehlgeschlagen. Den Grund nennen die Einstellungen jenes Rechners.',
   'run.failedInSandbox':
     'Eine Aufgabe ist in der Sandbox ihres Rechners fehlgeschlagen. Diese verbirgt die meisten Dateien, die nicht mitgeschickt wurden.',
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',

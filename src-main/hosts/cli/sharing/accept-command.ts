@@ -15,7 +15,7 @@ import { resolveMachineId } from '../arguments/resolve-machine.ts';
 import { describeAllowedSavedJobs, launcherWarnings } from './allowed-saved-jobs.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { machineFlag, machineOption, onMachine } from '../arguments/machine-option.ts';
-import { formatMachines, formatPolicy } from './format-policy.ts';
+import { adviceWithoutNetwork, formatMachines, formatPolicy } from './format-policy.ts';
 
 interface AcceptFlags extends AnswerFlags {
   readonly from?: string[];
@@ -228,9 +228,10 @@ async function warnAboutSandbox(context: CliContext, { accepts, sandboxed }: Pol
   // The sandbox of another machine can be neither tested nor changed from here.
   if (accepts.from === 'nobody' || context.machine !== undefined) return;
   const { client } = await context.node();
-  const { flaw } = await client.sandbox.get();
+  const { flaw, networkFlaw } = await client.sandbox.get();
   if (sandboxed) {
     if (flaw !== null) context.note(`The sandbox does not work, so other members’ tasks cannot run here. ${flaw}`);
+    if (networkFlaw !== undefined) context.note(adviceWithoutNetwork(networkFlaw));
     return;
   }
   const remedy = flaw === null ? 'To prevent that: skein sandbox on' : `There is no sandbox here. ${flaw}`;

@@ -4,7 +4,7 @@ import { decodeMessage, type ValueOfMessage } from '../../../formats/request-typ
 import { messages } from '../../../formats/requests.ts';
 import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import type { LocalSocket, LocalSockets } from '../../../ports/local-sockets.ts';
+import type { LocalSocket, LocalSockets, PortTarget } from '../../../ports/local-sockets.ts';
 import { streamOverBulkConnection } from '../../calls/bulk-stream.ts';
 import { pipeBothWays } from '../../calls/tunnel.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
@@ -34,6 +34,7 @@ export interface Attachment {
 
 interface Entry extends Attachment {
   readonly work: AttemptWork;
+  readonly port: PortTarget | null;
   /** The id of the first client that attached to the standard streams. Only that client may reconnect. */
   client: string | null;
   connections: number;
@@ -55,10 +56,11 @@ export class AttachedTasks {
   }
 
   /** Makes an attempt reachable until the attachment is closed. */
-  add(work: AttemptWork): Attachment {
+  add(work: AttemptWork, port: PortTarget | null): Attachment {
     const name = attemptFolderName(work.key);
     const entry: Entry = {
       work,
+      port,
       client: null,
       connections: 0,
       cancelTimeout: () => undefined,
@@ -80,9 +82,9 @@ export class AttachedTasks {
   async open({ attempt, channel, client }: AttachRequest, from: NodeId): Promise<LocalSocket | 'done' | null> {
     const entry = this.#entries.get(attempt);
     if (entry?.work.submitter !== from) return null;
-    const { port, interactive } = entry.work.spec;
-    if (channel === 'port')
-      return port === undefined ? null : this.#sockets.connect({ port }, portConnectMs).catch(() => null);
+    const { port } = entry;
+    const { interactive } = entry.work.spec;
+    if (channel === 'port') return port === null ? null : this.#sockets.connect(port, portConnectMs).catch(() => null);
     if (channel === 'interrupt' || channel === 'ctrl-c') {
       entry.interrupt.abort(channel === 'ctrl-c' ? ctrlCReason : undefined);
       return 'done';

@@ -27,6 +27,7 @@ import type { PrepareContext } from './prepare/prepare-context.ts';
 import type { TaskView } from './prepare/view/task-view.ts';
 import type { TaskViews } from './prepare/view/task-views.ts';
 import type { ResourceContext } from './resources/claim-resources.ts';
+import type { PortTarget } from '../../../ports/local-sockets.ts';
 import type { AttemptMemory } from './resources/memory-governor.ts';
 import type { ResourceLimiter } from './resources/resource-limiter.ts';
 import type { TaskDiskSpace } from './resources/task-disk-space.ts';
@@ -97,12 +98,17 @@ export class AttemptContexts {
       folder: attemptFolder(attemptsHome, work.key),
       setActivity: (activity) => taskActivities.set(work.key, activity),
     };
+    const port = this.#portOf(work, common.folder);
     return {
       prepare: this.#prepareContext(common, attempt, memory, isolation),
-      resources: this.#resourceContext(common, attempt, memory),
-      execute: this.#executeContext(common, attempt, isolation),
+      resources: { ...this.#resourceContext(common, attempt, memory), port },
+      execute: { ...this.#executeContext(common, attempt, isolation), port },
       finish: this.#finishContext(common, work, isolation.isConfined),
     };
+  }
+
+  #portOf({ spec: { port }, submitter }: AttemptWork, folder: AttemptFolder): PortTarget | null {
+    return port === undefined ? null : this.#options.sandboxPolicy.portOf(submitter, folder, port);
   }
 
   #prepareContext(
@@ -205,7 +211,11 @@ export class AttemptContexts {
     };
   }
 
-  #resourceContext(common: AttemptContext, attempt: SupervisedAttempt, memory: AttemptMemory): ResourceContext {
+  #resourceContext(
+    common: AttemptContext,
+    attempt: SupervisedAttempt,
+    memory: AttemptMemory,
+  ): Omit<ResourceContext, 'port'> {
     const { replica, gpus, services, disk, lockDelayReleaser, lockTurns } = this.#options;
     return {
       ...common,
@@ -229,7 +239,7 @@ export class AttemptContexts {
     common: AttemptContext,
     { work: { key, spec }, isLeased }: SupervisedAttempt,
     { isConfined }: Isolation,
-  ): ExecuteContext {
+  ): Omit<ExecuteContext, 'port'> {
     const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles, runTool } = this.#options;
     const timeLimit = () => timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job));
     return {

@@ -27,6 +27,14 @@ async function start(): Promise<void> {
     flaw: async () => flaw,
     freePaths: async () => [],
     mountPoints: async () => new Map(),
+    lendNetwork: async () => ({
+      flaw: null,
+      entry: [],
+      resolver: null,
+      hasFailedToConnect: () => false,
+      connect: () => expect.unreachable('no process listens'),
+      [Symbol.dispose]: () => undefined,
+    }),
     confine: () => expect.unreachable('no process starts'),
   };
   sandbox = await SandboxPolicy.open(home, system, { self, policy: () => policy.current });
@@ -136,7 +144,7 @@ describe('full rights', () => {
     ];
     expect([rulesFor(anna), rulesFor(ben)]).toEqual([
       [0, true, true, true],
-      [2, false, false, false],
+      [3, false, false, false],
     ]);
   });
 

@@ -52,6 +52,7 @@ export interface AdmissionOptions {
     | 'mayProbeVersion'
     | 'freePaths'
     | 'mountPoints'
+    | 'portOf'
     | 'wrapRunner'
   >;
   readonly machineViews: Pick<MachineViews, 'isAvailable' | 'driverFor'>;
@@ -177,7 +178,7 @@ export class Admission {
     const { policy, runner, sandboxPolicy, programPath } = this.#options;
     const { limits } = policy();
     const shared = withSharingLimits(
-      sandboxPolicy.appliesTo(submitter) ? sandboxPolicy.wrapRunner(runner, folder) : runner,
+      sandboxPolicy.appliesTo(submitter) ? sandboxPolicy.wrapRunner(runner, folder, submitter) : runner,
       limits,
     );
     // A job that sets its own variables only gets here if the owner approved everything it does.
@@ -193,7 +194,7 @@ export class Admission {
     if (work.submitter === self) return null;
     if (work.spec.realHome === true && sandboxPolicy.appliesTo(work.submitter)) return msg('run.noRealHome');
 
-    // A port could lead to any of the owner's programs, which only a task with the network and any command reaches anyway.
+    // Outside a network of the task's own, a port could lead to any of the owner's programs.
     const opensPort = work.spec.port !== undefined;
     if (opensPort && (!sandboxPolicy.allowsNetwork(work.submitter) || restrictsCommands(policy.limits)))
       return msg('run.portNotAllowed');

@@ -9,19 +9,25 @@ import type { SkeinServices } from '../../../../api/service-interfaces.ts';
 import type { OwnerPolicy } from '../../../../formats/owner-policy.ts';
 import { records } from '../../../../formats/records.ts';
 import type { FixedEntry } from '../../../../ports/file-view.ts';
+import type { OtherNetwork, PortTarget } from '../../../../ports/local-sockets.ts';
 import type { ProcessRunner } from '../../../../ports/process-runner.ts';
-import type { Sandbox } from '../../../../ports/sandbox.ts';
+import type { OwnNetwork, Sandbox } from '../../../../ports/sandbox.ts';
 import { StoredRecord } from '../../../../store/record.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { KeyedMutex } from '../../../common/concurrency.ts';
-import { sandboxedRunner } from './sandboxed-runner.ts';
+import { sandboxedRunner, type NetworkAccess } from './sandboxed-runner.ts';
 
 /** A partial update: omitted fields keep their value. */
 type SandboxUpdate = { readonly [Name in keyof SandboxConfig]?: boolean | undefined };
 
 /** Set-ups, packages and ports need the network. */
 const defaultConfig: SandboxConfig = { on: true, network: true };
+
+function networkAccessOf(config: SandboxConfig | null): NetworkAccess {
+  if (config?.network !== true) return 'none';
+  return config.sharesNetwork === true ? 'shared' : 'own';
+}
 
 interface Owner {
   readonly self: NodeId;
@@ -34,6 +40,8 @@ export class SandboxPolicy {
   readonly #sandbox: Sandbox;
   readonly #owner: Owner;
   readonly #writes = new KeyedMutex();
+  /** By the root of its attempt's folder, the network of each running process. */
+  readonly #networks = new Map<string, OwnNetwork>();
   /** Null until the owner has chosen, or a new yes has turned the sandbox on. */
   #config: SandboxConfig | null;
   /** Why the sandbox failed its last test; null if it works or has not been tested. */
@@ -53,7 +61,7 @@ export class SandboxPolicy {
   static async open(home: string, sandbox: Sandbox, owner: Owner): Promise<SandboxPolicy> {
     const file = new StoredRecord(records.sandbox, home);
     const policy = new SandboxPolicy(file, sandbox, owner, (await file.read()) ?? null);
-    if (policy.isOn) await policy.state();
+    if (policy.isOn) await policy.#test();
     return policy;
   }
 
@@ -75,7 +83,7 @@ export class SandboxPolicy {
   /** Grows as the rules for this submitter get stricter. */
   strictnessFor(submitter: NodeId): number {
     if (!this.appliesTo(submitter)) return 0;
-    return this.allowsNetwork(submitter) ? 1 : 2;
+    return { shared: 1, own: 2, none: 3 }[networkAccessOf(this.#config)];
   }
 
   /** Why this submitter's tasks cannot run here now; null if they can. A refusal repeats the test, as its cause may have passed. */
@@ -90,7 +98,7 @@ export class SandboxPolicy {
     if (this.#isRetesting) return;
     this.#isRetesting = true;
     // A test that cannot start leaves the last result in place.
-    await this.state().catch(() => undefined);
+    await this.#test().catch(() => undefined);
     this.#isRetesting = false;
   }
 
@@ -104,6 +112,16 @@ export class SandboxPolicy {
 
   /** Tests the sandbox, and returns the setting with the result. Before the first yes, that is the setting which it will bring. */
   async state(): Promise<SandboxState> {
+    return this.#withNetworkFlaw(await this.#test());
+  }
+
+  async #withNetworkFlaw(state: SandboxState): Promise<SandboxState> {
+    if (!state.on || state.flaw !== null || networkAccessOf(state) !== 'own') return state;
+    using network = await this.#sandbox.lendNetwork(null);
+    return network.flaw === null ? state : { ...state, networkFlaw: network.flaw };
+  }
+
+  async #test(): Promise<SandboxState> {
     const found = await this.#sandbox.flaw();
     this.#problem = found?.reason ?? null;
     this.#isPromised ||= found?.isAbsent !== true;
@@ -112,13 +130,18 @@ export class SandboxPolicy {
   }
 
   /** Changes the setting for tasks that start from now on, and resolves when it is on disk. Throws a FailureError. */
-  set({ on, network }: SandboxUpdate): Promise<SandboxState> {
+  set({ on, network, sharesNetwork }: SandboxUpdate): Promise<SandboxState> {
     return this.#writes.run(this.#file.path, async () => {
-      const { flaw, ...current } = await this.state();
-      const next = { on: on ?? current.on, network: network ?? current.network };
+      const { flaw, ...current } = await this.#test();
+      const isShared = network !== false && (sharesNetwork ?? current.sharesNetwork) === true;
+      const next = {
+        on: on ?? current.on,
+        network: isShared || (network ?? current.network),
+        ...(isShared && { sharesNetwork: true }),
+      };
       if (next.on && flaw !== null) throw failureError('precondition-failed', flaw);
       await this.#store(next);
-      return { ...next, flaw };
+      return this.#withNetworkFlaw({ ...next, flaw });
     });
   }
 
@@ -126,7 +149,7 @@ export class SandboxPolicy {
   turnOnByDefault(): Promise<boolean> {
     return this.#writes.run(this.#file.path, async () => {
       if (this.#config !== null) return false;
-      await this.state();
+      await this.#test();
       if (!this.#isPromised) return false;
       await this.#store(defaultConfig);
       return true;
@@ -150,12 +173,26 @@ export class SandboxPolicy {
     return new Map([...(await this.#sandbox.mountPoints()), ...spellings]);
   }
 
-  /** Returns a runner that starts processes in the sandbox, with write access to `folder` only. */
-  wrapRunner(runner: ProcessRunner, folder: Pick<AttemptFolder, 'root' | 'progress'>): Pick<ProcessRunner, 'start'> {
+  /** Where a task that gets its runner now will listen. In a network of its own, nothing answers while it does not run. */
+  portOf(submitter: NodeId, { root }: Pick<AttemptFolder, 'root'>, port: number): PortTarget {
+    if (!this.appliesTo(submitter) || networkAccessOf(this.#config) === 'shared') return { port };
+    const connect: OtherNetwork['connect'] = (...address) =>
+      this.#networks.get(root)?.connect(...address) ?? Promise.reject(new Error('the task does not run'));
+    return { port, network: { connect } };
+  }
+
+  /** Returns a runner that starts a submitter's processes in the sandbox, with write access to `folder` only. */
+  wrapRunner(
+    runner: ProcessRunner,
+    folder: Pick<AttemptFolder, 'root' | 'progress'>,
+    submitter: NodeId,
+  ): Pick<ProcessRunner, 'start'> {
     const setting = {
+      submitter,
       sandbox: this.#sandbox,
       hidden: dirname(this.#file.path),
-      network: this.#config?.network === true,
+      network: networkAccessOf(this.#config),
+      networks: this.#networks,
     };
     return sandboxedRunner(runner, folder, setting);
   }

@@ -1,30 +1,40 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { ok } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { makeTemporaryFolder } from '../../../../os/own-folders.ts';
 import type { ProcessRunner } from '../../../../ports/process-runner.ts';
-import { temporaryPathIn, type Sandbox } from '../../../../ports/sandbox.ts';
+import { temporaryPathIn, type OwnNetwork, type Sandbox, type SandboxNetwork } from '../../../../ports/sandbox.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
 import { scratchInTmp } from '../attempt/tool-paths.ts';
 import { sandboxRemarks } from './sandbox-remarks.ts';
 
+/** `shared` is this machine's network, with its servers. */
+export type NetworkAccess = 'none' | 'own' | 'shared';
+
 interface SandboxSetting {
+  readonly submitter: NodeId;
   readonly sandbox: Sandbox;
   /** Skein's home. */
   readonly hidden: string;
-  readonly network: boolean;
+  readonly network: NetworkAccess;
+  /** Gets the network of the running process, under the root of its folder. */
+  readonly networks: Map<string, OwnNetwork>;
 }
 
 /** Returns a runner that starts processes in the sandbox, with write access to `folder` only. */
 export function sandboxedRunner(
   runner: ProcessRunner,
   folder: Pick<AttemptFolder, 'root' | 'progress'>,
-  { sandbox, hidden, network }: SandboxSetting,
+  setting: SandboxSetting,
 ): Pick<ProcessRunner, 'start'> {
+  const { sandbox, hidden } = setting;
   return {
     start: async (request) => {
+      using untilEnded = new DisposableStack();
+      const network = await networkFor(setting, folder.root, untilEnded);
       const temporary = join(folder.root, 'tmp');
       const scratchName = request.mayLeaveResultInTmp === true && request.root === undefined ? scratchInTmp : undefined;
       // Synchronous, because the task keeps its slot meanwhile.
@@ -43,13 +53,25 @@ export function sandboxedRunner(
         scratchName === undefined ? namedResultsOf(request.argv) : resultsInTmpOf(request.argv),
       );
       if (!started.ok) return started;
-      const exit = started.value.exit.then(async (ended) => ({
-        ...ended,
-        failureRemarks: await sandboxRemarks(ended, request),
-      }));
+      const lent = untilEnded.move();
+      const exit = started.value.exit
+        .then(async (ended) => ({ ...ended, failureRemarks: await sandboxRemarks(ended, request, network) }))
+        .finally(() => lent.dispose());
       return ok({ ...started.value, exit });
     },
   };
+}
+
+async function networkFor(
+  { sandbox, submitter, network, networks }: SandboxSetting,
+  root: string,
+  untilEnded: DisposableStack,
+): Promise<SandboxNetwork> {
+  if (network !== 'own') return network;
+  const own = untilEnded.use(await sandbox.lendNetwork(submitter));
+  networks.set(root, own);
+  untilEnded.defer(() => void networks.delete(root));
+  return own;
 }
 
 /** Also counts the files at the top of `/tmp` of which the command does not show whether they are scratch files. */

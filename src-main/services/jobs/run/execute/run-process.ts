@@ -24,6 +24,7 @@ import { probedFor } from '../../../files/pieces/file-format.ts';
 import { recordDroppedOutput } from '../../../files/task-folders/attempt-folder.ts';
 import { moveStdoutTo } from '../../../files/task-folders/paths-inside.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
+import type { PortTarget } from '../../../../ports/local-sockets.ts';
 import type { AttachedTasks, Attachment } from '../../attach/attached-tasks.ts';
 import type { StdinStreams } from '../../inputs/stdin-streams.ts';
 import { resolveProcessStdin, StdinSource } from '../../inputs/task-stdin.ts';
@@ -59,6 +60,8 @@ export interface ExecuteContext extends AttemptContext {
   readonly timeLimit: () => number | null;
   readonly stdin: Pick<StdinStreams, 'of'>;
   readonly attachedTasks: Pick<AttachedTasks, 'add'>;
+  /** Where the task listens, if its job has a port. */
+  readonly port: PortTarget | null;
   readonly taskFiles: CheckpointOptions['taskFiles'];
 }
 
@@ -183,7 +186,8 @@ async function supervise(
 
   const stdin = await resolveProcessStdin(manifest, taskPaths, () => stdinSource.parts());
   const stdinFile = typeof stdin === 'string' ? stdin : null;
-  const client = manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work) : null;
+  const client =
+    manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work, context.port) : null;
   const streams =
     client !== null && interactive !== undefined ? connectedTo(client, stoppedOrLockLost) : { input: stdin };
   using takenInputs = watchInputs(work, task, argv, context);

@@ -15,6 +15,7 @@ import type { AttemptContext, AttemptEnd, HomeDisk, TaskLock, Variables } from '
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { SupervisedAttempt } from '../supervise/attempt-supervisor.ts';
 import type { UnstartedTasks } from '../supervise/unstarted-tasks.ts';
+import type { PortTarget } from '../../../../ports/local-sockets.ts';
 import type { GpuAllocator } from './gpu-allocator.ts';
 import type { AttemptMemory } from './memory-governor.ts';
 import type { ResourceLimiter } from './resource-limiter.ts';
@@ -33,6 +34,8 @@ export interface ResourceContext extends AttemptContext {
   readonly unstarted: Pick<UnstartedTasks, 'beforeStart'>;
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;
+  /** Where the task listens, if its job has a port. */
+  readonly port: PortTarget | null;
   readonly threadShare: () => Variables;
   readonly diskSpace: TaskDiskSpace;
   readonly disk: HomeDisk;
@@ -63,7 +66,7 @@ export function withSlot<Value>(
     signal.throwIfAborted();
     const registersService = replica.state().tasks.job(work.key.job)?.attended !== true;
     return gpus.use(work.spec, signal, (variables) =>
-      services.use(work, registersService, () => run({ ...context.threadShare(), ...variables })),
+      services.use(work, context.port, registersService, () => run({ ...context.threadShare(), ...variables })),
     );
   };
   const enter = (): boolean => {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import type { LocalSockets } from '../../../../ports/local-sockets.ts';
+import type { LocalSockets, PortTarget } from '../../../../ports/local-sockets.ts';
 import type { Logger } from '../../../../ports/logger.ts';
 import type { LocalServiceRegistration, ServiceRegistrar } from '../../../calls/service-registrar.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -28,28 +28,33 @@ export class TaskServices {
    */
   async use<Value>(
     { spec, submitter }: Pick<AttemptWork, 'spec' | 'submitter'>,
+    target: PortTarget | null,
     shouldRegister: boolean,
     task: () => Promise<Value>,
   ): Promise<Value> {
-    const { name, port } = spec;
-    if (port === undefined) return task();
-    const existingListener = await this.#sockets.connect({ port }, connectMs).catch(() => null);
-    existingListener?.abort('the health check is complete');
-    if (existingListener !== null || this.#reserved.has(port))
-      throw failureError('port-in-use', msg('run.portInUse', { port }));
-    this.#reserved.add(port);
+    if (target === null) return task();
+    // In a network of the task's own, every port is free.
+    using _reservation = target.network === undefined ? await this.#reserve(target.port) : null;
     const ended = new AbortController();
     const callers = spec.private === true ? [submitter] : null;
     // Not the job's id, so that a forwarded port follows a job that is submitted again. Only a hash may reach other members.
     const group = `job:${hash('sha256', JSON.stringify([submitter, spec.argv])).slice(0, 32)}`;
     if (shouldRegister)
-      void this.#keepRegistered({ service: name.toLowerCase(), target: { port }, callers, group }, ended.signal);
+      void this.#keepRegistered({ service: spec.name.toLowerCase(), target, callers, group }, ended.signal);
     try {
       return await task();
     } finally {
       ended.abort();
-      this.#reserved.delete(port);
     }
+  }
+
+  async #reserve(port: number): Promise<Disposable> {
+    const existingListener = await this.#sockets.connect({ port }, connectMs).catch(() => null);
+    existingListener?.abort('the health check is complete');
+    if (existingListener !== null || this.#reserved.has(port))
+      throw failureError('port-in-use', msg('run.portInUse', { port }));
+    this.#reserved.add(port);
+    return { [Symbol.dispose]: () => void this.#reserved.delete(port) };
   }
 
   async #keepRegistered(

@@ -17,7 +17,7 @@ describe.each(['pipe', 'terminal'])('a task with a %s whose last output is not a
     const clock = new ManualClock();
     const network = new StreamSwitch();
     const work = { key: { job: 1, index: 0, attempt: 1 }, submitter, spec: { interactive } } as AttemptWork;
-    const { stream } = new AttachedTasks(network.bulkConnectionsOf(worker), {} as LocalSockets, clock).add(work);
+    const { stream } = new AttachedTasks(network.bulkConnectionsOf(worker), {} as LocalSockets, clock).add(work, null);
     void stream.chunks[Symbol.asyncIterator]().next();
 
     const client = new ResumableStream(clock);

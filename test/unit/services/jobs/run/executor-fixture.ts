@@ -135,6 +135,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       refusal: () => null,
       freePaths: async () => [],
       mountPoints: async () => new Map(),
+      portOf: (_submitter, _folder, port) => ({ port }),
       wrapRunner: () => programs,
     },
     hasProgram: async () => owner().hasProgram,

@@ -1,0 +1,141 @@
+/**
+ * A network namespace for sandboxed tasks. It has a loopback interface of its own, so the servers of this machine are out of reach,
+ * and `pasta` passes outgoing connections on. Its processes read their standard input, and so end with the node, however that ends.
+ */
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readKernelFile } from '../../os/kernel-files.ts';
+import { PortConnector } from './port-connector.ts';
+import { dnsAddress, resolverSettings } from './resolver-settings.ts';
+
+/** Long, because a machine that lends its processor is often busy. */
+const startMsMax = 60_000;
+const pollMs = 5;
+const stderrCharsMax = 2_000;
+
+const shellFolders = ['/usr', '/bin', '/lib', '/lib64', '/nix'].flatMap((path) => ['--ro-bind-try', path, path]);
+/** The options of bubblewrap that run the shell code which follows them. */
+export const runShell = [...shellFolders, '/bin/sh', '-c'];
+/** It keeps the namespace alive, and prints its process id. */
+const holderCommand = ['bwrap', '--unshare-user', '--unshare-net', ...runShell, 'echo $$; read -r _'];
+
+/** Runs a command until the shell's input ends, and ends when the command does. */
+const untilInputEnds = ['/bin/sh', '-c', 'exec 3<&0; { read -r _ <&3; kill $$; } > /dev/null 2>&1 & exec "$0" "$@"'];
+
+/** By default, `pasta` forwards the ports of both sides, and takes the gateway's address for this machine's loopback. */
+const pastaOptions = [
+  ...['--foreground', '--quiet', '--config-net', '--no-map-gw'],
+  ...['--tcp-ports', 'none', '--udp-ports', 'none', '--tcp-ns', 'none', '--udp-ns', 'none'],
+  ...['--dns-forward', dnsAddress],
+];
+
+/** Why a network has no way out. */
+export type NetworkProblem = { readonly type: 'no-pasta' } | { readonly type: 'failed'; readonly detail: string };
+
+export class TaskNetwork {
+  /** The words that run a command in the namespace. Empty if there is none, so that the sandbox must make its own. */
+  entry: readonly string[] = [];
+  /** What `/etc/resolv.conf` must contain there; null if it needs none. */
+  resolver: string | null = null;
+  problem: NetworkProblem | null = null;
+  /** False once one of its processes has ended. */
+  isWhole = true;
+  readonly #processes: ChildProcessWithoutNullStreams[] = [];
+  #connector: PortConnector | null = null;
+  #holder: number | null = null;
+
+  /** Never rejects. `check` gets the `entry`, and returns why a sandbox cannot start with it. */
+  static async start(check: (entry: readonly string[]) => Promise<string | null>): Promise<TaskNetwork> {
+    const network = new TaskNetwork();
+    network.problem = await network.#start(check).catch((error: unknown) => failed(String(error)));
+    return network;
+  }
+
+  /** Connects to a server in the namespace. */
+  connect(host: string, port: number, signal: AbortSignal): Promise<Socket> {
+    if (this.entry.length === 0) return Promise.reject(new Error('the task has no network that can be entered'));
+    this.#connector ??= new PortConnector(this.entry);
+    return this.#connector.connect(host, port, signal);
+  }
+
+  /** A counter of IPv4 and TCP failures. It is 0 once the node has connected, since that tries a port until it is open. */
+  failedConnections(): number {
+    if (this.#holder === null || this.#connector !== null) return 0;
+    // Each protocol has a line of names, and then a line of values.
+    const rows = readKernelFile(`/proc/${this.#holder}/net/snmp`)
+      .split('\n')
+      .map((line) => line.split(' '));
+    const valueOf = (name: string): number => {
+      const row = rows.findIndex((names) => names.includes(name));
+      return Number(rows[row + 1]?.[rows[row]?.indexOf(name) ?? -1] ?? 0);
+    };
+    return valueOf('OutNoRoutes') + valueOf('AttemptFails') + valueOf('NoPorts');
+  }
+
+  /** Call when a task has ended. */
+  endConnections(): void {
+    this.#connector?.stop();
+    this.#connector = null;
+  }
+
+  stop(): void {
+    this.endConnections();
+    for (const child of this.#processes) child.stdin.destroy();
+  }
+
+  async #start(check: (entry: readonly string[]) => Promise<string | null>): Promise<NetworkProblem | null> {
+    const signal = AbortSignal.timeout(startMsMax);
+    const holder = this.#run(holderCommand);
+    const announced = once(holder.stdout, 'data', { signal }).then(([line]) => Number(String(line)));
+    const pid = await Promise.race([announced, holder.ended]);
+    if (typeof pid !== 'number') return failed(pid.stderr);
+
+    const entry = ['nsenter', '--target', String(pid), '--user', '--net', '--preserve-credentials'];
+    const refusal = await check(entry);
+    if (refusal !== null) return failed(refusal);
+    this.entry = entry;
+    this.#holder = pid;
+    void holder.ended.then(() => (this.isWhole = false));
+
+    // As root, it would otherwise become a user that may not enter the namespace.
+    const user = `${process.getuid?.()}:${process.getgid?.()}`;
+    const pasta = this.#run([...untilInputEnds, 'pasta', ...pastaOptions, '--runas', user, String(pid)]);
+    while (!hasRoute(pid)) {
+      const ended = await Promise.race([pasta.ended, sleep(pollMs, null, { signal })]);
+      if (ended !== null) return ended.exitCode === 127 ? { type: 'no-pasta' } : failed(ended.stderr);
+    }
+    void pasta.ended.then(() => (this.isWhole = false));
+    this.resolver = resolverSettings();
+    return null;
+  }
+
+  #run([program = '', ...args]: readonly string[]) {
+    // Ctrl+C in the node's terminal must not take the network from tasks that are still ending.
+    const child = spawn(program, args, { cwd: '/', env: { PATH: process.env['PATH'] }, detached: true });
+    this.#processes.push(child);
+    let stderr = '';
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-stderrCharsMax)));
+    child.stdin.on('error', () => undefined);
+    child.unref();
+    for (const stream of [child.stdin, child.stdout, child.stderr]) (stream as Socket).unref();
+    const ended = new Promise<{ readonly exitCode: number | null; readonly stderr: string }>((resolve) => {
+      child.on('error', (error) => resolve({ exitCode: null, stderr: error.message }));
+      child.on('close', (exitCode) => resolve({ exitCode, stderr }));
+    });
+    return { stdout: child.stdout, ended };
+  }
+}
+
+/** `pasta` also complains about what it can do without, such as a system log. */
+function failed(stderr: string): NetworkProblem {
+  const lines = stderr.split('\n').filter((line) => line !== '' && !line.endsWith('syslog'));
+  return { type: 'failed', detail: lines.slice(-2).join('; ') };
+}
+
+/** Whether the namespace has a default route. Both tables give its destination as zeros. */
+function hasRoute(pid: number): boolean {
+  const table = (name: string): string => readKernelFile(`/proc/${pid}/net/${name}`);
+  return /^\S+\t0{8}\t/m.test(table('route')) || /^0{32} 00 .*(?<! lo)$/m.test(table('ipv6_route'));
+}

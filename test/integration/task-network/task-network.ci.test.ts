@@ -1,0 +1,34 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdtempDisposable, readdir, readlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
+
+const canRun =
+  ['bwrap', 'pasta', 'ip', 'perl'].every((tool) => findSystemTool(tool) !== null) &&
+  spawnSync('unshare', ['--net', '--mount', 'test', '-w', '/dev/net/tun']).status === 0;
+
+it.skipIf(!canRun)(
+  'a sandboxed task reaches other machines by name, and its own only if the owner says so',
+  async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'skein-network-'));
+    const machine = [process.execPath, join(import.meta.dirname, 'mock-machine.ts'), folder.path];
+    const script = 'readlink /proc/self/ns/net; exec "$@"';
+    const { stdout } = await promisify(execFile)('unshare', ['--net', '--mount', 'sh', '-c', script, 'sh', ...machine]);
+    const [namespace, seen = ''] = stdout.split('\n');
+    expect(JSON.parse(seen)).toEqual({
+      own: 'task far.test',
+      port: 'got ping',
+      remarks: [[expect.stringContaining('could not connect')], []],
+      shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',
+      none: 'task',
+      flaw: expect.stringContaining('there is no /dev/net/tun'),
+      canBeEntered: true,
+    });
+
+    const namespaceOf = (pid: string) => readlink(`/proc/${pid}/ns/net`).catch(() => null);
+    await expect.poll(async () => Promise.all((await readdir('/proc')).map(namespaceOf))).not.toContain(namespace);
+  },
+);

@@ -1,9 +1,9 @@
+import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { acquirePersistentLock, type LockRequest } from '../../operations/acquire-lock.ts';
-import { formatArgv } from '../terminal/format.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { holdAndRun } from './run-under-lock.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -125,7 +125,7 @@ function addRequestFlags(command: Command): Command {
     .option('--no-wait', 'fail immediately if the lock is held')
     .option('--try', 'same as --no-wait')
     .option('--timeout <duration>', 'maximum time to wait')
-    .option('--label <text>', 'label shown to others (default: the command)')
+    .option('--label <text>', 'label shown to others (default: the program)')
     .option('--shared', 'take a shared (read) lock')
     .option('--slots <n>', 'use the lock as a semaphore with n permits; all users must give the same number')
     .option('--also <names...>', 'also acquire these locks, all or none')
@@ -142,7 +142,8 @@ async function holdLock(context: CliContext, flags: HoldFlags, name: string | un
 function runUnderLock(context: CliContext, flags: HoldFlags, name: string, isLatch: boolean): Promise<number> {
   const request = parseRequest(flags, name);
   const argv = requireCommand(context, name);
-  const label = (flags.label ?? formatArgv(argv)).slice(0, labelCharsMax);
+  // The label goes into the consensus log, which every member reads.
+  const label = (flags.label ?? basename(argv[0] ?? '')).slice(0, labelCharsMax);
   return holdAndRun(context, { ...request, label }, { argv, isLatch });
 }
 

@@ -1,4 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { framed, peer } from '../../../api/fake-services.ts';
 import { cliHarness, type CliHarness } from '../cli-harness.ts';
 
@@ -16,4 +17,19 @@ it('a lock that is held until released is not labelled with the arguments of ske
   cli = await cliHarness({ locks: { acquire } });
   await cli.skein(['lock', 'hold', 'scope', '--until-released']);
   expect(acquire.mock.lastCall?.[0].label).toBe('');
+});
+
+it('a lock is labelled with its command’s program, without the arguments', async () => {
+  const labels: unknown[] = [];
+  cli = await cliHarness({
+    locks: {
+      async *hold({ label }) {
+        labels.push(label);
+        yield* [];
+        throw failureError('not-authorised', 'not for you');
+      },
+    },
+  });
+  await cli.skein(['lock', 'backup', '--', '/usr/bin/mysqldump', '-pBlume']);
+  expect(labels).toEqual(['mysqldump']);
 });

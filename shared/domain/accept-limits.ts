@@ -7,6 +7,7 @@ import { byteAmount } from './byte-sizes.ts';
 import { isCommandLauncher } from './command-launchers.ts';
 import { msg } from '../language/msg.ts';
 import { formatNameList } from './format-name-list.ts';
+import { isCommandHidden } from './hidden-command.ts';
 
 /** What an owner's consent can cover: one job, everything a machine submits, or an executable. */
 export const consentSubjects = ['job', 'machine', 'program'] as const;
@@ -77,6 +78,7 @@ export interface LimitedWork {
   readonly submitter: NodeId;
   readonly spec: {
     readonly argv: readonly string[];
+    readonly encrypted?: object | undefined;
     readonly env: Readonly<Record<string, string>>;
     readonly setup?: string | undefined;
     readonly environment?: object | undefined;
@@ -128,7 +130,10 @@ function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork
   const { argv } = work.spec;
   const [program = ''] = argv;
   const isChosen = only.includes(program);
-  const allowed = isChosen ? [] : saved.filter((command) => matchesAllowedCommand(command, argv));
+  // Arguments that are hidden here are left to the worker to judge.
+  const matches = (command: AllowedCommand): boolean =>
+    isCommandHidden(work.spec) ? command.argv[0] === program : matchesAllowedCommand(command, argv);
+  const allowed = isChosen ? [] : saved.filter(matches);
   if (!isChosen && allowed.length === 0) {
     const similar = saved.filter((command) => command.argv[0] === program);
     return similar.length === 0

@@ -215,7 +215,7 @@ export const jobFields = {
   },
   private: {
     flag: '--private',
-    help: 'hide the results and output from admins too, and send files only to the machines that run the job; all members can still see the command',
+    help: 'hide the arguments, results and output from admins too, and send files only to the machines that run the job',
     kind: { type: 'switch' },
     copied: 'spec',
   },

@@ -2,10 +2,10 @@
 
 type Variables = Readonly<Record<string, string>>;
 
-/** A job's variables, encrypted with a random key. All texts are base64. */
-export interface EncryptedVariables {
+/** A job's variables or its command, encrypted with a random key. All texts are base64. */
+export interface EncryptedText {
   readonly data: string;
-  /** The key, encrypted for the submitter and for each machine that the job may run on, by machine id. */
+  /** The key, encrypted for the submitter and for each machine that may read the text, by machine id. */
   readonly keys: Readonly<Record<string, string>>;
 }
 

@@ -2,7 +2,8 @@ import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, Ses
 import type { EnvironmentDetails, JobEnvironment } from './environment.ts';
 import { jobFields, type SpecFields } from './job-fields.ts';
 import type { interactiveModes } from './attach.ts';
-import type { EncryptedVariables } from './job-variables.ts';
+import type { CommandDigests } from './hidden-command.ts';
+import type { EncryptedText } from './job-variables.ts';
 import type { ViewDetails } from './view.ts';
 
 /** The task states, shared by the log, the window and the command line. */
@@ -93,6 +94,13 @@ export interface JobSpec extends Readonly<SpecFields> {
    * interpreted by a shell.
    */
   readonly argv: readonly string[];
+  /**
+   * Only in the log: the real name, command, set-up and paths, whose own fields are then redacted. A machine that may know
+   * them puts them back: see `services/jobs/variables/job-secrets.ts`.
+   */
+  readonly encrypted?: EncryptedText | undefined;
+  /** Present if the log has the command encrypted. */
+  readonly digests?: CommandDigests | undefined;
   /** In the log, the values are hidden: see `job-variables.ts`. */
   readonly env: Readonly<Record<string, string>>;
   /** Globs of the result files to return, relative to the attempt's folder. */
@@ -307,7 +315,7 @@ export interface JobManifest {
   readonly view?: ViewDetails | undefined;
   /** The submitter's time zone, as a name or a POSIX rule. */
   readonly timeZone?: string | undefined;
-  readonly variables?: EncryptedVariables | undefined;
+  readonly variables?: EncryptedText | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
   /** The submitter has no copy of the inputs, and reads them when a task needs them. */

@@ -13,6 +13,7 @@ import { addConsensusStore } from '../services/jobs/log/consensus-store.ts';
 import type { JobLogFolder } from '../services/jobs/log/job-log-storage.ts';
 import { JobStores } from '../services/jobs/log/job-store.ts';
 import { JoinedReplica } from '../services/jobs/log/joined-replica.ts';
+import { JobSecrets } from '../services/jobs/variables/job-secrets.ts';
 import type { Replica } from '../services/replica/replica.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
 import type { ConsensusStack } from './consensus.ts';
@@ -31,10 +32,10 @@ interface JobsParts extends Pick<
 }
 
 export function createJobs(
-  { disk, logger, name, cable, options }: MachineContext,
+  { disk, logger, name, cable, options, identity, changes }: MachineContext,
   { self, record, connected, rpc, replica: log, membership, driver, home, roleOf, nameOf }: ConsensusStack,
   { sessionManager, ...parts }: JobsParts,
-): { readonly jobs: JobManager; readonly replica: Replica } {
+): { readonly jobs: JobManager; readonly replica: Replica; readonly jobSecrets: JobSecrets } {
   const folderAt = (path: string): JobLogFolder => ({
     open: () => openJournal(path, { freeSpace: () => disk.freeSpace() }),
     setAside: async () => {
@@ -50,7 +51,18 @@ export function createJobs(
     () => connected().length > 0,
     () => systemClock.now(),
   );
+  const jobSecrets = new JobSecrets({
+    identity,
+    membership,
+    rpc,
+    connected,
+    clock: systemClock,
+    level: () => log.state().levels.level,
+    loggedJob: (id) => stores.of(id)?.state.tasks.job(id) ?? null,
+    changed: () => changes.changed(),
+  });
   const jobs = new JobManager({
+    wholeSpecOf: (job) => jobSecrets.specOf(job),
     self,
     stores,
     logger,
@@ -85,7 +97,9 @@ export function createJobs(
   });
   return {
     jobs,
+    jobSecrets,
     replica: new JoinedReplica({
+      revealer: jobSecrets,
       log,
       stores,
       levels: () => levelViewOf({ membership, replica: log }),

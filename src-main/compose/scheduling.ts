@@ -67,7 +67,7 @@ export function createSchedulingParts(
   });
   sessionManager.onRenewed(() => machine.runner.rely(() => sessionManager.guardLeftMs(), sessionManager.graceMs));
   const memoryReports = new MemoryReports({ self, clock: systemClock, broadcast: network.broadcast });
-  const { jobs, replica } = createJobs(machine, stack, {
+  const { jobs, jobSecrets, replica } = createJobs(machine, stack, {
     sessionManager,
     capacity,
     sessionTtlMs,
@@ -81,7 +81,7 @@ export function createSchedulingParts(
     },
   });
   stack.activity.setJobLookup((id) => replica.state().tasks.job(id));
-  return { sessionManager, faultBreaker, jobs, replica, reports, memoryReports, announceCapacity };
+  return { sessionManager, faultBreaker, jobs, jobSecrets, replica, reports, memoryReports, announceCapacity };
 }
 
 export const capacityContextOf = ({ self, membership }: StackWithJobs): CapacityContext => ({

@@ -106,6 +106,16 @@ export const jobRequests = {
     retry: { firstMs: 100, longestMs: 2_000, triesMax: 6 },
   }),
 
+  /** The key of a job's command, in base64, for a machine that may read or run the job but was not among its first readers. */
+  jobKey: defineRequest({
+    service: 'job-key',
+    who: anyMember,
+    request: message(256, z.object({ job: jobIdField })),
+    response: message(256, z.object({ key: z.nullable(z.string()) })),
+    timeoutMs: 5_000,
+    retry: { firstMs: 100, longestMs: 2_000, triesMax: 6 },
+  }),
+
   /** A range of a task's standard input. `gone`: the client that supplied it was lost when the submitter restarted. */
   readInput: defineRequest({
     service: 'input',

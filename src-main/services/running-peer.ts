@@ -72,6 +72,7 @@ import type { ProjectIndexes } from './files/projects/project-indexes.ts';
 import type { RememberedAnswers } from './files/projects/remembered-answers.ts';
 import type { TaskQuestions } from './files/view/task-questions.ts';
 import type { ProjectLogs } from './files/projects/project-logs.ts';
+import type { JobSecrets } from './jobs/variables/job-secrets.ts';
 import type { JobVariables } from './jobs/variables/job-variables.ts';
 
 /** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
@@ -123,6 +124,7 @@ export interface SchedulingParts {
   readonly sessionManager: SessionManager;
   readonly faultBreaker: LocalFaultBreaker;
   readonly jobs: JobManager;
+  readonly jobSecrets: JobSecrets;
 }
 
 /** The locks that this machine holds, or has lost. */

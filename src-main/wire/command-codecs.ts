@@ -3,6 +3,7 @@ import type { ContentHash, FencingToken, JobId, KvKey, QueueName, WallTime } fro
 import { roles } from '../../shared/domain/member.ts';
 import { jobPriorities } from '../../shared/domain/task.ts';
 import {
+  encryptedReasonCharsMax,
   firstLocalJob,
   kvKeyCharsMax,
   kvStepsPerTransactionMax,
@@ -363,7 +364,7 @@ const command = union('Command', 'type', {
         message('RejectedAttempt', { index: required(1, uint53()), attempt: required(2, uint53()) }),
         tasksPerJobMax,
       ),
-      reason: required(4, reason),
+      reason: required(4, text(encryptedReasonCharsMax)),
     }),
   ],
   'results-accepted': [

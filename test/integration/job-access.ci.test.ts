@@ -1,6 +1,6 @@
 /** Tries every procedure that reads or changes a job, as each role, on a default, a private and a public job. */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -35,6 +35,7 @@ const kinds = [
 /** The input's content, which the task prints and returns, and the start of its name. Neither is in the command. */
 const secret = 'salary-4711';
 const secretName = 'payroll';
+const password = 'Blume-0815';
 const result = { task: 0, path: 'sorted.out' };
 
 let swarm: LocalSwarm;
@@ -227,6 +228,11 @@ async function untilShown(name: Name, selector: string, isReady: (detail: JobDet
   });
 }
 
+async function filesIn(folder: string): Promise<string[]> {
+  const entries = await readdir(folder, { recursive: true, withFileTypes: true });
+  return entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
+}
+
 describe.each(kinds)('a $kind job', ({ kind, options, readers }) => {
   const allowed: Readonly<Record<Row['who'], readonly Name[]>> = {
     everyone,
@@ -242,7 +248,7 @@ describe.each(kinds)('a $kind job', ({ kind, options, readers }) => {
     await writeFile(join(cwd, inputName), secret);
     const { job } = await apiOf('author').tasks.submit({
       ...options,
-      argv: ['sh', '-c', 'cat {file}; cat {file} >&2; sort {file} > sorted.out'],
+      argv: ['sh', '-c', 'cat {file}; cat {file} >&2; sort {file} > sorted.out', `-p${password}-${kind}`],
       cwd,
       each: { type: 'files', globs: ['*.txt'] },
       outputs: ['*.out'],
@@ -275,7 +281,9 @@ describe.each(kinds)('a $kind job', ({ kind, options, readers }) => {
       const text = await answer.catch(() => '');
       expect(text, `the answer to ${name}`).not.toContain(secret);
       // An owner sees which files their machine works on.
-      if (name !== 'runner') expect(text, `the answer to ${name}`).not.toContain(inputName);
+      if (name === 'runner') return;
+      expect(text, `the answer to ${name}`).not.toContain(inputName);
+      expect(text, `the answer to ${name}`).not.toContain(`${password}-${kind}`);
     };
     await Promise.all(everyone.map(tryAs));
     const expected = (name: Name) => (allowed[row.who].includes(name) ? 'works' : (row.others ?? 'not-authorised'));
@@ -292,6 +300,39 @@ describe.each(kinds)('a $kind job', ({ kind, options, readers }) => {
       // The archive is not compressed.
       expect(await readFile(join(cwd, `job-${finished}-2.zip`), 'latin1')).toMatch(`${result.path}${secret}`);
     });
+
+  it('shows its arguments and why it failed only to its readers and its worker', { timeout: 60_000 }, async () => {
+    const cwd = await mkdtemp(join(swarm.folder, 'failing'));
+    const stem = `dismissal-${kind}`;
+    const argument = `-pTulpe-${kind}`;
+    await writeFile(join(cwd, `${stem}.txt`), '');
+    const { job } = await apiOf('author').tasks.submit({
+      ...options,
+      argv: ['true', argument, '{file}'],
+      cwd,
+      each: { type: 'files', globs: ['*.txt'] },
+      outputs: ['{stem}.pdf'],
+      on: 'runner',
+    });
+    for (const name of everyone) {
+      const detail = await untilShown(name, String(job), (shown) => shown.job.state === 'failed');
+      const isInformed = name === 'runner' || allowed.readers.includes(name);
+      const shown = [detail.job.name, detail.job.command, detail.tasks[0]?.reason];
+      expect(shown, name).toEqual(
+        isInformed
+          ? [expect.stringContaining(argument), expect.stringContaining(argument), expect.stringContaining(stem)]
+          : ['true', expect.stringContaining('true'), expect.stringContaining('only for those who may read the job')],
+      );
+      if (isInformed) continue;
+      const { home } = swarm.nodes.find((node) => node.name === name) ?? expect.unreachable();
+      const stored = await Promise.all((await filesIn(home)).map((path) => readFile(path, 'latin1').catch(() => '')));
+      for (const text of [JSON.stringify(detail), ...stored])
+        expect(
+          [stem, argument].filter((part) => text.includes(part)),
+          name,
+        ).toEqual([]);
+    }
+  });
 
   it('tells the others who can read it', async () => {
     const sentence = {
@@ -322,6 +363,22 @@ it('an admin changes another member’s job only by its number, and is told whos
   }
   expect((await apiOf('author').tasks.cancel({ selector: 'last' })).submittedBy).toBeUndefined();
 });
+
+it('a member that becomes a worker runs a job whose key it did not get, under the name that all see', async () => {
+  await apiOf('admin').management.setRole({ machine: 'bystander', role: 'submitter' });
+  await until('the author to know the role', waitMs, async () => {
+    const { view } = await apiOf('author').peers.list();
+    return view.peers.find(({ name }) => name === 'bystander')?.role === 'submitter' || null;
+  });
+  const { tasks } = apiOf('author');
+  const wanted = { name: 'greeting', argv: ['echo', password], cwd: swarm.folder };
+  const { job } = await tasks.submit({ ...wanted, notOn: ['admin', 'author', 'runner'] });
+  const selector = String(job);
+  expect((await untilShown('bystander', selector, () => true)).job.name).toBe('greeting');
+  await apiOf('admin').management.setRole({ machine: 'bystander', role: 'worker' });
+  await untilShown('author', selector, (detail) => detail.job.state === 'succeeded');
+  expect(JSON.stringify(await tasks.readOutput({ selector }))).toContain(password);
+}, 60_000);
 
 it('a private job cannot be public too', async () => {
   const submitted = apiOf('author').tasks.submitPrivate({ argv: ['true'], cwd: swarm.folder, public: true });

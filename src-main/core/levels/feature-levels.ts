@@ -34,6 +34,9 @@ export const keptLocksLevel = 41;
 /** A machine can say that it has views, and a job that it needs one. */
 export const viewsLevel = 41;
 
+/** A job's command and the reasons for its failures can be encrypted. */
+export const hiddenCommandsLevel = 41;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

@@ -64,6 +64,8 @@ export const recordsPerCheckpoint = 2_000;
 /** Log entry sizes, in UTF-8 bytes: argv and env of a job, one environment value, a reason. */
 export const jobSpecBytesMax = 64 * 1_024;
 export const reasonCharsMax = 400;
+/** Room for such a reason as encrypted UTF-8 in base64. */
+export const encryptedReasonCharsMax = 1_700;
 /** Length limits for machine, session and client ids in the log, and for display names. */
 export const idCharsMax = 200;
 export const nameCharsMax = 200;

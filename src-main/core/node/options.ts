@@ -30,8 +30,9 @@ export const estimateCommandBytes = (command: Command): number =>
 function estimateUnfencedBytes(command: Command): number {
   switch (command.type) {
     case 'job-submitted': {
-      const { argv, env, outputs } = command.spec;
-      return [...argv, ...outputs, ...Object.entries(env).flat()].reduce(
+      const { argv, env, outputs, encrypted } = command.spec;
+      const pairs = [...Object.entries(env), ...Object.entries(encrypted?.keys ?? {})];
+      return [...argv, ...outputs, ...pairs.flat(), encrypted?.data ?? ''].reduce(
         (bytes, text) => bytes + 2 * text.length,
         2_000,
       );

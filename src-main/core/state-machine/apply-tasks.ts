@@ -3,7 +3,7 @@ import { fencingToken, ownerOf, type JobId, type SessionId } from '../../../shar
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
-import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
+import { encryptedReasonCharsMax, reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
 import type { Assignment, AttemptKey } from '../tasks/commands.ts';
 import { isJobAllowedOn } from '../tasks/job.ts';
 import { whyNoWorkerGivesRealHome, whyNoWorkerHasExecutable } from '../tasks/missing-executable.ts';
@@ -167,7 +167,7 @@ export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-can
 
 export function rejectResults(context: ApplyContext, command: CommandOf<'results-rejected'>): ApplyResult {
   const { state, at } = context;
-  const reason = truncateReason(command.reason);
+  const reason = truncateReason(command.reason, encryptedReasonCharsMax);
   return toApplyResult(context, state.tasks.rejectResults({ ...command, reason }, taskRulesOf(state), at));
 }
 
@@ -224,5 +224,5 @@ const checkCount = (count: number): Failure | null =>
         msgToStore('stored.splitRequest'),
       );
 
-const truncateReason = (text: string): string =>
-  text.length <= reasonCharsMax ? text : `${text.slice(0, reasonCharsMax - 1)}…`;
+const truncateReason = (text: string, charsMax = reasonCharsMax): string =>
+  text.length <= charsMax ? text : `${text.slice(0, charsMax - 1)}…`;

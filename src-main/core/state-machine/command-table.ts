@@ -3,6 +3,7 @@ import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { levelOf } from '../frozen/levels.ts';
 import type { KvOperation } from '../kv/commands.ts';
 import {
+  hiddenCommandsLevel,
   baseLevel,
   fencedWritesLevel,
   missingProgramLevel,
@@ -11,6 +12,7 @@ import {
   unreachableLevel,
 } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
+import { reasonCharsMax } from '../machine/limits.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import { transact } from './apply-kv.ts';
@@ -89,6 +91,12 @@ const balancedJobInLog: LevelRequirement = {
 const fencedWrite: LevelRequirement = { level: fencedWritesLevel, what: msg('feature.thisRequest') };
 
 const missingProgram: LevelRequirement = { level: missingProgramLevel, what: msg('feature.thisRequest') };
+
+/** Only an encrypted reason is longer than earlier releases can read. */
+const levelForReasons = (reasons: readonly string[]): LevelRequirement | null =>
+  reasons.some((reason) => reason.length > reasonCharsMax)
+    ? { level: hiddenCommandsLevel, what: msg('feature.thisRequest') }
+    : null;
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
@@ -365,7 +373,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     requiredLevel: ({ results }) =>
       results.some(({ keepsLock }) => keepsLock !== undefined)
         ? { level: keptLocksLevel, what: msg('feature.thisRequest') }
-        : null,
+        : levelForReasons(results.map(({ outcome }) => ('reason' in outcome ? outcome.reason : ''))),
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {
@@ -390,6 +398,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
+    requiredLevel: ({ reason }) => levelForReasons([reason]),
     apply: tasks.rejectResults,
   },
   'results-accepted': {

@@ -5,9 +5,11 @@ import {
   platforms,
   type JobEnvironment,
 } from '../../../shared/domain/environment.ts';
+import type { CommandDigests } from '../../../shared/domain/hidden-command.ts';
 import type { JobId, LockName, NodeId, QueueName, SessionId } from '../../../shared/domain/ids.ts';
 import { jobDependenciesMax } from '../../../shared/domain/job-dependencies.ts';
 import { requirementCharsMax, requirementsMax } from '../../../shared/domain/job-requirements.ts';
+import type { EncryptedText } from '../../../shared/domain/job-variables.ts';
 import {
   assigners,
   handOnModes,
@@ -20,8 +22,8 @@ import {
   type PlannedPlace,
   type TaskSize,
 } from '../../../shared/domain/task.ts';
-import { viewsLevel } from '../levels/feature-levels.ts';
-import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
+import { hiddenCommandsLevel, viewsLevel } from '../levels/feature-levels.ts';
+import { encryptedReasonCharsMax, idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
   added,
@@ -79,6 +81,19 @@ const jobEnvironment = record<JobEnvironment>('JobEnvironment', {
   ownProgramsOn: added(5, boxedList('Nodes', node, membersMax)),
 });
 
+const encryptedText = record<EncryptedText>('EncryptedText', {
+  data: required(1, text(2 * jobSpecBytesMax)),
+  keys: required(2, stringMap(idCharsMax, membersMax)),
+});
+
+const commandDigests = record<CommandDigests>('CommandDigests', {
+  command: required(1, text(nameCharsMax)),
+  program: added(2, text(nameCharsMax)),
+  name: added(3, text(nameCharsMax)),
+  varies: required(4, flag),
+  isPoolWorker: required(5, flag),
+});
+
 export const jobSpecFields: FieldsOf<JobSpec> = {
   name: required(1, text(nameCharsMax)),
   argv: list(2, anyText, argumentsMax),
@@ -125,12 +140,14 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   mayHaveEffects: added(46, flag),
   isScheduled: added(47, flag),
   needsView: added(48, flag, viewsLevel),
+  encrypted: added(49, encryptedText, hiddenCommandsLevel),
+  digests: added(50, commandDigests, hiddenCommandsLevel),
   once: added(23, flag),
   assign: added(14, enumeration(assigners)),
   messages: added(15, jobMessages),
 };
 
-const reason = required(1, text(reasonCharsMax));
+const reason = required(1, text(encryptedReasonCharsMax));
 
 export const outcomeVariants: VariantsOf<AttemptOutcome> = {
   exited: [1, 'Exited', { exitCode: required(1, number), peakBytes: added(2, count) }],

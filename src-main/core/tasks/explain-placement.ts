@@ -26,6 +26,7 @@ import { shownStateOf } from './shown-state.ts';
 import { allocatableTo, capacityFor, createAllocations, noMachines, type WorkerAllocation } from './worker-choosers.ts';
 import { resourcesPerTask, describeShortage, fitsCapacity } from './task-resources.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
+import { nameKeyOf } from './command-kinds.ts';
 
 export interface MachineVerdict {
   readonly node: NodeId;
@@ -227,7 +228,7 @@ function verdictOf({ view, job, task, avoided, forecast }: Situation, workerLoad
     doneInMs: ifKnown(forecast?.timeline.timesOn(node, index).doneMs),
     distance:
       task !== null && job.spec.assign === 'decentralized'
-        ? hashDistance(hashOfTask(job.spec.name, task), hashOfNode(node))
+        ? hashDistance(hashOfTask(nameKeyOf(job.spec), task), hashOfNode(node))
         : null,
     ...also,
   });

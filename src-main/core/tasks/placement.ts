@@ -247,7 +247,8 @@ export function whyIneligible(job: JobConstraints, worker: Worker): Text | null 
     return storedText(job.rejectedBy.get(worker.node) ?? describeMissingExecutables(job.spec));
   const why = job.rejectedBy.get(worker.node) ?? whyWorkerIsFaulty(job, worker.node);
   if (why !== null || worker.limits === undefined || worker.node === job.submitter) return why && storedText(why);
-  return whyLimited(worker.limits, spec === job.spec ? job : { ...job, spec });
+  const judged = worker.wholeSpecOf === undefined ? spec : specOn(worker.wholeSpecOf(job), worker.node);
+  return whyLimited(worker.limits, judged === job.spec ? job : { ...job, spec: judged });
 }
 
 /** Returns the worker as if its owner accepted all work from everyone. */

@@ -5,6 +5,7 @@ import type { MachineAttributes } from '../../../shared/domain/machine-attribute
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
 import type { Job, LiveAttempt, Task } from './job.ts';
 import { MinHeap } from '../machine/min-heap.ts';
+import { nameKeyOf } from './command-kinds.ts';
 import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
 import {
   fitsCapacity,
@@ -28,6 +29,11 @@ export interface Worker {
   /** The machine's published attributes; null until it has published them. */
   readonly facts?: MachineAttributes | null;
   readonly memory?: WorkerMemory | undefined;
+  /**
+   * For a machine that allows exact commands: a job's specification with its arguments, if the machine that assigns can
+   * decrypt them. The state machine never has this.
+   */
+  readonly wholeSpecOf?: ((job: Pick<Job, 'spec' | 'submitter'>) => Job['spec']) | undefined;
 }
 
 /** What the scheduler knows about one machine's memory. */
@@ -312,7 +318,7 @@ export class NearestFirstChooser implements WorkerChooser {
 
   choose(avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, task: Task): WorkerAllocation | null {
     if (this.isExhausted()) return null;
-    const place = hashOfTask(this.#job.spec.name, task);
+    const place = hashOfTask(nameKeyOf(this.#job.spec), task);
     let nearest: WorkerAllocation | null = null;
     let least = Number.POSITIVE_INFINITY;
     for (const other of this.#allocations) {

@@ -1,6 +1,5 @@
 /** Turns the environment that a caller sends with a submission into the part of it that the job keeps. */
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
-import { usageError } from '../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { isTimeZone } from '../../../shared/domain/time-zone.ts';
 import type { Text } from '../../../shared/language/message.ts';
@@ -8,7 +7,6 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
-import { holdsCredential } from '../common/secret-text.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
 import {
@@ -37,18 +35,11 @@ const printsOnlyToLog = ({
   isFollowed !== true &&
   (stdoutTo ?? split ?? interactive) === undefined;
 
-/** The command goes into the log, which every member keeps on disk and from which nothing can be taken back. */
-function refuseSecretInCommand({ argv, setup = '', public: isPublic }: Omit<CheckedSubmission, 'callerEnv'>): void {
-  if (isPublic !== true && holdsCredential([...argv, setup].join(' ')))
-    throw usageError(msg('submit.secretInCommand'), msg('submit.passSecretAsVariable'));
-}
-
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
   { callerEnv, ...submission }: CheckedSubmission,
   login: LoginEnvironment,
 ): Promise<Resolved> {
-  refuseSecretInCommand(submission);
   const earlier = submission.surroundings;
   const { env, optionalEnv, secrets } = await inheritedVariables(callerEnv ?? {}, process.env, login);
   const programs = possiblePrograms(tokenizeCommand(submission.argv));

@@ -13,6 +13,7 @@ import {
   type OwnerConsent,
 } from '../../../shared/domain/accept-limits.ts';
 import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
+import { isCommandHidden } from '../../../shared/domain/hidden-command.ts';
 import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -23,6 +24,7 @@ import type { OwnerPolicy } from '../../formats/owner-policy.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { JobManager } from '../jobs/assign/job-manager.ts';
+import type { JobSecrets } from '../jobs/variables/job-secrets.ts';
 import { workersFor } from '../jobs/views/jobs-view.ts';
 import type { Replica } from '../replica/replica.ts';
 
@@ -38,18 +40,27 @@ export interface QuestionDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
+  readonly jobSecrets: Pick<JobSecrets, 'specOrFetch'>;
 }
+
+/** An owner who is asked sees the command, although the job has not run on this machine. */
+const withCommand = ({ jobSecrets }: QuestionDependencies, job: Job): Job => ({
+  ...job,
+  spec: jobSecrets.specOrFetch(job),
+});
 
 /** Lists the jobs that wait for the owner's approval, as one question per submitter and executable. */
 export function pendingApprovals(peer: QuestionDependencies, owner: Owner, now: WallTime): ConsentRequest[] {
   if (!owner.limits.asks) return [];
   const questions = new Map<string, ConsentRequest>();
   // Oldest first, so that a new question does not take the place of the one that the owner is about to answer.
-  for (const job of peer.replica
+  for (const listed of peer.replica
     .state()
     .tasks.jobs()
     .toSorted((one, other) => one.submittedAt - other.submittedAt)) {
-    if (job.counts.waiting === 0 || now - job.submittedAt < askDelayMs || !awaitsApproval(peer, owner, job)) continue;
+    if (listed.counts.waiting === 0 || now - listed.submittedAt < askDelayMs) continue;
+    const job = withCommand(peer, listed);
+    if (isCommandHidden(job.spec) || !awaitsApproval(peer, owner, job)) continue;
     const program = executableNameOf(job.spec);
     const commands = commandsOf(specOn(job.spec, peer.self));
     // A shell's name says nothing, so approving one of its lines must not approve others unseen.
@@ -81,6 +92,7 @@ export function declinedJobs(peer: QuestionDependencies, limits: AcceptLimits): 
     .state()
     .tasks.jobs()
     .filter((job) => job.endedAt === null && whyDeclined(limits, job) !== null)
+    .map((job) => withCommand(peer, job))
     .map(({ id, submitter, spec }) => ({
       id,
       machine: nodeRef(peer.membership, submitter),

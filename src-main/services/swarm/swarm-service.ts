@@ -42,6 +42,7 @@ import type { MachineViews } from '../files/view/machine-views.ts';
 import type { SandboxPolicy } from '../jobs/run/admit/sandbox-policy.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { JobSecrets } from '../jobs/variables/job-secrets.ts';
 
 export interface InviteParameters {
   readonly role: Role;
@@ -52,6 +53,7 @@ export interface InviteParameters {
 
 export interface SwarmDependencies
   extends OverviewDependencies, Omit<HandoverParts, 'hints'>, OnlyCopyEvidence, Omit<RemovingPeer, 'recovery'> {
+  readonly jobSecrets: Pick<JobSecrets, 'specOrFetch'>;
   readonly reachabilityProbe: ReachabilityProbe;
   readonly cloneDetector: Pick<CloneDetector, 'reports' | 'keepKey'>;
   readonly rpc: PeerRpc;

@@ -55,7 +55,8 @@
     if (problems.length > 0) return;
     const { name, command, submission } = draft;
     app.trial.leave(app.client);
-    const trialName = t('newJob.trialName', { name: name.trim() || command }).slice(0, 120);
+    // Every member sees a job's name, but not its arguments.
+    const trialName = t('newJob.trialName', { name: name.trim() || command.trim().replace(/\s.*/s, '') }).slice(0, 120);
     void app.notices.attempt(() =>
       app.questions.around(app.client, [{ submission }], ([answered]) =>
         app.trial.run(app.client, trialName, answered.submission),

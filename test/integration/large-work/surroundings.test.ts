@@ -24,14 +24,11 @@ describe('variables', () => {
     expect(await sh(`grep -rlas -D skip -e inherited-value -e given-value ${homes} || true`)).toBe('');
   });
 
-  it('are the way to pass a token, which is refused in a command before any member has it', async () => {
+  it('can pass a token, which no bystander gets', async () => {
     const { sh } = await folder();
-    const refusal = await sh(`skein run -- echo 'Authorization: Bearer typed4token' 2>&1 || echo "exit $?"`);
-    expect(refusal).toMatch(/seems to contain a password or token.*--env TOKEN.*exit 2$/s);
     const withVariable = `TOKEN=typed4token skein run --on bob --env TOKEN -- sh -c 'echo "Bearer $TOKEN"'`;
     expect(await sh(withVariable)).toBe('Bearer typed4token');
     expect(await sh(`grep -rlas -D skip typed4token ${machine('cy').home} || true`)).toBe('');
-    expect(await sh('skein run --public -- echo token=not4secret')).toBe('token=not4secret');
   });
 
   it('stay with a job that is run again or scheduled, and tell runs apart', async () => {

@@ -224,8 +224,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.notSentOutside':
     'Not sent, because it is outside this folder: {names}. To send it, enter it under --input and use its bare name in the command.',
   'jobFile.moveSecretToVariable': 'Move it to a variable under env, which stays on this machine.',
-  'submit.passSecretAsVariable':
-    'Add it to the job as a variable, such as TOKEN, and write "$TOKEN" in the command. If all may read it, make the job public.',
   'jobFile.secretsWithheld': 'Other members get this job without what may be secret: {names}.',
   'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}',
   'submit.sendingIgnoredFolders':

@@ -10,6 +10,7 @@ export const node = {
   'node.privateJob': 'Job {id} is private to {name} and the machines that run it.',
   'node.restrictedJob': 'Only {name} and admins can see the results and output of job {id}.',
   'node.submitterOnlyJob': 'Job {id} is private: only {name} can see its results and output.',
+  'node.reasonHidden': 'the details are only for those who may read the job',
   'node.readOnSubmitter': 'Read it on {name}.',
   'node.tooManyViews': '{max} live views are open on this machine.',
   'node.tooManyWaiting': '{max} clients are already waiting on this node, which is its limit.',

@@ -79,6 +79,7 @@ export const run = {
   'run.scriptWithBom': '{path} starts with a byte order mark (BOM); save it as UTF-8 without one, with LF line endings',
   'run.cmdLineBreak': 'cmd.exe and batch files cannot take an argument that contains a line break',
   'run.cmdRunsOneLine': 'cmd /c would run only the first line; join the lines with &&, or put them in a batch file',
+  'run.commandUnavailable': 'the job’s command could not be fetched',
   'run.variablesUnavailable': 'the job’s environment variables could not be fetched',
   'run.cmdExpandsVariables': 'cmd.exe would expand variables in “{text}”; pass the value with --env instead',
   'run.notExecutableOnWindows':

@@ -238,9 +238,6 @@ export const submit = {
     'Tasks get only the files that are named, and do not see {names}. Name each that they need with --input FILE, or send the project with --project.',
   'submit.unseenInWideFolder':
     'Tasks get only the files that are named, and do not see {names}. Name each that they need with --input FILE.',
-  'submit.secretInCommand': 'The command seems to contain a password or token, and every member can read commands.',
-  'submit.passSecretAsVariable':
-    'Put it in a variable, as in: skein run --env TOKEN -- sh -c \'login "$TOKEN"\'. If all may read it, add --public.',
   'submit.databaseLacksLog':
     'This database is open in another program, or that has crashed, so the tasks would not see its latest changes: {names}.',
   'submit.closeDatabase':

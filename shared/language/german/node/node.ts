@@ -12,6 +12,7 @@ export const node: Record<keyof typeof english, string> = {
   'node.privateJob': 'Auftrag {id} ist privat: Nur {name} und die Rechner, die ihn ausführen, sehen ihn.',
   'node.restrictedJob': 'Nur {name} und Admins sehen die Ergebnisse und die Ausgabe von Auftrag {id}.',
   'node.submitterOnlyJob': 'Auftrag {id} ist privat: Nur {name} sieht seine Ergebnisse und seine Ausgabe.',
+  'node.reasonHidden': 'die Einzelheiten sieht nur, wer den Auftrag lesen darf',
   'node.readOnSubmitter': 'Lies ihn auf {name}.',
   'node.tooManyViews': '{max} laufende Ansichten sind auf diesem Rechner offen.',
   'node.tooManyWaiting': '{max} Clients warten schon auf diesen Knoten; mehr sind nicht möglich.',

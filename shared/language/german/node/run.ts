@@ -86,6 +86,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.cmdLineBreak': 'cmd.exe und Batchdateien nehmen kein Argument mit Zeilenumbruch an',
   'run.cmdRunsOneLine':
     'cmd /c würde nur die erste Zeile ausführen; verbinde die Zeilen mit &&, oder schreibe sie in eine Batchdatei',
+  'run.commandUnavailable': 'der Befehl des Auftrags ließ sich nicht holen',
   'run.variablesUnavailable': 'die Umgebungsvariablen des Auftrags ließen sich nicht holen',
   'run.cmdExpandsVariables': 'cmd.exe würde in „{text}“ Variablen ersetzen; übergib den Wert stattdessen mit --env',
   'run.notExecutableOnWindows':

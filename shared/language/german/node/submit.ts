@@ -260,10 +260,6 @@ export const submit: Record<keyof typeof english, string> = {
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Füge die benötigten den Dateien des Auftrags hinzu, oder sende den Ordner als Projekt.',
   'submit.unseenInWideFolder':
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Füge die benötigten den Dateien des Auftrags hinzu.',
-  'submit.secretInCommand':
-    'Der Befehl scheint ein Passwort oder Token zu enthalten, und jedes Mitglied kann Befehle lesen.',
-  'submit.passSecretAsVariable':
-    'Gib es dem Auftrag als Variable mit, etwa TOKEN, und schreibe "$TOKEN" in den Befehl. Wenn alle es lesen dürfen, mache den Auftrag öffentlich.',
   'submit.databaseLacksLog':
     'Diese Datenbank ist in einem anderen Programm geöffnet, oder es ist abgestürzt; die Aufgaben sähen daher nicht ihren letzten Stand: {names}.',
   'submit.closeDatabase':

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { nameKeyOf } from '../command-kinds.ts';
 import type { RunningWork } from '../cost-model.ts';
 import { findAttemptByKey, liveCount, priorityOf, type Job, type LiveAttempt } from '../job.ts';
 import { addResources, noResources, resourcesPerTask, scaleResources, type TaskResources } from '../task-resources.ts';
@@ -22,8 +23,8 @@ export function priorityValueOf(job: Pick<Job, 'spec' | 'arranged'>): number {
 }
 
 /** Whether the job's tasks are workers of the Python package, which leave between two calls when they are asked to. */
-export const isPoolWorker = ({ interactive, argv }: JobSpec): boolean =>
-  interactive === 'pipe' && /(^|\/)_worker\.py$/.test(argv[1] ?? '');
+export const isPoolWorker = ({ interactive, argv, digests }: JobSpec): boolean =>
+  digests?.isPoolWorker ?? (interactive === 'pipe' && /(^|\/)_worker\.py$/.test(argv[1] ?? ''));
 
 /** What one task of the job is charged for. */
 export const chargeOn = (worker: Worker | undefined, job: Job): TaskResources => ({
@@ -94,7 +95,7 @@ export class Shares {
   /** The job's live tasks. A Python pool submits a new job whenever it grows, so these count together. */
   liveTasksOf(job: Job, among?: (other: Job) => boolean): number {
     const isSamePool = (other: Job): boolean =>
-      other.submitter === job.submitter && other.spec.name === job.spec.name && among?.(other) !== false;
+      other.submitter === job.submitter && nameKeyOf(other.spec) === nameKeyOf(job.spec) && among?.(other) !== false;
     const jobs = isPoolWorker(job.spec) ? this.#work.tasks.unfinishedJobs().filter(isSamePool) : [job];
     return jobs.reduce((sum, each) => sum + liveCount(each.counts) + (this.#added.get(each) ?? 0), 0);
   }

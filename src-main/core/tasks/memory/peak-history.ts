@@ -2,6 +2,7 @@ import { evictOldest } from '../../../../shared/domain/collections.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../../shared/domain/task.ts';
 import { digestOf } from '../../machine/digest.ts';
+import { nameKeyOf } from '../command-kinds.ts';
 import type { Job, Task } from '../job.ts';
 
 /** A task that needs less is never held back or stopped for memory. */
@@ -26,7 +27,9 @@ const commandKeys = new WeakMap<JobSpec, string>();
 
 /** Equal for jobs whose tasks probably need the same memory. What an interactive command does depends on its client. */
 export function commandKeyOf(spec: JobSpec): string {
-  const key = commandKeys.get(spec) ?? digestOf([spec.argv, spec.interactive === undefined ? '' : spec.name]);
+  const key =
+    commandKeys.get(spec) ??
+    digestOf([spec.digests?.command ?? spec.argv, spec.interactive === undefined ? '' : nameKeyOf(spec)]);
   commandKeys.set(spec, key);
   return key;
 }

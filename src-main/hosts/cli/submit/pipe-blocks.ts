@@ -173,7 +173,7 @@ class Pipe {
 
   async #submit(path: string): Promise<Submitted> {
     const { client } = await this.#context.node();
-    const { argv, name = argv.join(' '), notOn = [] } = this.#submission;
+    const { argv, name = argv[0] ?? '', notOn = [] } = this.#submission;
     const files = {
       stdin: { type: 'file', path, stays: true },
       stdoutTo: `${basename(path)}.out`,

@@ -7,6 +7,7 @@ import type { Command, CommandOf, CommandResult } from '../../../core/state-mach
 import { dependenciesWithResults, describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Measurements } from '../../../core/tasks/measurements.ts';
+import type { Worker } from '../../../core/tasks/placement.ts';
 import { validateJobSubmission } from '../../../core/tasks/validate-job.ts';
 import { noTimeoutMs, type ProposeOptions } from '../../replica/replica.ts';
 import { CatchUpGuard } from './catch-up-guard.ts';
@@ -24,6 +25,8 @@ export interface JobManagerOptions extends JobLogManagerOptions {
   readonly sessionTtlMs: number;
   readonly loadOf: (node: NodeId) => number | null;
   readonly measured: Measurements;
+  /** See `Worker`. */
+  readonly wholeSpecOf?: Worker['wholeSpecOf'];
   readonly isOnline: () => boolean;
   readonly isOnlyMember: () => boolean;
 

@@ -9,6 +9,7 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { reasonCharsMax } from '../../../core/machine/limits.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import { pendingBlame } from '../../../core/state-machine/settle-blame.ts';
 import {
@@ -236,5 +237,5 @@ const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | nul
   job: id,
   indices,
   by: 'Skein',
-  reason: english(reason),
+  reason: english(reason).slice(0, reasonCharsMax),
 });

@@ -42,6 +42,7 @@ interface SchedulingViewOptions {
   readonly isRemoved: (node: NodeId) => boolean;
   readonly loadOf: (node: NodeId) => number | null;
   readonly measured: Measurements;
+  readonly wholeSpecOf?: Worker['wholeSpecOf'];
   /** Whether this machine has a network at all. */
   readonly isOnline: () => boolean;
   readonly sessionTtlMs: number;
@@ -81,7 +82,7 @@ export class SchedulingView {
 
   /** The machines that can be given tasks of this job, or of any job. */
   workers(job?: Pick<Job, 'id'>): readonly Worker[] {
-    const { stores, consensus, clock, isRemoved, measured } = this.#options;
+    const { stores, consensus, clock, isRemoved, measured, wholeSpecOf } = this.#options;
     const store = job === undefined ? null : stores.of(job.id);
     // Before the first job is submitted, only the consensus log lists the workers, with or without a coordinator.
     const sources = store ? [store] : stores.all.filter(({ writer, owner }) => writer !== null || owner === null);
@@ -91,10 +92,14 @@ export class SchedulingView {
     // the others.
     const isBetter = ({ writer }: JobStore, { node, capacity }: Session<Capacity>): boolean =>
       !workers.has(node) || (writer !== null && capacity.slots > (workers.get(node)?.slots ?? 0));
+    const workerIn = (session: Session<Capacity>): Worker => {
+      const worker = workerOf(session, inventory);
+      return worker.limits?.saved === undefined ? worker : { ...worker, wholeSpecOf };
+    };
     for (const source of sources.toReversed())
       for (const session of source.state.sessions.list())
         if (isBetter(source, session) && this.#isPresent(source, session.node))
-          workers.set(session.node, workerOf(session, inventory));
+          workers.set(session.node, workerIn(session));
 
     if (!store) this.#absent.update(workers, clock.now());
     const absent = this.#absent

@@ -9,12 +9,13 @@ import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { findAttemptByKey } from '../../../core/tasks/job.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from '../../replica/replica.ts';
 import type { JobStores } from './job-store.ts';
-import { JoinedTasks } from './joined-tasks.ts';
+import { RevealedTasks, type JobRevealer } from './revealed-tasks.ts';
 import { checkCommandLevel, type LevelView } from '../../../core/node/level-gate.ts';
 
 export interface JoinedReplicaOptions {
   readonly log: Replica;
   readonly stores: JobStores;
+  readonly revealer: JobRevealer;
   readonly levels: () => LevelView;
   readonly knowsOwnJobs: () => boolean;
   /** Returns the reason why only essential commands may be proposed now; null if all are allowed. */
@@ -34,8 +35,9 @@ export class JoinedReplica implements Replica {
   }
 
   state(): SwarmStateView {
-    const state = this.#options.log.state();
-    return { ...state, tasks: new JoinedTasks(this.#options.stores.all.map((store) => store.state.tasks)) };
+    const { log, stores, revealer } = this.#options;
+    const tables = stores.all.map((store) => store.state.tasks);
+    return { ...log.state(), tasks: new RevealedTasks(tables, revealer) };
   }
 
   status(): ReplicaStatus {
@@ -53,8 +55,9 @@ export class JoinedReplica implements Replica {
   }
 
   /** Routes a command about a job to the log that holds the job. */
-  propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
+  propose(given: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
     const { log, stores, levels, refusal } = this.#options;
+    const command = this.#withHiddenReason(given);
     const store = 'job' in command ? stores.of(command.job) : null;
     if (store === null || store.owner === null) return log.propose(command, options);
     // A job log has no coordinator to refuse an entry that its older followers could not read.
@@ -63,6 +66,14 @@ export class JoinedReplica implements Replica {
     const failure = levelFailure ?? (isEssential(command) ? null : refusal());
     // A log without a writer gets a deputy within seconds, so the command waits.
     return failure === null ? store.propose(command, options) : Promise.resolve({ ok: false, failure });
+  }
+
+  /** Why results were rejected names the user's files. */
+  #withHiddenReason(command: Command): Command {
+    if (command.type !== 'results-rejected') return command;
+    const { stores, revealer } = this.#options;
+    const job = stores.of(command.job)?.state.tasks.job(command.job);
+    return job ? { ...command, reason: revealer.hideReason(job, command.reason) } : command;
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {

@@ -16,6 +16,7 @@ import type { StdinStreams } from '../inputs/stdin-streams.ts';
 import type { JobStores } from '../log/job-store.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
+import type { JobSecrets } from '../variables/job-secrets.ts';
 import type { AdmissionOptions } from './admit/admission.ts';
 import type { HomeDisk, Launcher } from './attempt/attempt-context.ts';
 import type { FinishContext } from './finish/finish-context.ts';
@@ -37,6 +38,7 @@ export interface TaskExecutorOptions
   readonly attemptsHome: string;
   readonly stores: JobStores;
   readonly catchUp: CatchUpGuard;
+  readonly jobSecrets?: Pick<JobSecrets, 'specForAttempt' | 'hideReason'>;
   readonly jobVariables: Pick<JobVariables, 'forAttempt'>;
   readonly view: SchedulingView;
   readonly faultBreaker: LocalFaultBreaker;

@@ -1,7 +1,7 @@
-/** Encrypts a job's variables for a set of machines, so that they can travel in the manifest, which any member may copy. */
+/** Encrypts a job's variables or its command for a set of machines, so that any member may keep a copy. */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import type { EncryptedVariables } from '../../../../shared/domain/job-variables.ts';
+import type { EncryptedText } from '../../../../shared/domain/job-variables.ts';
 import type { KeyAgreement } from '../../../ports/key-agreement.ts';
 
 const algorithm = 'aes-256-gcm';
@@ -9,24 +9,37 @@ const keyBytes = 32;
 const nonceBytes = 12;
 const tagBytes = 16;
 
-export function encryptFor(readers: readonly NodeId[], text: string, own: KeyAgreement): EncryptedVariables {
+export function encryptFor(readers: readonly NodeId[], text: string, own: KeyAgreement): EncryptedText {
   const key = randomBytes(keyBytes);
   return {
-    data: encrypt(Buffer.from(text), key),
+    data: encryptWith(key, text),
     keys: Object.fromEntries(readers.map((node) => [node, encrypt(key, pairwiseKey(own, node))])),
   };
 }
 
-/** Returns null if `self` is not among the readers, or `sender` did not write this. */
-export function decryptFrom(
-  sender: NodeId,
-  { data, keys }: EncryptedVariables,
-  own: KeyAgreement & { readonly id: NodeId },
-): string | null {
+type Reader = KeyAgreement & { readonly id: NodeId };
+
+/** Returns null if this machine is not among the readers, or `sender` did not write this. */
+export function decryptFrom(sender: NodeId, text: EncryptedText, own: Reader): string | null {
+  const key = keyFrom(sender, text, own);
+  return key && decryptWith(key, text.data);
+}
+
+/** The key of a text; null as for `decryptFrom`. */
+export function keyFrom(sender: NodeId, { keys }: EncryptedText, own: Reader): Buffer | null {
   const encryptedKey = keys[own.id];
-  if (encryptedKey === undefined) return null;
+  return encryptedKey === undefined ? null : unlessInvalid(() => decrypt(encryptedKey, pairwiseKey(own, sender)));
+}
+
+export const encryptWith = (key: Buffer, text: string): string => encrypt(Buffer.from(text), key);
+
+/** Returns null if `data` was not encrypted with this key. */
+export const decryptWith = (key: Buffer, data: string): string | null =>
+  unlessInvalid(() => decrypt(data, key))?.toString() ?? null;
+
+function unlessInvalid(read: () => Buffer): Buffer | null {
   try {
-    return decrypt(data, decrypt(encryptedKey, pairwiseKey(own, sender))).toString();
+    return read();
   } catch {
     // The library throws for a text that is cut short or fails authentication.
     return null;

@@ -13,6 +13,7 @@ import type { PeerHints } from '../../common/peer-hints.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
+import type { Replica } from '../../replica/replica.ts';
 import type { AbsentInputs } from '../inputs/absent-inputs.ts';
 import { describeAbsentWorker } from './task-status.ts';
 
@@ -25,6 +26,7 @@ interface WaitReason {
 export interface AbsenceDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
+  readonly replica: Replica;
   readonly jobs: JobManager;
   readonly hints: PeerHints;
   readonly disk: { waitReason(): WaitReason['reason'] | null };
@@ -127,7 +129,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
     return {
       reason: msg('status.retryIn', {
         delay: formatApproximateDuration(view.delayMs(job, first)),
-        reason: currentWording(first.reason),
+        reason: currentWording(peer.replica.state().tasks.task(job.id, first.index)?.reason ?? ''),
       }),
       hint: '',
     };

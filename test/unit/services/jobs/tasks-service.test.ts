@@ -83,6 +83,7 @@ describe('a submission', () => {
       self: replica.self,
       signer,
       answers: new RememberedAnswers(root, silentLogger, systemClock),
+      jobSecrets: { hide: (spec: unknown) => spec },
       jobVariables: { forManifest: () => ({}) },
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },

@@ -8,6 +8,7 @@ import {
   type TaskInputSummary,
 } from '../../../../../shared/domain/accept-limits.ts';
 import { specOn } from '../../../../../shared/domain/environment.ts';
+import { isCommandHidden } from '../../../../../shared/domain/hidden-command.ts';
 import type { NodeId, SwarmId } from '../../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../../shared/domain/sharing-conditions.ts';
@@ -100,6 +101,7 @@ export class Admission {
 
   /** How the attempt ends if it is refused; otherwise null. */
   refuseOnArrival(work: AttemptWork): AttemptEnd | null {
+    if (isCommandHidden(work.spec)) return broken(msg('run.commandUnavailable'), true);
     this.#strictnessOnArrival.set(work, this.#options.sandboxPolicy.strictnessFor(work.submitter));
     return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
   }
@@ -189,7 +191,8 @@ export class Admission {
   #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): Text | null {
     const { roleOf, self, sandboxPolicy } = this.#options;
     const submitter = { id: work.submitter, role: roleOf(work.submitter) };
-    const refusal = this.#signatures.refusalOf(work, work.key.job) ?? policyRejectionReason(policy, submitter, self);
+    const signed = { ...work, spec: work.loggedSpec ?? work.spec };
+    const refusal = this.#signatures.refusalOf(signed, work.key.job) ?? policyRejectionReason(policy, submitter, self);
     if (refusal !== null) return refusal;
     if (work.submitter === self) return null;
     if (work.spec.realHome === true && sandboxPolicy.appliesTo(work.submitter)) return msg('run.noRealHome');

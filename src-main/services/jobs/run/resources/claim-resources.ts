@@ -99,11 +99,11 @@ async function underLock<Value>(
   name: LockName,
   run: (lock: TaskLock) => Promise<Value>,
 ): Promise<Value> {
-  const { key, session, spec } = attempt.work;
+  const { key, session, spec, loggedSpec = spec } = attempt.work;
   const { signal } = attempt.stop;
   const owner = attemptOwner(key.job, key.index, key.attempt);
   // A task that has missed its job's turn must not wait in a slot, which the lock's holder may need.
-  const request = { name, session, owner, label: spec.name, wait: false };
+  const request = { name, session, owner, label: loggedSpec.name, wait: false };
   const heldLock = await acquireLock(replica, request, signal, () => undefined).catch((error: unknown) => {
     if (error instanceof FailureError && error.failure.code === 'precondition-failed')
       attempt.stop.abort(new PlannedMove(msg('run.missedLockTurn', { lock: name })));

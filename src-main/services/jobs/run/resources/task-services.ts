@@ -38,7 +38,7 @@ export class TaskServices {
     const ended = new AbortController();
     const callers = spec.private === true ? [submitter] : null;
     // Not the job's id, so that a forwarded port follows a job that is submitted again. Only a hash may reach other members.
-    const group = `job:${hash('sha256', JSON.stringify([submitter, spec.argv])).slice(0, 32)}`;
+    const group = `job:${hash('sha256', JSON.stringify([submitter, spec.digests?.command ?? spec.argv])).slice(0, 32)}`;
     if (shouldRegister)
       void this.#keepRegistered({ service: spec.name.toLowerCase(), target, callers, group }, ended.signal);
     try {

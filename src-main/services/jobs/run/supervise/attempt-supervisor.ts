@@ -1,6 +1,7 @@
 import { ctrlCReason } from '../../../../../shared/domain/attach.ts';
+import { isCommandHidden } from '../../../../../shared/domain/hidden-command.ts';
 import type { JobId, NodeId, SessionId } from '../../../../../shared/domain/ids.ts';
-import type { Attempt, AttemptOutcome } from '../../../../../shared/domain/task.ts';
+import type { Attempt, AttemptOutcome, JobSpec } from '../../../../../shared/domain/task.ts';
 import { codeOf } from '../../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -15,6 +16,7 @@ import { pause } from '../../../common/backoff.ts';
 import { noTimeoutMs } from '../../../replica/replica.ts';
 import type { CatchUpGuard } from '../../assign/catch-up-guard.ts';
 import type { JobStore, JobStores, StoreEvent } from '../../log/job-store.ts';
+import type { JobSecrets } from '../../variables/job-secrets.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
 import { Cancellation } from '../attempt/cancellation.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
@@ -37,6 +39,8 @@ interface AttemptSupervisorOptions {
   readonly catchUp: Pick<CatchUpGuard, 'observe' | 'awaitedWitness'>;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Absent where no job is encrypted. */
+  readonly jobSecrets?: Pick<JobSecrets, 'specForAttempt' | 'hideReason'>;
   /** Runs the attempt. Never rejects. */
   readonly run: (attempt: SupervisedAttempt) => Promise<AttemptEnd>;
   readonly cleanUp: (work: AttemptWork, end: AttemptEnd) => Promise<void>;
@@ -45,7 +49,7 @@ interface AttemptSupervisorOptions {
 }
 
 interface RunningAttempt {
-  readonly work: AttemptWork;
+  work: AttemptWork;
   readonly store: JobStore;
   readonly stop: AbortController;
   state: AttemptProgress['state'];
@@ -225,12 +229,17 @@ export class AttemptSupervisor {
   }
 
   async #run(running: RunningAttempt): Promise<void> {
-    const { work, store, stop } = running;
-    const { key, spec } = work;
+    const { store, stop } = running;
+    const { key, spec, submitter } = running.work;
     const reporter = this.#reporterFor(store);
     this.#running.set(attemptId(key), running);
     if (traitsOf(spec).isService) this.#services.add(running);
-    const { clock } = this.#options;
+    const { clock, jobSecrets } = this.#options;
+    if (jobSecrets !== undefined && isCommandHidden(spec)) {
+      const whole = await jobSecrets.specForAttempt(key.job, running.work, stop.signal);
+      running.work = { ...running.work, spec: whole, loggedSpec: spec };
+    }
+    const { work } = running;
     const enteredAt: Partial<Record<AttemptProgress['state'], number>> = {};
     const end = await this.#options.run({
       work,
@@ -252,7 +261,12 @@ export class AttemptSupervisor {
       enteredAt.running === undefined
         ? undefined
         : Math.max(0, Math.round((enteredAt.uploading ?? clock.now()) - enteredAt.running));
-    this.#report(store, key, { ...end, outcome: refineOutcome(end.outcome, running) }, ranMs);
+    const refined = refineOutcome(end.outcome, running);
+    const outcome =
+      jobSecrets !== undefined && hasPrivateReason(refined, spec)
+        ? { ...refined, reason: jobSecrets.hideReason({ submitter, spec }, refined.reason) }
+        : refined;
+    this.#report(store, key, { ...end, outcome }, ranMs);
     await this.#options.cleanUp(work, end);
   }
 
@@ -313,6 +327,17 @@ export class AttemptSupervisor {
 }
 
 const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
+
+/** Other machines read the reasons that are about this one: its owner's rules, and packages that it cannot install. */
+function hasPrivateReason(
+  outcome: AttemptOutcome,
+  spec: JobSpec,
+): outcome is Extract<AttemptOutcome, { reason: string }> {
+  // Only this refusal quotes a task's value.
+  if (outcome.type === 'rejected') return codeOf(outcome.reason) === 'placement.onlyPlainNames';
+  if (outcome.type !== 'broken') return outcome.type === 'returned';
+  return spec.environment === undefined || !outcome.retryable || outcome.exitCode === undefined;
+}
 
 /** Whether the task may only run under a lease, and this machine no longer holds it. */
 const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>

@@ -6,6 +6,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { holdsSecret } from '../../../common/secret-text.ts';
+import { hidesCommand } from '../../variables/job-secrets.ts';
 import { checkOpenDatabases } from '../check/open-databases.ts';
 import { planDependencies, type JobLookupDependencies } from '../reuse/job-dependencies.ts';
 import { isRecipeOrPool } from '../resolve/side-effects.ts';
@@ -27,6 +28,7 @@ export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promis
     ...(isRecipeOrPool(submission) && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),
   });
+  const isCommandShared = !hidesCommand(spec, peer.replica.state().levels.level);
   const inputBytes = inputBytesOf(tasks);
   return {
     ...tasks,
@@ -39,8 +41,9 @@ export async function finishPlan(peer: FinishDependencies, tasks: Tasks): Promis
     unseen: peer.jobUploads.contains(submission.cwd) ? undefined : await unseenFilesOf(tasks),
     remarks: [
       ...(await checkOpenDatabases(tasks, peer.store.userFiles)),
-      // Other members can read the command. One that certainly has a credential was refused.
-      ...(holdsSecret([...submission.argv, submission.setup ?? ''].join(' ')) ? [msg('jobFile.secretShared')] : []),
+      ...(isCommandShared && holdsSecret([...submission.argv, submission.setup ?? ''].join(' '))
+        ? [msg('jobFile.secretShared')]
+        : []),
       ...(await sandboxRemark(peer, spec)),
       ...folderRemark(tasks, inputBytes),
       ...tasks.remarks,

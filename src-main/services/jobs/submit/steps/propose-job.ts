@@ -9,6 +9,7 @@ import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { machinesToSkip } from '../../views/executable-probe.ts';
 import { signJob } from '../../log/job-signature.ts';
 import { specForLog } from '../../variables/job-variables.ts';
+import { repeatsCommand } from '../../variables/redacted-spec.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { workspacePreference } from '../plan/workspace-preference.ts';
 import { workOf } from '../reuse/skip-up-to-date.ts';
@@ -35,7 +36,9 @@ export async function proposeJob(
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
     ...(isScheduled === true && { isScheduled }),
   };
-  const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
+  const isNamed = submission.name !== undefined && !repeatsCommand(spec.name, submission.argv, spec.outputs);
+  const logged = peer.jobSecrets.hide(spec, isNamed ? spec.name : undefined);
+  const job = { submitter: peer.self, spec: logged, taskCount: plan.taskCount, manifest, lacking };
   if (submission.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
   await onStored?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
@@ -66,7 +69,7 @@ export async function proposeJob(
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw failureError('internal', msg('submit.noJobNumber'));
   if (announcedId === undefined) await onJobNumber?.(answer.job);
-  return { ...job, id: answer.job };
+  return { ...job, spec, id: answer.job };
 }
 
 /**

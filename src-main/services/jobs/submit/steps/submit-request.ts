@@ -17,6 +17,7 @@ import type { ProposeOptions } from '../../../replica/replica.ts';
 import type { JobHooks } from '../../hooks/job-hooks.ts';
 import type { LastErrorsDependencies } from '../../output/last-errors.ts';
 import type { ResultQueuePublisher } from '../../hooks/result-queue-publisher.ts';
+import type { JobSecrets } from '../../variables/job-secrets.ts';
 import { requireResultsDisk } from '../check/missing-disks.ts';
 import type { SubmissionPlanDependencies } from './plan-job.ts';
 import type { ClaimedMessagesDependencies } from '../select/claimed-messages.ts';
@@ -49,6 +50,7 @@ export interface SubmitDependencies
   readonly nodeHome: string;
   readonly answers: Pick<RememberedAnswers, 'of' | 'pathsOf'>;
   readonly signer: Signer;
+  readonly jobSecrets: Pick<JobSecrets, 'hide'>;
   readonly jobVariables: JobVariables;
   readonly pieces: Pieces;
   readonly inputReader: InputReader;

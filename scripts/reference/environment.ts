@@ -24,6 +24,7 @@ export const variableGroups: readonly VariableGroup[] = [
       PATH: 'where the node looks for the programs of tasks',
       CUDA_VISIBLE_DEVICES: 'like its relatives, [the graphics cards that tasks may use](sharing.md#graphics-cards)',
       TZ: 'the local time zone',
+      SKEIN_READING_SHELL: 'is set for your shell’s start-up files while Skein runs them to learn their variables',
       NO_COLOR: 'turns colour off, if not empty',
       FORCE_COLOR: 'turns colour on, unless empty or `0`; `NO_COLOR` takes precedence',
       TERM: '`dumb` turns colour off',
@@ -33,7 +34,7 @@ export const variableGroups: readonly VariableGroup[] = [
     title: 'Set for tasks',
     intro:
       'A task gets [some of the submitter’s variables](job-details.md#the-tasks-environment), and those of `--env`. From the node it inherits only ' +
-      'the basics, such as `PATH`, `HOME`, `USER`, `LANG`, `TZ` and `TMPDIR`, and the system variables of Windows. On ' +
+      'the basics, such as `PATH`, `HOME`, `USER`, `TZ` and `TMPDIR`, and the system variables of Windows. On ' +
       'another member’s machine, `HOME` is [a folder of its own](job-details.md#the-tasks-home). So is `TMPDIR`, which is deleted when the task ends; in the sandbox it is `/tmp`.',
     variables: {
       SKEIN_TASK_ID: 'the job’s ID and the task’s number, such as `81.3`',

@@ -16,6 +16,8 @@ const subjectSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('git') }),
   /** A file that looks like a secret. */
   z.object({ type: z.literal('secret'), path: text(4_096) }),
+  /** A variable that a command names, and that looks like a secret. */
+  z.object({ type: z.literal('variable'), name: text(4_096) }),
 ]);
 export type Subject = z.infer<typeof subjectSchema>;
 
@@ -37,7 +39,7 @@ export const answersSchema = z.array(answerSchema).check(z.maxLength(10_000));
 /** One thing that either travels or stays. */
 const itemSchema = z.object({
   subject: subjectSchema,
-  /** The folder's name, the pattern, or the file's path. */
+  /** The folder's name, the pattern, the file's path, or `$NAME` for a variable. */
   label: z.string(),
   files: z.number(),
   bytes: z.number(),
@@ -52,7 +54,7 @@ export type QuestionItem = z.infer<typeof itemSchema>;
 
 /** A question is answered by one answer for each item, except that `.git` needs none. */
 export const questionSchema = z.object({
-  kind: z.enum(['folder', 'ignored', 'secrets']),
+  kind: z.enum(['folder', 'ignored', 'secrets', 'variables']),
   /** The real path of the folder for which the answers are remembered. */
   folder: z.string(),
   /** Why Skein asks, in a sentence that names no flags. */

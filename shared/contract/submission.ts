@@ -30,6 +30,8 @@ export type Project = z.infer<typeof projectSchema>;
 /** What a job keeps of the environment in which it was submitted. */
 const surroundingsSchema = z.object({
   timeZone: text(200),
+  /** The variables that choose the locale, such as `LANG`. Without them, tasks have the locale of their machine. */
+  locale: z.optional(z.record(z.string(), z.string())),
   /** The variables that were set for the command. Their values hold no placeholders, and the job's own `env` wins. */
   env: z.record(z.string(), z.string()),
   /** Variables that may be the session's and not the command's. A machine whose owner allows no variables leaves them out. */
@@ -61,7 +63,7 @@ export const submissionSchema = z.object({
   env: z._default(z.record(z.string(), z.string()), {}),
   /**
    * The caller's whole environment, which the command line and the libraries send. The job gets its time zone, and the variables
-   * that differ from the user's login environment, unless they describe this machine or look like secrets.
+   * that differ from the user's login environment or that the command names, unless they describe this machine or look like secrets.
    */
   callerEnv: z.optional(z.record(z.string(), z.string())),
   /** The caller shows the output on a terminal, so Python prints each line at once. */

@@ -23,6 +23,8 @@ export interface MachineAttributes {
   readonly wake?: WakeOnLanInfo | undefined;
   /** Whether other members' tasks can run in a view here. Absent on release 0.9, and if the owner allows only certain commands. */
   readonly hasView?: boolean | undefined;
+  /** The canonical names of the installed locales. Absent on release 0.9, and if there are none. */
+  readonly locales?: readonly string[] | undefined;
 }
 
 export const graphicsMax = 16;

@@ -4,6 +4,7 @@ import { jobFields, type SpecFields } from './job-fields.ts';
 import type { interactiveModes } from './attach.ts';
 import type { CommandDigests } from './hidden-command.ts';
 import type { EncryptedText } from './job-variables.ts';
+import type { Locale } from './locale.ts';
 import type { ViewDetails } from './view.ts';
 
 /** The task states, shared by the log, the window and the command line. */
@@ -122,6 +123,8 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly isScheduled?: boolean | undefined;
   /** Only machines with `hasView` may run the job. */
   readonly needsView?: boolean | undefined;
+  /** Machines that have these locales installed are preferred. */
+  readonly locales?: readonly string[] | undefined;
   /** Identifies, among those of the submitter, the folder that workers keep between jobs. */
   readonly workspace?: string | undefined;
   /** Present if the inputs are a project: the folder within it in which the command runs. */
@@ -315,6 +318,8 @@ export interface JobManifest {
   readonly view?: ViewDetails | undefined;
   /** The submitter's time zone, as a name or a POSIX rule. */
   readonly timeZone?: string | undefined;
+  /** The submitter's locale. Without it, tasks have that of their machine. */
+  readonly locale?: Locale | undefined;
   readonly variables?: EncryptedText | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;

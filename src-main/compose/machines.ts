@@ -23,6 +23,7 @@ import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { MachineReports } from '../services/swarm/machine-reports.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
 import { Waker } from '../services/swarm/waker.ts';
+import { installedLocales } from '../os/local-locale.ts';
 import { StoredRecord } from '../store/record.ts';
 import type { AllExecutionParts } from './execution.ts';
 import type { AllFileParts } from './file-transfer.ts';
@@ -48,7 +49,11 @@ export async function createMachineParts(
       replica,
       sessionManager,
       logger,
-      survey: async () => ({ ...(await survey()), vram: (await gpus.offered).map(({ memoryBytes }) => memoryBytes) }),
+      survey: async () => ({
+        ...(await survey()),
+        vram: (await gpus.offered).map(({ memoryBytes }) => memoryBytes),
+        locales: await installedLocales(),
+      }),
       tags: () => policy.current.tags,
       hasView: async () => (await machine.machineViews.isAvailable()) && !restrictsCommands(policy.current.limits),
       wakeable: () => advertisedWakeInfo(machine, capacityContextOf(stack), signal.cards()),

@@ -84,6 +84,7 @@ export const manifestSchema = z.object({
   ),
   environment: z.optional(environmentDetailsField),
   timeZone: z.optional(z.string()),
+  locale: z.optional(z.record(z.string(), z.string())),
   variables: z.optional(encryptedVariablesField),
   inPlace: ifValid(z.boolean()),
   refreshesInputs: ifValid(z.boolean()),

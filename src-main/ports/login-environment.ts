@@ -1,5 +1,5 @@
 /** The variables that the user has in every new session, before they set any for a command. */
 export interface LoginEnvironment {
-  /** Returns a lookup by name. It finds nothing if the system cannot be asked. */
-  read(): Promise<(name: string) => string | undefined>;
+  /** Returns a lookup by name. Null if the system cannot be asked. */
+  read(): Promise<((name: string) => string | undefined) | null>;
 }

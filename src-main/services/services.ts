@@ -55,6 +55,7 @@ import { createStartOver } from './swarm/start-over.ts';
 import { createSummaryWatch } from './swarm/summary-view.ts';
 import { createBarriers } from './kv/barriers.ts';
 import { withCallerSurroundings } from './jobs/caller-surroundings.ts';
+import { Answers } from './jobs/submit/questions/answers.ts';
 import type { LoginEnvironment } from '../ports/login-environment.ts';
 import { withFencedWrites } from './locks/fenced-writes.ts';
 
@@ -106,7 +107,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
         withAnswers: (submission) => withAnswers(requirePeer(holder), submission),
       }),
     },
-    options.loginEnvironment,
+    { login: options.loginEnvironment, answersFor: (submission) => Answers.for(requirePeer(holder), submission) },
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {

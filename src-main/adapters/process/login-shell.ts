@@ -1,12 +1,37 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { basename } from 'node:path';
 
+/** File times come from a coarser clock. */
+const fileTimeSlackMs = 20;
+
 /** The variables of a login shell that is started with `env`. There are none if it fails or takes too long. */
 export async function loginShellVariables(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<Record<string, string>> {
-  const lines = (await listVariables(env, timeoutMs)).matchAll(/^(\w+)=(.*)$/gm);
-  return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
+  const startedAt = Date.now();
+  // Many start-up files start an ssh-agent unless this variable is set.
+  const given = { ...env, SSH_AUTH_SOCK: env['SSH_AUTH_SOCK'] ?? '/dev/null', SKEIN_READING_SHELL: '1' };
+  const lines = (await listVariables(given, timeoutMs)).matchAll(/^(\w+)=(.*)$/gm);
+  const variables = Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
+  await stopNewAgent(variables, startedAt);
+  return variables;
+}
+
+/** An ssh-agent leaves the shell's process group. One that is older than the shell is the user's, and must go on. */
+async function stopNewAgent(variables: Readonly<Record<string, string>>, startedAt: number): Promise<void> {
+  const { SSH_AGENT_PID: pid = '', SSH_AUTH_SOCK: path = '' } = variables;
+  if (!/^[1-9]\d+$/.test(pid)) return;
+  const socket = await stat(path).catch(() => null);
+  if (socket?.isSocket() === true && socket.mtimeMs >= startedAt - fileTimeSlackMs) signal(Number(pid), 'SIGTERM');
+}
+
+function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch {
+    // It has ended already.
+  }
 }
 
 /** Start-up files may print anything, so the variables are printed between two markers. */
@@ -21,10 +46,14 @@ function listVariables(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<strin
   const child = spawn(shell, [...flags, '-c', commands.join('; ')], {
     env,
     detached: true,
-    stdio: ['ignore', 'pipe', 'ignore'],
+    stdio: ['pipe', 'pipe', 'ignore'],
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
   });
+  // A start-up file may end in `exec` of another shell, which loses `-c` and reads its standard input.
+  child.stdin.on('error', () => undefined).end(`${commands.join('; ')}\n`);
+  // Background processes end as they would when a terminal is closed.
+  child.on('exit', () => child.pid !== undefined && signal(-child.pid, 'SIGHUP'));
   return new Promise<string>((resolve) => {
     let output = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {

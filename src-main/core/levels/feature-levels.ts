@@ -37,6 +37,9 @@ export const viewsLevel = 41;
 /** A job's command and the reasons for its failures can be encrypted. */
 export const hiddenCommandsLevel = 41;
 
+/** A machine can say which locales it has, and a job which it uses. */
+export const localesLevel = 41;
+
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { installedLocalesMax, localeCharsMax } from '../../../shared/domain/locale.ts';
 import {
   graphicsMax,
   tagCharsMax,
@@ -6,7 +7,7 @@ import {
   type MachineAttributes,
 } from '../../../shared/domain/machine-attributes.ts';
 import { wakeInterfacesMax, type WakeOnLanInfo, type WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
-import { viewsLevel } from '../levels/feature-levels.ts';
+import { localesLevel, viewsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
 import { added, count, flag, list, record, required, text, boxedList, type FieldsOf } from './schema.ts';
@@ -39,6 +40,7 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   vram: added(10, boxedList('Vram', count, graphicsMax)),
   wake: added(9, wakeable),
   hasView: added(11, flag, viewsLevel),
+  locales: added(12, boxedList('Locales', text(localeCharsMax), installedLocalesMax), localesLevel),
 };
 
 export const machineAttributes = record('MachineFacts', machineAttributeFields);

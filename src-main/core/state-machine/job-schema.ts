@@ -7,6 +7,7 @@ import {
 } from '../../../shared/domain/environment.ts';
 import type { CommandDigests } from '../../../shared/domain/hidden-command.ts';
 import type { JobId, LockName, NodeId, QueueName, SessionId } from '../../../shared/domain/ids.ts';
+import { installedLocalesMax, localeCharsMax } from '../../../shared/domain/locale.ts';
 import { jobDependenciesMax } from '../../../shared/domain/job-dependencies.ts';
 import { requirementCharsMax, requirementsMax } from '../../../shared/domain/job-requirements.ts';
 import type { EncryptedText } from '../../../shared/domain/job-variables.ts';
@@ -22,7 +23,7 @@ import {
   type PlannedPlace,
   type TaskSize,
 } from '../../../shared/domain/task.ts';
-import { hiddenCommandsLevel, viewsLevel } from '../levels/feature-levels.ts';
+import { hiddenCommandsLevel, localesLevel, viewsLevel } from '../levels/feature-levels.ts';
 import { encryptedReasonCharsMax, idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -143,6 +144,7 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   encrypted: added(49, encryptedText, hiddenCommandsLevel),
   digests: added(50, commandDigests, hiddenCommandsLevel),
   once: added(23, flag),
+  locales: added(51, boxedList('Locales', text(localeCharsMax), installedLocalesMax), localesLevel),
   assign: added(14, enumeration(assigners)),
   messages: added(15, jobMessages),
 };

@@ -6,6 +6,7 @@ import {
   type JobEnvironment,
 } from '../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { missingLocales } from '../../../shared/domain/locale.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import {
   describeUnmetRequirements,
@@ -91,7 +92,7 @@ export const isPreferredWorker = (
 
 /**
  * Groups workers from the job's first choice to its last, without empty groups. Unless it is preferred, the submitter is the last choice for
- * a single command in a project, which its user has asked to run elsewhere.
+ * a single command in a project, which its user has asked to run elsewhere. Among equals, those that have the job's locale come first.
  */
 export function byPreference(
   { spec, submitter, taskCount }: Job,
@@ -102,7 +103,15 @@ export function byPreference(
     if (isPreferredWorker(spec, worker)) return 'preferred';
     return isForOthers && worker.node === submitter ? 'last' : 'other';
   });
-  return [preferred, other, last].filter((group) => group !== undefined);
+  const groups = [preferred, other, last].filter((group) => group !== undefined);
+  return spec.locales === undefined ? groups : groups.flatMap((group) => byLocale(spec, group));
+}
+
+function byLocale(spec: JobSpec, candidates: readonly WorkerAllocation[]): readonly (readonly WorkerAllocation[])[] {
+  const { having, lacking } = Object.groupBy(candidates, ({ worker }) =>
+    missingLocales(spec, worker.facts).length === 0 ? 'having' : 'lacking',
+  );
+  return [having, lacking].filter((group) => group !== undefined);
 }
 
 function matchesPreference(preference: string, attributes: Worker['facts']): boolean {

@@ -9,18 +9,29 @@ import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
+import type { Answers, OpenQuestionError } from './submit/questions/answers.ts';
+import { questionAboutVariables } from './submit/questions/variable-question.ts';
 import {
   findActivatedProgram,
   findProgramInHome,
   findProgramOfLocalEnvironment,
 } from './variables/activated-environment.ts';
-import { inheritedVariables } from './variables/inherited-variables.ts';
+import { callerLocale } from './variables/caller-locale.ts';
+import { inheritedVariables, namedLoginVariables } from './variables/inherited-variables.ts';
+import { wordsOfCommand } from './variables/named-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
+
+interface Sources {
+  readonly login: LoginEnvironment;
+  readonly answersFor: (submission: CheckedSubmission) => Promise<Answers>;
+}
 
 interface Resolved {
   readonly submission: CheckedSubmission;
   readonly warnings: readonly Text[];
+  /** The submission lacks the variables that this asks about. */
+  readonly open: OpenQuestionError | null;
 }
 
 /** Whether a Python script prints to the log of a background job, which is there to be watched, and not into a file or a pipe. */
@@ -35,18 +46,43 @@ const printsOnlyToLog = ({
   isFollowed !== true &&
   (stdoutTo ?? split ?? interactive) === undefined;
 
+/** Of the secrets that a command names, those that the user has agreed to send, and the question about the unanswered ones. */
+async function agreedSecrets(
+  secrets: Readonly<Record<string, string>>,
+  submission: CheckedSubmission,
+  answersFor: Sources['answersFor'],
+): Promise<{ readonly agreed: Record<string, string>; readonly open: Resolved['open'] }> {
+  const wanted = Object.entries(secrets).filter(([name]) => !Object.hasOwn(submission.env, name));
+  if (wanted.length === 0) return { agreed: {}, open: null };
+  const answers = await answersFor(submission);
+  const wasSent = (name: string): boolean => Object.hasOwn(submission.surroundings?.env ?? {}, name);
+  const isAgreed = (name: string): boolean => wasSent(name) || answers.travels({ type: 'variable', name }) === true;
+  const others = wanted.map(([name]) => name).filter((name) => !isAgreed(name));
+  return {
+    agreed: Object.fromEntries(wanted.filter(([name]) => isAgreed(name))),
+    open: questionAboutVariables(answers, others),
+  };
+}
+
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
   { callerEnv, ...submission }: CheckedSubmission,
-  login: LoginEnvironment,
+  { login, answersFor }: Sources,
 ): Promise<Resolved> {
   const earlier = submission.surroundings;
-  const { env, optionalEnv, secrets } = await inheritedVariables(callerEnv ?? {}, process.env, login);
+  const programInHome = await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {});
+  const words = await wordsOfCommand(submission, programInHome);
+  const caller = callerEnv ?? (await namedLoginVariables(words, login));
+  const inherited = await inheritedVariables(caller, words, process.env, login);
+  const { env, optionalEnv, ofLogin, secrets } = inherited;
+  const { agreed, open } = await agreedSecrets(inherited.namedSecrets, submission, answersFor);
   const programs = possiblePrograms(tokenizeCommand(submission.argv));
   const zone = localTimeZone(callerEnv);
+  const locale = await callerLocale(callerEnv, earlier?.locale);
   const surroundings = {
     timeZone: isTimeZone(zone) ? zone : 'UTC',
-    env: { ...earlier?.env, ...env },
+    locale,
+    env: { ...ofLogin, ...earlier?.env, ...agreed, ...env },
     // Python flushes each line only to a terminal, and a task has none.
     optionalEnv: {
       ...((submission.isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
@@ -56,25 +92,36 @@ async function resolveSurroundings(
     activated:
       (await findProgramOfLocalEnvironment(programs, submission)) ??
       (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {})),
-    programInHome: await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {}),
+    programInHome,
   };
   const staying = secrets.filter((name) => submission.env[name] === undefined);
+  const doubtful = inherited.isLoginUnknown
+    ? Object.keys({ ...env, ...optionalEnv }).filter((name) => !words.has(name))
+    : [];
   return {
     submission: { ...submission, surroundings },
-    warnings: staying.length > 0 ? [msg('submit.secretVariablesStay', { names: formatNameList(staying) })] : [],
+    warnings: [
+      ...(staying.length > 0 ? [msg('submit.secretVariablesStay', { names: formatNameList(staying) })] : []),
+      ...(doubtful.length > 0 ? [msg('submit.loginUnknown', { names: formatNameList(doubtful) })] : []),
+    ],
+    open,
   };
 }
 
 /** Resolves the surroundings wherever a submission enters the node, so that the caller's whole environment is never stored. */
-export function withCallerSurroundings({ tasks, plans }: Services, login: LoginEnvironment): Services {
-  const resolved = async (given: CheckedSubmission): Promise<CheckedSubmission> =>
-    (await resolveSurroundings(given, login)).submission;
+export function withCallerSurroundings({ tasks, plans }: Services, sources: Sources): Services {
+  const answered = async (given: CheckedSubmission): Promise<Resolved> => {
+    const result = await resolveSurroundings(given, sources);
+    if (result.open !== null) throw result.open;
+    return result;
+  };
+  const resolved = async (given: CheckedSubmission): Promise<CheckedSubmission> => (await answered(given)).submission;
   const resolvedSteps = <Step extends { readonly submission: CheckedSubmission }>(
     steps: readonly Step[],
   ): Promise<Step[]> =>
     Promise.all(steps.map(async (step) => ({ ...step, submission: await resolved(step.submission) })));
   const submit: Services['tasks']['submit'] = async (given, call) => {
-    const { submission, warnings } = await resolveSurroundings(given, login);
+    const { submission, warnings } = await answered(given);
     const submitted = await tasks.submit(submission, call);
     return { ...submitted, warnings: [...warnings, ...submitted.warnings] };
   };
@@ -83,13 +130,17 @@ export function withCallerSurroundings({ tasks, plans }: Services, login: LoginE
       ...tasks,
       submit,
       submitPrivate: (given, call) => submit({ ...given, private: true }, call),
-      preview: async (given, call) => tasks.preview(await resolved(given), call),
+      preview: async (given, call) => tasks.preview((await resolveSurroundings(given, sources)).submission, call),
+      questions: async (given, call) => {
+        const { submission, open } = await resolveSurroundings(given, sources);
+        return open === null ? tasks.questions(submission, call) : { questions: [open.question] };
+      },
       dryRun: async (given, call) => tasks.dryRun(await resolved(given), call),
     },
     plans: {
       ...plans,
       add: async (plan, call) => {
-        const { submission, warnings } = await resolveSurroundings(plan.submission, login);
+        const { submission, warnings } = await answered(plan.submission);
         const added = await plans.add({ ...plan, submission }, call);
         return { ...added, warnings: [...warnings, ...added.warnings] };
       },

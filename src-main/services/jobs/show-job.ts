@@ -12,6 +12,7 @@ import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts
 import { fetchedFilesOf } from './views/fetched-files.ts';
 import {
   checkpointNotices,
+  localeNotices,
   memoryNotices,
   messageNotices,
   missingInputNotices,
@@ -78,6 +79,7 @@ export async function showJob(
     ...(hasCommandFailed && submitted && record ? await missingInputNotices(record, submitted) : []),
     ...peer.hooks.failuresOf(job.manifest),
     ...unreturnedNotices(job, detail.tasks, manifest !== null && expectsEveryChange(manifest)),
+    ...localeNotices(record, peer.replica.state().inventory, nameOf),
     ...memoryNotices(record),
     ...messageNotices(record),
     ...(isBrief ? [] : repeatNotices(record, itemOf)),

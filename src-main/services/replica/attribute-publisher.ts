@@ -1,6 +1,6 @@
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
-import { viewsLevel } from '../../core/levels/feature-levels.ts';
+import { localesLevel, viewsLevel } from '../../core/levels/feature-levels.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AttributeProbe } from '../../ports/attribute-probe.ts';
@@ -55,13 +55,14 @@ export class AttributePublisher {
     if (this.#isPublishing) return;
     this.#isPublishing = true;
     try {
-      const { vram = [], ...surveyed } = await survey();
+      const { vram = [], locales = [], ...surveyed } = await survey();
       const showsViews = (await hasView()) && replica.state().levels.level >= viewsLevel;
       const wake = wakeable();
       const facts = {
         ...surveyed,
         ...(vram.length > 0 && { vram }),
         ...(showsViews && { hasView: true }),
+        ...(locales.length > 0 && replica.state().levels.level >= localesLevel && { locales }),
         tags: tags(),
         ...(wake === null ? {} : { wake }),
       };

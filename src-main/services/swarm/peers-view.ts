@@ -96,7 +96,7 @@ function peerView(peer: PeersViewDependencies, member: Member, swarm: SwarmFacts
 /** Omits the Wake-on-LAN hardware addresses, which only the machines that do the waking need. */
 function attributesView(facts: MachineAttributes | null): Pick<Unrendered<Peer>, 'facts'> {
   if (facts === null) return {};
-  const { wake: _wake, graphics, tags, vram, ...others } = facts;
+  const { wake: _wake, locales: _locales, graphics, tags, vram, ...others } = facts;
   return { facts: { ...others, graphics: [...graphics], tags: [...tags], vram: vram && [...vram] } };
 }
 

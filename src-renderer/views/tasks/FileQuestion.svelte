@@ -3,7 +3,12 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   export const questionTitle = ({ kind }: Question): string =>
-    ({ folder: t('newJob.askFolder'), ignored: t('newJob.askIgnored'), secrets: t('newJob.askSecrets') })[kind];
+    ({
+      folder: t('newJob.askFolder'),
+      ignored: t('newJob.askIgnored'),
+      secrets: t('newJob.askSecrets'),
+      variables: t('newJob.askSecrets'),
+    })[kind];
 </script>
 
 <script lang="ts">
@@ -64,7 +69,7 @@
         {item.examples.join(', ')}
       </span>{/if}
   </span>
-  <span class="hint flex-none">{sizeOf(item)}</span>
+  {#if question.kind !== 'variables'}<span class="hint flex-none">{sizeOf(item)}</span>{/if}
 {/snippet}
 
 <div class="grid grid-cols-1 gap-3">

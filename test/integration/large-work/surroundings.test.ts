@@ -1,5 +1,6 @@
 /** A command's variables, time zone and standard input, and lists and loops that scripts rely on. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { installedLocales } from '../../../src-main/os/local-locale.ts';
 import { sharedHousehold } from './household.ts';
 
 const { folder, machine } = sharedHousehold(['ada', 'bob', 'cy']);
@@ -8,9 +9,17 @@ const patience = { timeout: 60_000, interval: 200 };
 describe('variables', () => {
   it('reach the task as they are, with the time zone, unless they describe the machine or look like secrets', async () => {
     const { sh } = await folder();
-    const show = `sh -c 'echo "$PATTERN $MODE \${DISPLAY-none} \${API_TOKEN-none} $(date -d @0 +%H)"'`;
+    const show = `sh -c 'echo "$PATTERN $MODE \${DISPLAY-none} $(env | grep -c abcdefgh) $(date -d @0 +%H)"'`;
     const set = "PATTERN='{index}{{file}}' MODE=shell DISPLAY=:7 API_TOKEN=abcdefgh TZ=JST-9";
-    expect(await sh(`${set} skein run --on bob --env MODE=flag -- ${show}`)).toBe('{index}{{file}} flag none none 09');
+    expect(await sh(`${set} skein run --on bob --env MODE=flag -- ${show}`)).toBe('{index}{{file}} flag none 0 09');
+  });
+
+  it('that look like secrets travel after an answer, if the command’s script names them', async () => {
+    const { sh } = await folder({ 'call.sh': 'echo ${API_TOKEN-none}' });
+    const run = 'API_TOKEN=abcdefgh skein run --on bob --only-named -- sh call.sh';
+    expect(await sh(`${run} 2>&1 || echo "exit $?"`)).toMatch(/look like secrets.*--env API_TOKEN.*exit 2$/s);
+    const answered = (flag: string) => `skein answers ${flag} '$API_TOKEN' >&2; ${run}`;
+    expect(await sh(`${answered('--keep')}; ${answered('--send')}`)).toBe('none\nabcdefgh');
   });
 
   it('are shown only by the submitter, and are on no other disk', async () => {
@@ -67,6 +76,19 @@ describe('variables', () => {
     await sh('skein submit --dry-run --project --setup true -- env/bin/tool');
   });
 });
+
+it.skipIf(!(await installedLocales()).includes('de_DE.UTF-8'))(
+  'the locale reaches tasks and schedules, and is no variable for a machine that allows only some programs',
+  async () => {
+    const { sh } = await folder();
+    await sh('on bob skein accept commands --from everyone --only printf --no-ask');
+    onTestFinished(async () => void (await sh('on bob skein accept commands --from everyone --only any --no-ask')));
+    const job = '--on bob -- printf %.1f 2';
+    const script = `LC_ALL=de_DE.UTF-8 skein run ${job} 2>&1; echo
+      plan=$(LANG=de_DE.utf8 skein submit --every 1d --stdout out ${job}); skein plan now $plan >&2; skein wait last >&2; cat out`;
+    expect(await sh(script)).toBe('2,0\n2,0');
+  },
+);
 
 it('Python prints at once into the log of a background job, but not into a pipe', async () => {
   const { sh } = await folder();

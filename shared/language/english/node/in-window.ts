@@ -281,6 +281,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.answerWith': 'The question is at the top of the window.',
   'question.allowWith': 'Run the job again from here, to be asked.',
   'question.allowOnceWith': 'Run the job again from here, to be asked.',
+  'question.variableFlags': 'Choose which of them to send.',
   'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',
   'status.sendFolderAhead': 'A job that sends its folder as a project has those files.',

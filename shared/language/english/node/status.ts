@@ -101,6 +101,8 @@ export const status = {
     'The queue “{queue}” counts the messages of {count} of the failed tasks as done, because their commands had succeeded. This job keeps them. To process them again: skein retry {id}',
   'status.messageRetryNeedsUpdate':
     'This job keeps the messages of the tasks that failed for their results, but cannot run them again while a machine has Skein 0.9.',
+  'status.lacksLocale':
+    'Tasks on {names} ran without the locale {locales}, which is not installed there. They may have sorted text or read numbers differently.',
   'status.ranAgain': 'These tasks ran more than once: {tasks}.',
   'status.mayHaveRunAgain': 'These tasks may have run more than once, because a machine was lost: {tasks}.',
   'status.resourcesTaken': 'the memory, cores or graphics cards of {machines} are in use',

@@ -68,6 +68,8 @@ export const submit = {
   'submit.excludedFiles': 'Left out by --exclude or an ignore file: {names}.',
   'submit.secretVariablesStay':
     'These variables look like secrets, so the job does not get them: {names}. To send one to its workers: --env NAME',
+  'submit.loginUnknown':
+    'Your login shell did not list its variables, so these travel even if only its start-up files set them: {names}. Unset those that should stay, and name each that the job needs with --env NAME.',
   'submit.activatedEnvironment':
     '{program} uses the activated Python environment {folder}, which the other machines do not have.',
   'submit.localEnvironment': '{program} belongs to the Python environment {folder}, which stays on this machine.',

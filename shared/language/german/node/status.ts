@@ -111,6 +111,8 @@ export const status: Record<keyof typeof english, string> = {
     'Die Warteschlange „{queue}“ zählt die Nachrichten von {count} der gescheiterten Aufgaben als erledigt, weil ihre Befehle erfolgreich waren. Dieser Auftrag bewahrt sie auf. Wiederhole ihn, um sie noch einmal zu verarbeiten.',
   'status.messageRetryNeedsUpdate':
     'Dieser Auftrag bewahrt die Nachrichten der Aufgaben auf, die an ihren Ergebnissen gescheitert sind, kann sie aber nicht wiederholen, solange ein Rechner Skein 0.9 hat.',
+  'status.lacksLocale':
+    'Aufgaben auf {names} liefen ohne das Gebietsschema {locales}, das dort nicht installiert ist. Sie haben Text vielleicht anders sortiert oder Zahlen anders gelesen.',
   'status.ranAgain': 'Diese Aufgaben liefen mehr als einmal: {tasks}.',
   'status.mayHaveRunAgain': 'Diese Aufgaben liefen vielleicht mehr als einmal, weil ein Rechner ausfiel: {tasks}.',
   'status.resourcesTaken': 'Speicher, Kerne oder Grafikkarten sind belegt (<t>{machines}</t>)',

@@ -78,6 +78,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.excludedFiles': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {names}.',
   'submit.secretVariablesStay':
     'Diese Variablen sehen geheim aus, daher bekommt der Auftrag sie nicht: {names}. So geht eine an die ausführenden Rechner: --env NAME',
+  'submit.loginUnknown':
+    'Deine Login-Shell hat ihre Variablen nicht genannt. Daher werden diese auch gesendet, wenn nur ihre Startdateien sie setzen: {names}. Entferne die, die hierbleiben sollen, und nenne jede nötige mit --env NAME.',
   'submit.activatedEnvironment':
     '{program} nutzt die aktivierte Python-Umgebung {folder}, die den anderen Rechnern fehlt.',
   'submit.localEnvironment': '{program} gehört zur Python-Umgebung {folder}, die auf diesem Rechner bleibt.',

@@ -25,8 +25,9 @@ Without flags, this command lists the questions for which jobs wait, and asks
 them if there is a terminal.
 
 A name is any file or folder, or one of those that this command lists: “.” for
-the project, a pattern that git ignores, or .git. The answer holds for the
-jobs of the current folder or repository, and for a question that is open.
+the project, a pattern that git ignores, or .git. '$NAME' is a variable that
+looks like a secret. The answer holds for the jobs of the current folder or
+repository, and for a question that is open.
 
 A folder is sent with its subfolders, but only what a task opens travels, and
 secrets need their own answer. Keys are never sent. A kept path does not exist
@@ -178,6 +179,7 @@ const kinds: Readonly<Record<Subject['type'], string>> = {
   pattern: 'ignored by git',
   git: 'the repository',
   secret: 'looks like a secret',
+  variable: 'a secret variable',
 };
 
 const kindOf = (subject: Subject): string =>
@@ -222,6 +224,7 @@ async function topPatterns(folder: string): Promise<readonly Subject[]> {
 async function findSubject(context: CliContext, folder: string, name: string): Promise<Subject | null> {
   if (name === '.') return { type: 'folder' };
   if (name === '.git') return { type: 'git' };
+  if (/^\$\w+$/.test(name)) return { type: 'variable', name: name.slice(1) };
   // `/data` may be a folder at the top of the disk, as well as a pattern.
   if (isAbsolute(name) && (await lstat(name).catch(() => null)) !== null) return null;
   const { answers: given } = await storedAnswers(context, folder);

@@ -11,6 +11,7 @@ import {
 import type { Submission } from '../../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
+import { definedVariables } from '../../../../shared/domain/job-variables.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { formatTable } from '../terminal/format-table.ts';
@@ -43,6 +44,7 @@ async function askQuestions(context: CliContext, asked: readonly Step[]): Promis
   const { client } = await context.node();
   const terminal = context.format === 'json' ? null : openTerminal(context);
   if (terminal === null) return null;
+  const callerEnv = definedVariables(context.world.env);
   const steps: Step[] = [];
   let hasAnswered = false;
   let hasRemembered = false;
@@ -50,7 +52,7 @@ async function askQuestions(context: CliContext, asked: readonly Step[]): Promis
     for (let step of asked) {
       for (;;) {
         // An answer can lead to the next question.
-        const [question] = (await client.tasks.questions(step.submission)).questions;
+        const [question] = (await client.tasks.questions({ ...step.submission, callerEnv })).questions;
         if (question === undefined) break;
         const answers = await ask(context, terminal, question);
         if (holdsOnce(question, answers)) step = withWholeFolder(step);
@@ -81,13 +83,13 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   const rows = items.map((item, index) => [
     ...(items.length === 1 ? [] : [String(index + 1)]),
     item.label,
-    kind === 'secrets' ? formatIecSize(item.bytes) : formatSize(item),
+    ...(kind === 'variables' ? [] : [kind === 'secrets' ? formatIecSize(item.bytes) : formatSize(item)]),
     item.subject.type === 'git' ? 'only for commands that use git' : formatExamples(item),
   ]);
   const style = { paint: context.paint, headers: false, columns: (context.world.stderr.columns || 80) - 2 };
   for (const line of await formatTable(rows[0]?.map(() => '') ?? [], rows, style)) context.note(`  ${line}`);
   if (items.length === 1) {
-    const travels = await askYesOrNo(terminal, `Send ${first?.files === 1 ? 'it' : 'them'}?`);
+    const travels = await askYesOrNo(terminal, `Send ${first?.files === 1 || kind === 'variables' ? 'it' : 'them'}?`);
     return answersTo(items, () => travels);
   }
   const help = `Type numbers from 1 to ${items.length}, such as “1 2”, or all or none.`;

@@ -18,6 +18,7 @@ import type { PeerRpc } from '../../common/peer-rpc.ts';
 import { identityOf } from '../../files/ledger/runs.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
 import type { Replica } from '../../replica/replica.ts';
+import { localeAsVariables } from './caller-locale.ts';
 import { decryptFrom, encryptFor } from './variable-cipher.ts';
 
 interface JobVariablesOptions {
@@ -51,13 +52,24 @@ export class JobVariables {
     });
   }
 
-  /** The fields of a new job's manifest that carry its variables and time zone. */
-  forManifest(spec: JobSpec, surroundings: Surroundings | undefined): Pick<JobManifest, 'variables' | 'timeZone'> {
-    const { env = {}, optionalEnv = {}, timeZone } = surroundings ?? {};
-    if (Object.keys({ ...spec.env, ...optionalEnv }).length === 0) return { timeZone };
+  /** The fields of a new job's manifest that carry its variables, time zone and locale. */
+  forManifest(
+    spec: JobSpec,
+    surroundings: Surroundings | undefined,
+  ): Pick<JobManifest, 'variables' | 'timeZone' | 'locale'> {
+    const { env = {}, timeZone, locale } = surroundings ?? {};
+    const optionalEnv = {
+      ...(locale && localeAsVariables(locale, this.#options.replica)),
+      ...surroundings?.optionalEnv,
+    };
+    if (Object.keys({ ...spec.env, ...optionalEnv }).length === 0) return { timeZone, locale };
     const inherited = Object.keys(env).filter((name) => spec.env[name] === env[name]);
     const values: VariableValues = { env: spec.env, inherited, optionalEnv };
-    return { timeZone, variables: encryptFor(this.#readersOf(spec), JSON.stringify(values), this.#options.identity) };
+    return {
+      timeZone,
+      locale,
+      variables: encryptFor(this.#readersOf(spec), JSON.stringify(values), this.#options.identity),
+    };
   }
 
   /** The values in a manifest; null if they were not encrypted for this machine. */

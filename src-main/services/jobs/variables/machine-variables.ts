@@ -1,8 +1,11 @@
 /** Tells which environment variables describe the user's machine or session, and would be wrong on another one. */
+import { localeVariables } from '../../../../shared/domain/locale.ts';
 
 /** Regular expressions for whole names, by what sets them. */
 const names = {
-  login: [/PATH|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MACHTYPE|OSTYPE|TMPDIR|TZDIR|MOTD_SHOWN|SUDO_\w+/],
+  login: [
+    /PATH|HOME|USER|USERNAME|LOGNAME|SHELL|HOSTNAME|HOSTTYPE|MACHTYPE|OSTYPE|TMPDIR|TZDIR|LOCPATH|LOCALE_ARCHIVE\w*|MOTD_SHOWN|SUDO_\w+/,
+  ],
   shell: [
     /_\w*|PWD|OLDPWD|SHLVL|PS[0-4]|PROMPT_COMMAND|HIST(FILE|SIZE|FILESIZE|CONTROL)|(USER_)?ZDOTDIR|ZSH\w*/,
     /(F|MAN|INFO|CD)PATH|BASH_ENV|SHELLOPTS|BASHOPTS|(STARSHIP|POSH|P9K|ATUIN|DIRENV|FZF)_\w+/,
@@ -67,10 +70,8 @@ const ambiguousNames: readonly { readonly name: RegExp; readonly value: RegExp }
 
 /** `isOfSession`: the node has the same value, so the variable was probably not set for this command. */
 export function describesMachine(name: string, value: string, isOfSession: boolean): boolean {
-  // Other machines may lack the session's locale, and would then not even read UTF-8. On macOS and in Git Bash, the terminal sets it.
-  const isSetByTerminal = process.platform !== 'linux' && /^(LANG|LC_CTYPE)$/.test(name);
-  if (/^(LANG|LANGUAGE|LC_(?!TERMINAL)\w+)$/.test(name))
-    return (isOfSession || isSetByTerminal) && !/^(C|POSIX)$/.test(value);
+  // The locale travels by itself, since a machine may lack it.
+  if (localeVariables.includes(name)) return true;
   // A relative search path, as in `LD_LIBRARY_PATH=.`, points into the job's folder.
   if (/^(DY)?LD_\w+$/.test(name) && !/(^|:)\//.test(value)) return false;
   // The session's time zone travels by itself, in a form that each system understands.

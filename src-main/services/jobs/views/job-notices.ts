@@ -6,11 +6,14 @@ import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { SubmissionRecord } from '../../../formats/job-records.ts';
 import { fileModeOf } from '../../../../shared/domain/file-modes.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { missingLocales } from '../../../../shared/domain/locale.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { hasRunAndFailed } from '../../../core/tasks/describe-blame.ts';
+import type { Inventory } from '../../../core/inventory/inventory.ts';
+import { hasRunAndFailed, successfulWorkers } from '../../../core/tasks/describe-blame.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { type Job, type Task } from '../../../core/tasks/job.ts';
 import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
@@ -107,6 +110,23 @@ export function repeatNotices(job: MutableJob | undefined, itemOf: (index: numbe
     ...(certain.length === 0 ? [] : [msg('status.ranAgain', { tasks: listOf(certain) })]),
     ...(possible.length === 0 ? [] : [msg('status.mayHaveRunAgain', { tasks: listOf(possible) })]),
   ];
+}
+
+/** Names the machines that have run tasks without the job's locale. */
+export function localeNotices(
+  job: MutableJob | undefined,
+  inventory: Pick<Inventory, 'attributesOf'>,
+  nameOf: (node: NodeId) => string,
+): Text[] {
+  if (job?.spec.locales === undefined) return [];
+  const missingOn = (node: NodeId): readonly string[] => missingLocales(job.spec, inventory.attributesOf(node));
+  const hasRunOn = (node: NodeId): boolean =>
+    successfulWorkers(job).includes(node) ||
+    job.touched.values().some(({ attempts }) => attempts.some((attempt) => attempt.node === node && hasRun(attempt)));
+  const lacking = [...job.where].filter((node) => missingOn(node).length > 0 && hasRunOn(node));
+  if (lacking.length === 0) return [];
+  const locales = formatNameList([...new Set(lacking.flatMap(missingOn))]);
+  return [msg('status.lacksLocale', { names: formatNameList(lacking.map(nameOf)), locales })];
 }
 
 /** Says where the files are that a command in a project wrote before it was cancelled or lost. */

@@ -3,6 +3,7 @@ import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { localeNotices } from '../../../../src-main/services/jobs/views/job-notices.ts';
 import { firstJobLogLevel } from '../../../released-levels.ts';
 import { Log, machine, run } from '../state-machine/harness.ts';
 
@@ -59,6 +60,22 @@ it.each(['least-loaded', 'round-robin'] as const)(
 it('prefers machines by their attributes', () => {
   expect([...placesOf(6, { prefer: ['tag:studio'] })].slice(0, 4).sort()).toEqual(['ada', 'ada', 'ben', 'ben']);
   expect(log.place().assignments).toHaveLength(6);
+});
+
+it('prefers machines with the job’s locale, and names another only once it has run a task', () => {
+  const locales = ['de_DE.UTF-8'];
+  for (const name of ['ben', 'cleo']) {
+    const facts = log.state.inventory.attributesOf(machine(name)) ?? expect.unreachable();
+    log.do({ type: 'machine-described', session: run(name), facts: { ...facts, locales } });
+  }
+  const places = placesOf(5, { locales });
+  expect([places.slice(0, 4).sort(), places[4]]).toEqual([['ben', 'ben', 'cleo', 'cleo'], 'ada']);
+
+  const notices = () => english(localeNotices(log.state.tasks.record(log.job(1).id), log.state.inventory, String));
+  const keys = log.assignAll();
+  expect(notices()).toEqual([]);
+  for (const [at, key] of keys.entries()) log.finish(places[at] ?? '', key, { type: 'exited', exitCode: 0 });
+  expect(notices()).toEqual([expect.stringContaining('Tasks on ada ran without the locale de_DE.UTF-8')]);
 });
 
 it('a job does not fail for a missing executable while a machine has not yet reported its attributes', () => {

@@ -9,6 +9,7 @@ import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts'
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
 import { jobEnvironment, withActivatedEnvironment } from '../attempt/task-environment.ts';
+import { localeVariablesFor } from '../attempt/locale-variables.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
 import { openTaskFolder } from './folder/open-task-folder.ts';
 import type { TaskFolder } from './folder/task-folder.ts';
@@ -95,6 +96,7 @@ async function prepareWith(
   const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
+    ...(await localeVariablesFor(manifest.locale)),
     ...(view === null ? variables : withActivatedEnvironment(variables)),
   };
   const environment = await prepareEnvironment(work, manifest, context, signal);

@@ -90,6 +90,12 @@ export class FolderReaders {
     return names;
   }
 
+  /** The absolute paths of the folder's files that the command runs. */
+  async scriptsOf(words: readonly CommandWord[]): Promise<readonly string[]> {
+    const scripts = await Promise.all(simpleCommandsOf(words).map((command) => this.#scriptOf(command)));
+    return scripts.flatMap((script) => (script === null ? [] : resolve(this.#cwd, script)));
+  }
+
   /** The same however a command spells the script's path, and in whichever subfolder it runs. */
   async scriptName(path: string): Promise<string> {
     const absolute = resolve(this.#cwd, path);

@@ -11,6 +11,7 @@ import { signJob } from '../../log/job-signature.ts';
 import { specForLog } from '../../variables/job-variables.ts';
 import { repeatsCommand } from '../../variables/redacted-spec.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { localePreference } from '../plan/locale-preference.ts';
 import { workspacePreference } from '../plan/workspace-preference.ts';
 import { workOf } from '../reuse/skip-up-to-date.ts';
 import { inputSizeHint } from '../store/input-size-hint.ts';
@@ -30,9 +31,11 @@ export async function proposeJob(
   const { plan, manifest } = stored;
   const outlook = await stored.outlook;
   const lacking = machinesToSkip(peer, outlook);
+  const locales = localePreference(peer, submission);
   const spec = {
     ...specForLog(plan.spec),
-    ...workspacePreference(peer, outlook, plan),
+    ...locales,
+    ...workspacePreference(peer, { ...outlook, spec: { ...outlook.spec, ...locales } }, plan),
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
     ...(isScheduled === true && { isScheduled }),
   };

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
 import { createIdentity, type Identity } from '../../../../../src-main/adapters/libp2p/identity.ts';
+import { fallbackLocale, posixNameOf } from '../../../../../src-main/os/local-locale.ts';
 import type { AttemptWork } from '../../../../../src-main/services/common/attempt-work.ts';
 import { identityOf } from '../../../../../src-main/services/files/ledger/runs.ts';
+import { localeVariablesFor } from '../../../../../src-main/services/jobs/run/attempt/locale-variables.ts';
 import { timeZoneVariable } from '../../../../../src-main/services/jobs/run/attempt/time-zone-variable.ts';
 import { inheritedVariables } from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
 import { JobVariables, specForLog } from '../../../../../src-main/services/jobs/variables/job-variables.ts';
@@ -71,7 +73,6 @@ it('a job inherits what differs from the login environment, and what the node ha
   const node = { SEED: '7', LC_TIME: 'de_DE.UTF-8', NPM_TOKEN: 'abcdefgh' };
   const set = {
     MODE: 'release',
-    LC_ALL: 'C',
     OS: 'linux',
     COLOR: 'red',
     TEMP: '0.7',
@@ -81,6 +82,7 @@ it('a job inherits what differs from the login environment, and what the node ha
   };
   const ofMachine = {
     PATH: '/bin',
+    LC_ALL: 'C',
     TMP: 'C:\\Temp',
     TERM_SESSION_ID: '1',
     SSH_AUTH_SOCK: '/s',
@@ -90,11 +92,42 @@ it('a job inherits what differs from the login environment, and what the node ha
     ACLOCAL_PATH: '/mingw64/share/aclocal',
   };
   const caller = { ...login, ...node, ...set, ...ofMachine, API_TOKEN: 'abcdefgh' };
-  expect(await inheritedVariables(caller, node, { read: async () => (name) => login[name] })).toEqual({
+  expect(await inheritedVariables(caller, new Set(), node, { read: async () => (name) => login[name] })).toEqual({
     env: set,
     optionalEnv: { SEED: '7' },
+    ofLogin: {},
+    namedSecrets: {},
     secrets: ['API_TOKEN'],
+    isLoginUnknown: false,
   });
+});
+
+it('a job inherits the variables that its command names wherever they were set, unless they describe the machine', async () => {
+  const login: Record<string, string> = { RATE: '19', THEME: 'dark', DISPLAY: ':0', API_TOKEN: 'abcdefgh' };
+  const words = new Set(['RATE', 'SEED', 'DISPLAY', 'API_TOKEN']);
+  const read = async () => (name: string) => login[name];
+  const { env, ofLogin, namedSecrets } = await inheritedVariables(
+    { ...login, SEED: '7' },
+    words,
+    { SEED: '7' },
+    { read },
+  );
+  expect([env, ofLogin, namedSecrets]).toEqual([{ SEED: '7' }, { RATE: '19' }, { API_TOKEN: 'abcdefgh' }]);
+});
+
+it('a worker replaces its own locale by the job’s, but takes no path, no other variable and no locale that it lacks', async () => {
+  const locale = { LANG: 'xx_XX.UTF-8', LC_CTYPE: 'UTF-8', LC_COLLATE: 'C', LC_TIME: '/tmp/x', LD_PRELOAD: 'x.so' };
+  expect(await localeVariablesFor(locale, { LC_ALL: 'de_DE.UTF-8' })).toEqual({
+    LANG: fallbackLocale,
+    LC_CTYPE: fallbackLocale,
+    LC_COLLATE: 'C',
+    LC_ALL: '',
+  });
+});
+
+it('the region of a Mac or a PC has a POSIX name', () => {
+  const names = ['de_DE@rg=chzzzz', 'zh-Hans_CN', 'pt-BR', 'en'].map(posixNameOf);
+  expect(names).toEqual(['de_DE.UTF-8', 'zh_CN.UTF-8', 'pt_BR.UTF-8', undefined]);
 });
 
 it('a worker takes a time zone, but no path, from a manifest', () => {

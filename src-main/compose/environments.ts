@@ -57,6 +57,7 @@ export function createEnvironmentParts(
       inventory,
       connected,
       isSandboxed: (id) => sandboxPolicy.appliesTo(id),
+      isBlocked: (program, id) => sandboxPolicy.blocks(id, program),
       mayStart: (program, id) =>
         effectivePolicy(policy.current, clock.wall()).slots > 0 &&
         mayProbeVersion(policy.current.limits, id, program) &&

@@ -27,6 +27,7 @@ const versionManagers = [
   { variable: 'NVM_DIR', folders: ['.nvm', '.config/nvm'], parts: ['nvm.sh', 'nvm-exec', 'alias', 'versions'] },
   { variable: 'ASDF_DATA_DIR', folders: ['.asdf'], parts: ['installs', 'plugins'] },
   { variable: 'MISE_DATA_DIR', folders: ['.local/share/mise', 'AppData/Local/mise'], parts: ['installs', 'plugins'] },
+  { variable: 'SDKMAN_DIR', folders: ['.sdkman'], parts: ['candidates'] },
   { variable: 'VOLTA_HOME', folders: ['.volta', 'AppData/Local/Volta'], parts: ['tools', 'layout.v*'] },
 ] as const;
 

@@ -12,11 +12,23 @@ export interface SandboxPaths {
   readonly temporary: string;
   /** Its subfolder for `TMPDIR`, if that is not the folder itself. */
   readonly scratchName?: string | undefined;
+  /** The folder for `/var/tmp`, unless `temporary` is there. */
+  readonly varTemporary?: string | undefined;
   /** The folder for `/dev/shm`. */
   readonly sharedMemory: string;
   readonly files: readonly string[];
   /** A folder whose other contents are hidden from the process, wherever it is located. */
   readonly hidden: string;
+  /** The process is Skein's own, and need not wait until the owner's private files in the system's folders are found. */
+  readonly isSelfTest?: boolean;
+}
+
+/** An installed program that cannot start in the sandbox. */
+export interface UnusableProgram {
+  readonly program: string;
+  /** `file` is hidden, is the launcher of a Snap or Flatpak, or is a library that is not found. */
+  readonly cause: 'hidden' | 'packaged' | 'library';
+  readonly file: string;
 }
 
 export interface SandboxFlaw {
@@ -44,6 +56,12 @@ export type SandboxNetwork = 'none' | 'shared' | OwnNetwork;
 export interface Sandbox {
   /** Tests the sandbox and returns why it does not work on this machine; null if it works. */
   flaw(): Promise<SandboxFlaw | null>;
+  /** Starts, in the background, the work that the first task would wait for. */
+  prepare(): void;
+  /** Whether a task with this PATH would get a program of the node's PATH that cannot start in the sandbox. Throws a FailureError. */
+  blocks(program: string, path: string): Promise<boolean>;
+  /** The programs for which that was so when they were last asked for. */
+  unusablePrograms(): readonly UnusableProgram[];
   /**
    * Those of the `wanted` paths at which a task's folder can be mounted without covering the system, the tools or one of the
    * `reserved` folders. None if the first cannot be used.

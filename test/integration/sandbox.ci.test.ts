@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -31,7 +31,7 @@ const secrets = [
 ];
 const onPath = [
   ...['', 'bin', '.local/bin', '.cargo/bin', '.nvm/current/bin', '.pyenv/shims', 'project/.venv/bin'],
-  ...['bin/.more', 'later/bin', 'conda/condabin', '.asdf/shims', '.volta/bin'],
+  ...['bin/.more', 'later/bin', 'conda/condabin', '.asdf/shims', '.volta/bin', '.sdkman/candidates/java/current/bin'],
 ];
 
 let home: string;
@@ -129,13 +129,27 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     await script('.volta/tools/image/tool', 'echo volta');
     await script('bin/wrapper', `exec ${home}/private/tool`);
     await script('private/tool', 'echo private');
+    await put('bin/backup', '#!/bin/sh\necho secret', 0o700);
+    await put('apps/prefix-1/share/deep/key', 'secret', 0o640);
+    await put('apps/prefix-1/share/closed/key', 'secret');
+    await chmod(join(home, 'apps/prefix-1/share/closed'), 0o700);
+    await put('apps/prefix-1/share/vanishing', 'secret', 0o600);
+    for (let at = 0; at < 300; at++) await put(`apps/prefix-1/share/many/${at}`, 'secret', 0o600);
+    await script('Downloads/blender-4.5/blender', 'cat "$(dirname "$(readlink -f "$0")")/lib/data"');
+    await put('Downloads/blender-4.5/lib/data', 'blender');
+    await link('.local/bin/blender', '../../Downloads/blender-4.5/blender');
+    await script('.sdkman/candidates/java/17/bin/java', 'cat "${0%/*}/../conf/security/java.security"');
+    await put('.sdkman/candidates/java/17/conf/security/java.security', 'java');
+    await link('.sdkman/candidates/java/current', join(home, '.sdkman/candidates/java/17'));
+    await script('snapd/bin/snap', 'exit 1');
+    await link('.local/bin/snapped', '../../snapd/bin/snap');
     await put('bin/no-interpreter', '#!/nowhere/python\n', 0o755);
     await put('bin/not-executable', 'echo no');
     await put('.local/share/skein/sandbox.json', '{"on":true}');
     vi.stubEnv('HOME', home);
     vi.stubEnv('RUSTUP_HOME', undefined);
     vi.stubEnv('PATH', [...onPath.map((path) => join(home, path)), '/usr/bin', '/bin'].join(':'));
-    for (const name of ['PYENV_ROOT', 'ASDF_DATA_DIR', 'VOLTA_HOME']) vi.stubEnv(name, undefined);
+    for (const name of ['PYENV_ROOT', 'ASDF_DATA_DIR', 'VOLTA_HOME', 'SDKMAN_DIR']) vi.stubEnv(name, undefined);
     const stored = await makeTemporaryFolder('stored', join(home, '.local/share/skein'));
     const store = unwrapResult(await openContentStore(stored));
     workspaces = new Workspaces(join(stored, 'workspaces'), store, systemClock, silentLogger, () => 2);
@@ -171,9 +185,22 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     expect(new Set(ids).size).toBeGreaterThanOrEqual(3);
   });
 
-  it.each(['plain', 'nested', 'linked', 'prefix', 'npm', 'cargo', 'shim', 'venv', 'conda', 'asdf', 'volta'])(
-    'runs the tool %s from the home folder',
-    async (tool) => expect(await run([tool])).toEqual({ code: 0, out: tool, error: '' }),
+  it.each([
+    'plain',
+    'nested',
+    'linked',
+    'prefix',
+    'npm',
+    'cargo',
+    'shim',
+    'venv',
+    'conda',
+    'asdf',
+    'volta',
+    'blender',
+    'java',
+  ])('runs the tool %s from the home folder', async (tool) =>
+    expect(await run([tool])).toEqual({ code: 0, out: tool, error: '' }),
   );
 
   it.skipIf(!hasVenv)('runs a script whose Python is in a virtual environment, as with pipx', async () => {
@@ -249,6 +276,27 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     expect(await run(['later'])).toMatchObject({ code: 127 });
     await script('later/bin/later', 'echo later');
     expect(await run(['later'])).toMatchObject({ code: 0, out: 'later' });
+  });
+
+  it('hides what other users may not read, at any depth and in any number, also after some of it has vanished', async () => {
+    const search = ['grep', '-rls', 'secret', join(home, 'apps/prefix-1/share'), join(home, 'bin/backup')];
+    expect((await run(search)).out).toBe('');
+    await rm(join(home, 'apps/prefix-1/share/vanishing'));
+    expect(await run(['prefix'])).toMatchObject({ code: 0, out: 'prefix' });
+  });
+
+  it('counts a program that cannot start in it as missing, and knows why', async () => {
+    const programs = ['plain', 'blender', 'cat', 'backup', 'snapped', 'no-interpreter'];
+    const blocked = [];
+    for (const program of programs) if (await confinement.blocks(nodeId('guest'), program)) blocked.push(program);
+    expect(blocked).toEqual(programs.slice(3));
+    expect(confinement.unusablePrograms.map(({ cause }) => cause)).toEqual(['hidden', 'packaged', 'hidden']);
+    expect(await confinement.blocks(nodeId('owner'), 'backup')).toBe(false);
+  });
+
+  it('has a /var/tmp of its own, apart from /tmp', async () => {
+    const ran = await run(['sh', '-c', 'ls /var/tmp; echo a > /tmp/a; mv /tmp/a /var/tmp/a; cat /var/tmp/a']);
+    expect(ran).toMatchObject({ code: 0, out: 'a' });
   });
 
   it('hides secrets next to the tools, and makes the tools read-only', async () => {

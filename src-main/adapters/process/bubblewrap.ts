@@ -14,9 +14,10 @@ import {
 } from '../../ports/sandbox.ts';
 import { describeNetworkProblem, escapedExitCode, flawOfSelfTest } from './bubblewrap-flaws.ts';
 import { commandForEnv } from './command-escaping.ts';
-import { forgetMounts, freePaths, mountOptions, mountPoints, resolverPath } from './sandbox-mounts.ts';
+import { forgetMounts, freePaths, mountOptions, mountPoints, prepareMounts, resolverPath } from './sandbox-mounts.ts';
 import { isWithin } from './sandbox-tool-mounts.ts';
 import { TaskNetworks } from './task-networks.ts';
+import { UsablePrograms } from './usable-programs.ts';
 
 /** Long, because tasks are refused after a test that did not finish, and a machine that lends its processor is often busy. */
 const selfTestTimeoutMs = 60_000;
@@ -45,6 +46,7 @@ const processIdMin = 300;
 let processIdLimit: number | null = null;
 
 const networks = new TaskNetworks(describeNetworkProblem);
+const programs = new UsablePrograms();
 
 /** A sandbox built on unprivileged Linux namespaces, using bubblewrap. */
 export const bubblewrap: Sandbox = {
@@ -57,6 +59,9 @@ export const bubblewrap: Sandbox = {
     processIdLimit = cannotChooseIds ? null : limit;
     return cannotChooseIds ? selfTest(null) : flaw;
   },
+  prepare: prepareMounts,
+  blocks: (program, path) => programs.isBlocked(program, path),
+  unusablePrograms: () => programs.unusable,
   freePaths,
   mountPoints,
   lendNetwork: (user) => networks.lend(user),
@@ -141,7 +146,7 @@ async function selfTest(idLimit: number | null): Promise<SandboxFlaw | null> {
       cwd: temporary,
       env: { PATH: process.env['PATH'] ?? '' },
     };
-    const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder };
+    const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder, isSelfTest: true };
     const { argv, ...outside } = await wrapCommand(request, paths, 'none', idLimit);
     const [program = '', ...args] = argv;
     // The wrappers ignore SIGTERM.

@@ -33,7 +33,7 @@ export function freePathsAmong(wanted: readonly string[], occupied: readonly str
   return free;
 }
 
-/** The folders directly in `/tmp` that lead to these paths. They must be read-only, or a write to `..` would vanish. */
+/** The folders directly in `/tmp` or `/var/tmp` that lead to these paths. They must be read-only, or a write to `..` would vanish. */
 export const parentsInScratch = (paths: readonly string[]): readonly string[] => [
-  ...new Set(paths.flatMap((path) => /^\/tmp\/[^/]+(?=\/)/.exec(path) ?? [])),
+  ...new Set(paths.flatMap((path) => /^(?:\/var)?\/tmp\/[^/]+(?=\/)/.exec(path) ?? [])),
 ];

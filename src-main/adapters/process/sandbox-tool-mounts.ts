@@ -3,7 +3,7 @@
  * parts of installations rather than their whole folders, which also hold credentials, as ~/.cargo and ~/.local/share
  * do.
  */
-import { globSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { condaEnvironmentParts } from '../../os/installed-tools.ts';
@@ -22,12 +22,14 @@ export interface ToolEnvironment {
   readonly isOfSystem: (path: string) => boolean;
 }
 
+/** Not all of `conf`, where servers and build tools keep passwords. */
+const javaParts = ['conf/security', 'conf/{jaxp,logging,net,sound}.properties', 'release', 'jmods'];
 /**
  * Patterns for the sibling paths that belong to a PATH folder of each name. `Cellar` is Homebrew's; `shims` is used by pyenv,
  * rbenv and asdf, and `condabin` by conda.
  */
 const siblings = new Map([
-  ['bin', ['lib', 'lib64', 'libexec', 'include', 'share', 'pyvenv.cfg', 'ssl/cacert.pem', 'Cellar']],
+  ['bin', ['lib', 'lib64', 'libexec', 'include', 'share', 'pyvenv.cfg', 'ssl/cacert.pem', 'Cellar', ...javaParts]],
   ['shims', ['bin', 'libexec', 'plugins', 'versions', 'version', 'pyenv.d', 'rbenv.d', 'lib']],
   ['condabin', ['etc/profile.d/conda.sh', condaEnvironmentParts, `envs/*/${condaEnvironmentParts}`]],
 ]);
@@ -84,6 +86,12 @@ export class SandboxToolMounts {
     return this.#neededLinks;
   }
 
+  /** Whether this real path is masked, or lies in a masked folder. */
+  isMasked(path: string): boolean {
+    const mount = this.#mounts.get(path);
+    return mount === undefined ? path !== '/' && this.isMasked(dirname(path)) : mount !== 'shown';
+  }
+
   /** Whether the sandbox exposes this real path. */
   #isExposed(path: string): boolean {
     if (this.#environment.isOfSystem(path)) return true;
@@ -113,18 +121,17 @@ export class SandboxToolMounts {
       const file = join(folder, entry.name);
       if (entry.isSymbolicLink()) return this.#addExecutable(file);
       if (!isOwn) return;
-      await this.#maskIfPrivate(file);
+      await this.#maskIfDotfile(file);
       if (entries.length <= executablesMax) await this.#addExecutable(file);
     });
     await Promise.all(added);
   }
 
-  /** Masks dotfiles and files that are not world-readable, because people keep tokens and `.git` next to their scripts. */
-  async #maskIfPrivate(path: string): Promise<void> {
+  /** People keep tokens and `.git` next to their scripts. */
+  async #maskIfDotfile(path: string): Promise<void> {
     const found = await lstat(path).catch(() => null);
     if (found === null || (found.isFile() && (found.mode & 0o111) !== 0) || this.#mounts.has(path)) return;
-    if (basename(path).startsWith('.') || (found.mode & 0o004) === 0)
-      this.#mounts.set(path, found.isDirectory() ? 'masked-folder' : 'masked-file');
+    if (basename(path).startsWith('.')) this.#mounts.set(path, found.isDirectory() ? 'masked-folder' : 'masked-file');
   }
 
   async #addSiblings(folder: string): Promise<void> {
@@ -148,7 +155,7 @@ export class SandboxToolMounts {
     if (isOfSystem(real) || !this.#isNew(real)) return;
     const [packages] = /^.*?\/node_modules(?=\/)/.exec(real) ?? [];
     if (packages !== undefined) await this.#expose(packages);
-    else if (basename(dirname(real)) === 'bin') await this.#addFolder(dirname(real));
+    else if (basename(dirname(real)) === 'bin' || isUnpackedArchive(real)) await this.#addFolder(dirname(real));
     const [, interpreter] = /^#!\s*(\/\S+)/.exec(firstLine(real)) ?? [];
     if (interpreter === undefined) return;
     // The Python of a virtual environment is a link to elsewhere, and finds its packages beside the link.
@@ -176,6 +183,21 @@ export class SandboxToolMounts {
     this.#seen.add(path);
     return isNew;
   }
+}
+
+/**
+ * Whether the executable's folder is its installation, as `blender-4.5/blender` with `lib` beside it. A linked script may just as well
+ * lie among documents or in a project.
+ */
+function isUnpackedArchive(executable: string): boolean {
+  const folder = dirname(executable);
+  const [name] = /^[a-z]{2,}/.exec(basename(executable).toLowerCase()) ?? [];
+  const isNamedAfterIt = name !== undefined && basename(folder).toLowerCase().includes(name);
+  return (
+    isNamedAfterIt &&
+    !existsSync(join(folder, '.git')) &&
+    globSync('{lib,lib64,*.so,*.so.*}', { cwd: folder }).length > 0
+  );
 }
 
 const modifiedMs = async (path: string): Promise<number | null> =>

@@ -25,6 +25,8 @@ export interface ProgramQueriesOptions {
   /** Whether this machine may start the executable for the submitter, even just to read its version. */
   readonly mayStart: (program: string, submitter: NodeId) => boolean;
   readonly isSandboxed: (submitter: NodeId) => boolean;
+  /** Whether an installed executable cannot start in the submitter's sandbox. */
+  readonly isBlocked: (program: string, submitter: NodeId) => Promise<boolean>;
 }
 
 /** Reads the inventories of machines, and answers from this one's. Machines that are offline, time out or refuse are left out. */
@@ -33,18 +35,18 @@ export class ProgramQueries {
 
   constructor(options: ProgramQueriesOptions) {
     this.#options = options;
-    const { rpc, programs, inventory, accepts, mayStart, isSandboxed } = options;
+    const { rpc, programs, accepts, mayStart, isSandboxed } = options;
     rpc.serve(requests.findProgram, async ({ program }, { peer }) =>
-      accepts(peer) ? { has: await this.#has(program) } : null,
+      accepts(peer) ? { has: await this.#has(program, peer) } : null,
     );
     rpc.serve(requests.programVersion, ({ program }, { peer }) =>
-      accepts(peer) && mayStart(program, peer) ? this.#version(program) : null,
+      accepts(peer) && mayStart(program, peer) ? this.#version(program, peer) : null,
     );
     rpc.serve(requests.checkSandbox, async (_, { peer }) =>
       accepts(peer) ? { isSandboxed: isSandboxed(peer) } : null,
     );
     rpc.serve(requests.checkPrograms, async ({ uses }, { peer }) =>
-      accepts(peer) ? { missing: await inventory.missing(uses.map(programs.parseUse)) } : null,
+      accepts(peer) ? { missing: await this.#missing(uses.map(programs.parseUse), peer) } : null,
     );
   }
 
@@ -105,12 +107,20 @@ export class ProgramQueries {
     return nodes.filter((node) => here.has(node)).slice(0, askedMachinesMax);
   }
 
-  #has(program: string): Promise<boolean> {
-    return this.#options.inventory.hasProgram(program, process.env['PATH']);
+  async #has(program: string, submitter = this.#options.self): Promise<boolean> {
+    const { inventory, isBlocked } = this.#options;
+    return (await inventory.hasProgram(program, process.env['PATH'])) && !(await isBlocked(program, submitter));
   }
 
-  async #version(program: string): Promise<{ has: boolean; version: string | null }> {
-    const has = await this.#has(program);
+  async #missing(uses: readonly ProgramUse[], submitter: NodeId): Promise<string[]> {
+    const { inventory, isBlocked } = this.#options;
+    const blocked = await Promise.all(uses.map(({ program }) => isBlocked(program, submitter)));
+    const unusable = uses.filter((_, at) => blocked[at]).map(({ program }) => program);
+    return [...unusable, ...(await inventory.missing(uses.filter((_, at) => !blocked[at])))];
+  }
+
+  async #version(program: string, submitter?: NodeId): Promise<{ has: boolean; version: string | null }> {
+    const has = await this.#has(program, submitter);
     return { has, version: has ? await this.#options.inventory.versionOf(program) : null };
   }
 }

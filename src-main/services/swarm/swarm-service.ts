@@ -38,6 +38,7 @@ import { versionsView } from './version-messages.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
 import { describeFilesOnDemand, filesOnDemandFinding } from '../doctor/files-on-demand.ts';
+import { unusableProgramFinding } from '../doctor/unusable-programs.ts';
 import type { MachineViews } from '../files/view/machine-views.ts';
 import type { SandboxPolicy } from '../jobs/run/admit/sandbox-policy.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
@@ -112,7 +113,7 @@ export interface SwarmServiceOptions {
   readonly probe: NetworkProbe;
   readonly changes: ChangeNotifier;
   readonly policy: Pick<PolicyFile, 'current' | 'set'>;
-  readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn'>;
+  readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn' | 'unusablePrograms'>;
   readonly machineViews: Pick<MachineViews, 'flaw' | 'test'>;
   readonly clock: Clock;
   readonly facts: () => LocalNodeInfo;
@@ -178,7 +179,11 @@ export function createSwarmService({
         isWorker()
           ? [filesOnDemandFinding(describeFilesOnDemand(await machineViews.test(), policy.current.limits))]
           : [],
-      otherFindings: (peer) => [...majorityFindings(overview().view), ...jobFindings(peer)],
+      otherFindings: (peer) => [
+        ...majorityFindings(overview().view),
+        ...jobFindings(peer),
+        ...sandboxPolicy.unusablePrograms.map(unusableProgramFinding),
+      ],
     }),
     overview: async () => overview(),
     watch: (call) => changes.watch(overview, call.signal),

@@ -20,6 +20,17 @@ export const machine = {
   'machine.installPackageWith': 'Install the package {name}: {command}',
   'machine.allowNamespaces':
     'AppArmor restricts user namespaces here. Install Skein’s .deb package, or run this and then restart Skein: {command}',
+  'machine.scanFailed': 'The sandbox cannot find out which files in {folder} are private: {detail}',
+  'machine.tooManyPrivateFiles':
+    'The sandbox cannot hide that many private files in {folder}. Its owner can move them into a folder that other users cannot enter.',
+  'machine.programHidden': 'Other members’ tasks cannot use {program}, because the sandbox hides {file}.',
+  'machine.programHiddenNext': 'Let other users read it and its folder, and keep that folder on the PATH.',
+  'machine.programPackaged':
+    'Other members’ tasks cannot use {program}, because a Snap or Flatpak cannot start in the sandbox.',
+  'machine.programPackagedNext': 'Install it from your distribution’s packages or from its maker’s archive.',
+  'machine.programLibrary':
+    'Other members’ tasks cannot use {program}, because it does not find {file} in the sandbox.',
+  'machine.programLibraryNext': 'Install that library, or let other users read it and add its folder to the PATH.',
   'machine.runsOne': 'Working on 1 task',
   'machine.runs': 'Working on {tasks} tasks',
   'machine.stillHasOne': '{state}, 1 task to finish',

@@ -22,6 +22,21 @@ export const machine: Record<keyof typeof english, string> = {
   'machine.installPackageWith': 'Installiere das Paket {name}: {command}',
   'machine.allowNamespaces':
     'AppArmor beschränkt hier Benutzer-Namensräume. Installiere das .deb-Paket von Skein, oder führe dies aus und starte Skein danach neu: {command}',
+  'machine.scanFailed': 'Die Sandbox kann nicht feststellen, welche Dateien in {folder} privat sind: {detail}',
+  'machine.tooManyPrivateFiles':
+    'Die Sandbox kann so viele private Dateien in {folder} nicht verbergen. Der Besitzer kann sie in einen Ordner verschieben, den andere Benutzer nicht öffnen dürfen.',
+  'machine.programHidden':
+    'Aufgaben anderer Mitglieder können {program} nicht verwenden, weil die Sandbox {file} verbirgt.',
+  'machine.programHiddenNext':
+    'Erlaube anderen Benutzern, die Datei und ihren Ordner zu lesen, und lass den Ordner im PATH.',
+  'machine.programPackaged':
+    'Aufgaben anderer Mitglieder können {program} nicht verwenden, weil ein Snap oder Flatpak in der Sandbox nicht startet.',
+  'machine.programPackagedNext':
+    'Installiere es aus den Paketen deiner Distribution oder aus dem Archiv des Herstellers.',
+  'machine.programLibrary':
+    'Aufgaben anderer Mitglieder können {program} nicht verwenden, weil es {file} in der Sandbox nicht findet.',
+  'machine.programLibraryNext':
+    'Installiere diese Bibliothek, oder erlaube anderen Benutzern, sie zu lesen, und nimm ihren Ordner in den PATH auf.',
   'machine.runsOne': 'Arbeitet an 1 Aufgabe',
   'machine.runs': 'Arbeitet an {tasks} Aufgaben',
   'machine.stillHasOne': '<t>{state}</t>, noch 1 Aufgabe',

@@ -181,7 +181,8 @@ export class AttemptContexts {
     const { self, runner, gpus, progress, hasProgram, storedOutput, killGraceMs } = this.#options;
     const isOwn = work.submitter === self;
     return {
-      hasProgram,
+      hasProgram: async (program, path) =>
+        (await hasProgram(program, path)) && !(await this.#options.sandboxPolicy.blocks(work.submitter, program, path)),
       storedOutput,
       killGraceMs,
       runner: withMeasuring(

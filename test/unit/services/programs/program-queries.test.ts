@@ -25,6 +25,7 @@ it('reports whether each machine that responds in time has an executable, and om
           connected: () => nodes.filter((node) => node !== 'away'),
           accepts: (submitter) => submitter === 'ada' && name !== 'unwilling',
           mayStart: (program) => program === 'ffmpeg',
+          isBlocked: async () => false,
           isSandboxed: () => name !== 'ben',
         }),
     );

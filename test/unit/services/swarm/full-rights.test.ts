@@ -25,6 +25,9 @@ async function start(): Promise<void> {
   await policy.bindTo('home');
   const system = {
     flaw: async () => flaw,
+    prepare: () => undefined,
+    blocks: async () => false,
+    unusablePrograms: () => [],
     freePaths: async () => [],
     mountPoints: async () => new Map(),
     lendNetwork: async () => ({

@@ -51,6 +51,7 @@ export interface AdmissionOptions {
     | 'strictnessFor'
     | 'refusal'
     | 'mayProbeVersion'
+    | 'blocks'
     | 'freePaths'
     | 'mountPoints'
     | 'portOf'

@@ -11,7 +11,7 @@ import { records } from '../../../../formats/records.ts';
 import type { FixedEntry } from '../../../../ports/file-view.ts';
 import type { OtherNetwork, PortTarget } from '../../../../ports/local-sockets.ts';
 import type { ProcessRunner } from '../../../../ports/process-runner.ts';
-import type { OwnNetwork, Sandbox } from '../../../../ports/sandbox.ts';
+import type { OwnNetwork, Sandbox, UnusableProgram } from '../../../../ports/sandbox.ts';
 import { StoredRecord } from '../../../../store/record.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
@@ -62,6 +62,7 @@ export class SandboxPolicy {
     const file = new StoredRecord(records.sandbox, home);
     const policy = new SandboxPolicy(file, sandbox, owner, (await file.read()) ?? null);
     if (policy.isOn) await policy.#test();
+    if (policy.isOn) sandbox.prepare();
     return policy;
   }
 
@@ -159,6 +160,16 @@ export class SandboxPolicy {
   async #store(config: SandboxConfig): Promise<void> {
     await this.#file.write(config);
     this.#config = config;
+    if (config.on) this.#sandbox.prepare();
+  }
+
+  /** Whether an installed program counts as missing for this submitter, because it cannot start in the sandbox. */
+  async blocks(submitter: NodeId, program: string, path = process.env['PATH'] ?? ''): Promise<boolean> {
+    return this.appliesTo(submitter) && this.#sandbox.blocks(program, path);
+  }
+
+  get unusablePrograms(): readonly UnusableProgram[] {
+    return this.isOn ? this.#sandbox.unusablePrograms() : [];
   }
 
   /** Those of a submitter's paths at which the sandbox can show a task's folder. `workspaces` may lie outside Skein's home. */

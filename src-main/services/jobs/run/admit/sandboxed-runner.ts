@@ -39,12 +39,15 @@ export function sandboxedRunner(
       const scratchName = request.mayLeaveResultInTmp === true && request.root === undefined ? scratchInTmp : undefined;
       // Synchronous, because the task keeps its slot meanwhile.
       mkdirSync(join(temporary, scratchName ?? ''), { recursive: true, mode: 0o700 });
+      const varTemporary = request.root === undefined ? join(folder.root, 'var-tmp') : undefined;
+      if (varTemporary !== undefined) mkdirSync(varTemporary, { recursive: true, mode: 0o700 });
       writeFileSync(folder.progress, '', { flag: 'a' });
       // In memory where possible, as programs expect.
       const sharedMemory = await makeTemporaryFolder('task', '/dev/shm').catch(() => temporary);
-      const paths = { temporary, scratchName, sharedMemory, files: [folder.progress], hidden };
+      const paths = { temporary, varTemporary, scratchName, sharedMemory, files: [folder.progress], hidden };
       const folders = [
         { path: temporary, place: temporaryPathIn(request) },
+        ...(varTemporary === undefined ? [] : [{ path: varTemporary, place: '/var/tmp' }]),
         ...(sharedMemory === temporary ? [] : [{ path: sharedMemory, place: '/dev/shm' }]),
       ];
       const started = await startWithTemporaryFolders(

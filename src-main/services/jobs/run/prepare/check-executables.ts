@@ -23,8 +23,8 @@ export async function checkExecutables(
 ): Promise<AttemptEnd | null> {
   const missing = await findMissingExecutable(work.spec, context.launcher);
   if (missing !== null) return missingRequirement(missing);
-  // In a view, a program that is missing does not keep the process from starting.
-  const isWorthChecking = sent.length > 0 || task.view !== null;
+  // In a view or a sandbox, a program that is missing does not keep the process from starting.
+  const isWorthChecking = sent.length > 0 || task.view !== null || context.installer.isConfined;
   const mustBeInstalled = isWorthChecking && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
   return mustBeInstalled && (await isExecutableMissing(work, task, context))
     ? notStarted(executableNotFound(work), work, task.item)

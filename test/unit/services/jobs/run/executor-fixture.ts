@@ -132,6 +132,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       allowsNetwork: () => true,
       strictnessFor: () => owner().sandboxStrictness ?? 0,
       mayProbeVersion: () => true,
+      blocks: async () => false,
       refusal: () => null,
       freePaths: async () => [],
       mountPoints: async () => new Map(),

@@ -53,6 +53,9 @@ const instanceSelection = {
   policy: z.optional(z.enum(balancePolicies)),
 };
 
+/** By the id of each allowed caller, the number of its last departure from the swarm when it was named. */
+const pinnedCallersSchema = z.record(z.string(), z.number());
+
 /** The instances that a forwarded port stays with. */
 const pinSchema = z.object({ group: z.string().check(z.maxLength(200)), machine: machineText });
 
@@ -97,9 +100,20 @@ export const services = {
         group: z.optional(z.string().check(z.minLength(1), z.maxLength(60))),
         /** Names or ids of the machines that may call; otherwise all but observers. */
         callers: z.optional(z.array(machineText).check(z.minLength(1), z.maxLength(100))),
+        /** To resume, pass that of the frames. It replaces `callers`, so that one that has left since stays excluded. */
+        pinnedCallers: z.optional(pinnedCallersSchema),
       }),
     )
-    .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: textSchema }))),
+    .output(
+      eventIterator(
+        z.object({
+          instance: z.string(),
+          isOffered: z.boolean(),
+          reason: textSchema,
+          pinnedCallers: z.optional(pinnedCallersSchema),
+        }),
+      ),
+    ),
   /**
    * Calls an HTTP service: POST with a `body`, otherwise GET. Waits for 30 seconds, and returns the first 65,536
    * characters of the answer. `exitCode` is 0 unless the service is a command that failed; `stderr` then has the

@@ -31,6 +31,8 @@ export interface Grant {
    * grants that early releases have stored.
    */
   readonly knows?: readonly string[];
+  /** The machine has asked to join while its admin still listed it, so it had left without the admin's knowledge. */
+  readonly rejoins?: true;
 }
 
 /**

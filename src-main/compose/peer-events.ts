@@ -9,8 +9,15 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
   const { self, home, membership, replica: log, activity, coordinationHistory } = stack;
   const { replica, jobs, delivery, linkRates, taskActivities, sending, announceCapacity } = parts;
   const { hints, recovery, electionReports, drills } = parts;
+  const announceIfEnded = (hasEnded: boolean): void => {
+    if (!hasEnded) return;
+    announceCapacity();
+    hints.announceReport();
+    machine.changes.changed();
+  };
   let role = membership.member(self)?.role;
   const unsubscribes = [
+    membership.onChange(() => void endRightsOfDeparted(machine, stack, parts).then(announceIfEnded)),
     membership.onChange(() => fillInventory(machine, stack)),
     replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
     replica.onJobEvent(() => parts.jobViews.forgetEnded()),
@@ -53,6 +60,21 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
   return () => {
     for (const end of unsubscribes) end();
   };
+}
+
+/** Ends the rights of machines that have left or were removed, even if they are back. Returns whether the policy may have changed. */
+export async function endRightsOfDeparted(
+  { policy, logger }: MachineContext,
+  { membership: { departures } }: ConsensusStack,
+  { sending }: Pick<PeerParts, 'sending'>,
+): Promise<boolean> {
+  try {
+    const [hasEnded] = await Promise.all([policy.endRights(departures), sending.transfers.endRights(departures)]);
+    return hasEnded;
+  } catch (error) {
+    logger.warn('could not save the sharing policy', { reason: String(error) });
+    return true;
+  }
 }
 
 /** A machine that is alone has no other to keep waiting. */

@@ -16,7 +16,7 @@ import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { createMachineParts } from './machines.ts';
 import { openMessagingParts } from './messaging.ts';
-import { fillInventory, routeEvents } from './peer-events.ts';
+import { endRightsOfDeparted, fillInventory, routeEvents } from './peer-events.ts';
 import { startParts, stopParts } from './peer-parts.ts';
 import { openResilienceParts } from './resilience.ts';
 import { createSchedulingParts } from './scheduling.ts';
@@ -63,6 +63,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
       return stopParts(stack, parts, unsubscribe);
     },
   };
+  await endRightsOfDeparted(machine, consensus, parts);
   serveRemovalHandover(peer);
   await cancellations.load();
   await startParts(stack, parts);

@@ -10,7 +10,7 @@ import {
 import type { AcceptPolicy } from '../../shared/domain/member.ts';
 import { noSharingConditions, type SharingConditions } from '../../shared/domain/sharing-conditions.ts';
 import { WeeklyHours } from './weekly-hours.ts';
-import { nodeIdField, count, flag, orElse, timeField, validElements, ifValid } from './fields.ts';
+import { byName, nodeIdField, count, flag, orElse, timeField, validElements, ifValid } from './fields.ts';
 
 export const slotsMax = 1_024;
 
@@ -44,6 +44,8 @@ export const policySchema = z.object({
   lastListed: ifValid(z.array(nodeIdField)),
   /** The members whose tasks run outside the sandbox. */
   fullRights: validElements(nodeIdField),
+  /** The departures whose machines have been taken out of these permissions. */
+  departures: ifValid(byName(count)),
   /** Restricts which of the accepted members' jobs may run. */
   limits: z._default(limits, noLimits),
   slots: count.check(z.lte(slotsMax)),
@@ -76,7 +78,7 @@ export const policySchema = z.object({
 });
 
 /** The owner's settings for this machine. Other machines can change them only with `managedBy`. */
-export type OwnerPolicy = Readonly<Omit<z.infer<typeof policySchema>, 'decided' | 'swarm'>>;
+export type OwnerPolicy = Readonly<Omit<z.infer<typeof policySchema>, 'decided' | 'swarm' | 'departures'>>;
 
 export const closedPolicy = policySchema.parse({
   accepts: { from: 'nobody' },

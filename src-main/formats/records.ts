@@ -354,6 +354,7 @@ export const swarmRecords = {
       z.object({
         next: orElse(z.number(), 1),
         always: validElements(nodeIdField),
+        departures: ifValid(byName(count)),
         parcels: validElements(storedTransferSchema),
       }),
     ),

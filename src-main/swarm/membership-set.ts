@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { fail, ok, unwrapResult, type Result } from '../../shared/domain/failure.ts';
 import { compareText, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
-import type { Role } from '../../shared/domain/member.ts';
-import { english, type Text } from '../../shared/language/message.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { parseGenesis, parseMembershipRecord, swarmIdOf } from './signed-records.ts';
 import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
+import { demotionReason, type Departures } from './departures.ts';
 import { nameWithId } from './member-names.ts';
 import { isLeave } from './record-ordering.ts';
 import { resolveMembership, type FormerMember, type Member, type ResolvedMembership } from './resolve-membership.ts';
-import { signAdmission, signRemoval, type SignerKnowledge } from './sign-membership.ts';
+import { signAdmission, signRemoval, type Admission, type SignerKnowledge } from './sign-membership.ts';
 import type { Signer } from './signature.ts';
 
 export type { Member } from './resolve-membership.ts';
@@ -76,6 +76,10 @@ export class MembershipSet {
     return [...this.#resolution.former.values()];
   }
 
+  get departures(): Departures {
+    return this.#resolution.departures;
+  }
+
   /** The records that a former member needs to verify its removal, and none issued later. Null for anybody else. */
   removalProof(id: NodeId): string | null {
     const former = this.formerMember(id);
@@ -122,18 +126,13 @@ export class MembershipSet {
    * Signs and adds a grant that supersedes the machine's known grants and all its revocations. Fails with
    * `not-authorised` or `limit-reached`.
    */
-  grant(
-    signer: Signer,
-    options: { readonly member: NodeId; readonly name: string; readonly role: Role; readonly now: WallTime },
-  ): Result<null> {
+  grant(signer: Signer, options: Admission): Result<null> {
     if (this.member(signer.id)?.role !== 'admin') return notAdmin(msg('join.admitMembers'));
     const { member, role, now } = options;
     // A grant of a lesser role does not demote an admin by itself, so revoke first. Both records are added at once, or
     // the machine would see itself removed.
     const isDemotion = role !== 'admin' && this.member(member)?.role === 'admin';
-    const removal = isDemotion
-      ? signRemoval(signer, this.#known, { member, reason: english(msg('join.roleChanged')), now })
-      : [];
+    const removal = isDemotion ? signRemoval(signer, this.#known, { member, reason: demotionReason, now }) : [];
     const removed = removal.map((signed) => unwrapResult(parseMembershipRecord(this.swarm, signed)));
     const { records, valid } = this.#known;
     const known = { ...this.#known, records: [...records, ...removed], valid: new Set([...valid, ...removed]) };

@@ -3,6 +3,7 @@ import type { Revocation, Role } from '../../shared/domain/member.ts';
 import type { Genesis, MembershipRecord } from './signed-records.ts';
 import { compareGrants, compareRecords, isLeave, isRemoval, buildRecordCausality } from './record-ordering.ts';
 import type { RecordCausality } from './record-ordering.ts';
+import { findDepartures, type Departures } from './departures.ts';
 import { nameWithId, withDistinctNames } from './member-names.ts';
 import { validRecords } from './valid-records.ts';
 
@@ -25,6 +26,7 @@ export interface FormerMember extends Pick<Member, 'id' | 'name'> {
 export interface ResolvedMembership {
   readonly members: ReadonlyMap<NodeId, Member>;
   readonly former: ReadonlyMap<NodeId, FormerMember>;
+  readonly departures: Departures;
   /** The records signed by admins that are in force. */
   readonly valid: ReadonlySet<MembershipRecord>;
   /** The records worth storing: valid ones, void ones (a later record may make them valid), and leave records. */
@@ -48,7 +50,9 @@ export function resolveMembership(genesis: Genesis, records: readonly Membership
   }
   const members = new Map(withDistinctNames(granted).map((member) => [member.id, member]));
   const former = new Map(departed.map((gone) => [gone.id, apartFromNamesakes(gone, granted, about)]));
-  return { members, former, valid, supported: [...adminRecords, ...leaves] };
+  const voided = adminRecords.filter((record) => !valid.has(record));
+  const departures = findDepartures(genesis.founder, about, voided);
+  return { members, former, departures, valid, supported: [...adminRecords, ...leaves] };
 }
 
 /** What is said about a former member must not seem to be about a member that had the same name at the same time. */

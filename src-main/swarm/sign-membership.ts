@@ -1,5 +1,5 @@
 import { wallTime, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
-import type { Role } from '../../shared/domain/member.ts';
+import type { Grant } from '../../shared/domain/member.ts';
 import {
   recordNumberMax,
   knownRecordIdsMax,
@@ -21,6 +21,10 @@ export interface SignerKnowledge extends Pick<ResolvedMembership, 'valid'> {
   readonly records: readonly MembershipRecord[];
 }
 
+export interface Admission extends Pick<Grant, 'member' | 'name' | 'role' | 'rejoins'> {
+  readonly now: WallTime;
+}
+
 /**
  * How far a revocation advances the serial. A stored grant without `knows` supersedes a revocation by a higher serial
  * alone, and must not do so by accident.
@@ -30,11 +34,7 @@ const serialsAhead = 8;
 const leapMsMax = 100 * 365 * 24 * 3_600_000;
 
 /** Signs a grant that references the signer's own grants and every removal that it supersedes. */
-export function signAdmission(
-  signer: Signer,
-  known: SignerKnowledge,
-  options: { readonly member: NodeId; readonly name: string; readonly role: Role; readonly now: WallTime },
-): readonly SignedRecord[] {
+export function signAdmission(signer: Signer, known: SignerKnowledge, options: Admission): readonly SignedRecord[] {
   const { now, ...grant } = options;
   const removals = known.records.filter((record) => isRemoval(record) && record.body.member === grant.member);
   const serial = Math.min(highestSerial(grant.member, known) + 1, recordNumberMax);

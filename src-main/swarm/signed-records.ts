@@ -84,6 +84,7 @@ export const signGrant = (signer: Signer, grant: Omit<Grant, 'admin'>): SignedRe
     serial: grant.serial,
     admin: signer.id,
     knows: grant.knows,
+    rejoins: grant.rejoins,
   });
 
 export const signRevocation = (signer: Signer, revocation: Omit<Revocation, 'admin'>): SignedRecord =>
@@ -137,9 +138,9 @@ export function parseMembershipRecord(swarm: SwarmId, value: unknown): Result<Me
   };
   if (!isSignedBy(admin, signed)) return malformed('a membership record with a valid signature');
   const id = recordIdOf(signed);
-  const { name, role, reason } = fields;
+  const { name, role, reason, rejoins } = fields;
   if (type === 'grant' && isDisplayName(name) && isRole(role))
-    return ok({ kind: 'grant', body: { ...common, name, role }, signed, id });
+    return ok({ kind: 'grant', body: { ...common, name, role, ...(rejoins === true && { rejoins }) }, signed, id });
   if (type === 'revocation' && typeof reason === 'string' && reason.length <= revocationReasonCharsMax)
     return ok({ kind: 'revocation', body: { ...common, reason }, signed, id });
   return malformed('a membership record');

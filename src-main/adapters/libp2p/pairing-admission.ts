@@ -156,7 +156,11 @@ async function admit(
 ): Promise<Result<null>> {
   const { identity, membership, logger } = context;
   const name = freeName(membership.members(), { id: channel.peer, name: wanted });
-  const granted = membership.grant(identity, { member: channel.peer, name, role, now: timeOf(context) });
+  const admission = { member: channel.peer, name, role, now: timeOf(context) };
+  const granted = membership.grant(
+    identity,
+    membership.isMember(channel.peer) ? { ...admission, rejoins: true } : admission,
+  );
   if (!granted.ok) {
     open.release();
     return granted;

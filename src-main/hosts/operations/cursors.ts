@@ -72,6 +72,17 @@ class PortCursor implements Cursor<{ port?: number; pin?: object }> {
   position = () => ({ port: this.#port, pin: this.#pin });
 }
 
+class OfferCursor implements Cursor<{ pinnedCallers?: object }> {
+  #pinnedCallers: object | undefined;
+
+  advance({ pinnedCallers }: { pinnedCallers?: object }): boolean {
+    this.#pinnedCallers ??= pinnedCallers;
+    return true;
+  }
+
+  position = () => ({ pinnedCallers: this.#pinnedCallers });
+}
+
 /** For a view, whose frames are whole, and for subscriptions whose position the node keeps. */
 const noCursor: Cursor = { advance: () => true, position: () => ({}) };
 
@@ -86,9 +97,10 @@ export function createCursor(procedure: string, input: unknown): Cursor | null {
       return new JobCursor((input as { selector?: string } | undefined)?.selector ?? '');
     case 'services.forward':
       return new PortCursor();
+    case 'services.offer':
+      return new OfferCursor();
     case 'queues.take':
     case 'mail.read':
-    case 'services.offer':
     case 'consensus.watchLog':
     case 'files.watchQuestions':
       return noCursor;

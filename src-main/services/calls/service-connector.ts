@@ -83,7 +83,8 @@ export class ServiceConnector {
     const { self, serviceRegistrar, sockets } = this.#options;
     const registration = serviceRegistrar.find(instance);
     if (registration === null) throw failureError('not-found', msg('messaging.serviceWithdrawn'));
-    if (caller !== self && registration.callers?.includes(caller) === false)
+    const { callers, hasDeparted } = registration;
+    if (caller !== self && callers !== null && (!callers.includes(caller) || hasDeparted?.(caller) === true))
       throw failureError('refused-by-owner', msg('messaging.callerNotAllowed'));
     try {
       return await sockets.connect(registration.target, openWithinMs, isBulk);

@@ -22,6 +22,8 @@ export interface LocalServiceRegistration extends ServiceRegistration {
   /** The HTTP path of the health check; null if accepting connections is enough. */
   readonly checkPath: string | null;
   readonly callers: readonly NodeId[] | null;
+  /** Whether one of the callers has left the swarm since it was named, even if it is back. */
+  readonly hasDeparted?: (caller: NodeId) => boolean;
 }
 
 /** The state of a registration. `reason` says why it is not published to the swarm. */

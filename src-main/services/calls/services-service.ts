@@ -3,11 +3,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { Service } from '../../../shared/contract/services.ts';
-import type { NodeId } from '../../../shared/domain/ids.ts';
+import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { LocalSockets } from '../../ports/local-sockets.ts';
+import { hasDeparted, type Departures } from '../../swarm/departures.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import type { MachineState } from '../common/machine-status.ts';
@@ -20,7 +21,7 @@ import { areInterchangeable, openTo, pinOf, serverGroup } from './instance-group
 import { instanceStatus } from './instance-status.ts';
 import { forwardPort } from './port-forward.ts';
 import { requireNonObserver } from './require-non-observer.ts';
-import type { ServiceRegistrar } from './service-registrar.ts';
+import type { LocalServiceRegistration, ServiceRegistrar, ServiceRegistrationState } from './service-registrar.ts';
 import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 import { callWithText } from './text-call.ts';
 import { requireAbsolute } from '../common/require-absolute.ts';
@@ -50,28 +51,26 @@ export function createServicesService(
   };
   return {
     ...listAndWatch(holder, changes, view),
-    offer: ({ name, callers, checkPath, target, ...settings }, { signal }) => {
+    offer: ({ name, callers, pinnedCallers: resumed, checkPath, target, ...settings }, { signal }) => {
       if ('path' in target) requireAbsolute(target.path);
       const { self, membership } = requireNonObserver(holder, msg('messaging.offerServices'));
-      const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
+      const pinnedCallers = resumed ?? (callers && pinCallers(membership, callers));
       const isSingleServer = 'port' in target && !settings.isRepeatable;
       const group = settings.group ?? (isSingleServer ? serverGroup(self, target.port) : undefined);
-      const registration = { ...settings, group, service: name, checkPath: checkPath ?? null, callers: allowed };
-      return fromEachPeer(holder, signal, async function* ({ serviceRegistrar }, until) {
-        if (!('echo' in target)) return yield* serviceRegistrar.register({ ...registration, target }, until);
-        const server = createServer((request, response) =>
-          request.pipe(response.setHeader('content-type', 'text/plain;charset=UTF-8')),
-        );
-        try {
-          await once(server.listen(0, '127.0.0.1'), 'listening');
-          const { port } = server.address() as AddressInfo;
-          yield* serviceRegistrar.register(
-            { ...registration, group: group ?? 'echo', isCommand: false, target: { port, host: '127.0.0.1' } },
-            until,
-          );
-        } finally {
-          server.close();
-        }
+      return fromEachPeer(holder, signal, async function* (peer, until) {
+        const registration = {
+          ...settings,
+          group,
+          service: name,
+          checkPath: checkPath ?? null,
+          callers: pinnedCallers === undefined ? null : Object.keys(pinnedCallers).map(nodeId),
+          hasDeparted: (caller: NodeId) => hasDeparted(caller, pinnedCallers ?? {}, peer.membership.departures),
+        };
+        const states =
+          'echo' in target
+            ? offerEcho(peer.serviceRegistrar, registration, until)
+            : peer.serviceRegistrar.register({ ...registration, target }, until);
+        for await (const state of states) yield { ...state, ...(pinnedCallers && { pinnedCallers }) };
       });
     },
     call: async (input, { signal }) => {
@@ -125,4 +124,30 @@ async function servicesOf(peer: ServicesDependencies, presenceOf: PresenceOf): P
       };
     }),
   }));
+}
+
+function pinCallers(membership: MembershipSet, names: readonly string[]): Departures {
+  const ids = names.map((name) => unwrapResult(resolveMember(membership, name)));
+  return Object.fromEntries(ids.map((id) => [id, membership.departures[id] ?? 0]));
+}
+
+async function* offerEcho(
+  registrar: ServiceRegistrar,
+  registration: Omit<LocalServiceRegistration, 'target'>,
+  signal: AbortSignal,
+): AsyncGenerator<ServiceRegistrationState> {
+  const server = createServer((request, response) =>
+    request.pipe(response.setHeader('content-type', 'text/plain;charset=UTF-8')),
+  );
+  try {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const group = registration.group ?? 'echo';
+    yield* registrar.register(
+      { ...registration, group, isCommand: false, target: { port, host: '127.0.0.1' } },
+      signal,
+    );
+  } finally {
+    server.close();
+  }
 }

@@ -7,6 +7,7 @@ import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
+import { departedSince, type Departures } from '../../swarm/departures.ts';
 
 /** The sender gives up after this long, and the recipient recognises a repeated request for as long. */
 export const transferMsMax = 7 * 24 * 3_600_000;
@@ -31,6 +32,7 @@ export class TransferStore {
   readonly #file: StoredRecord<ValueOfRecord<typeof records.transfers>>;
   readonly #listeners = new Set<(id: number) => void>();
   #nextId = 1;
+  #departures: Departures = {};
 
   private constructor(options: TransferStoreOptions) {
     this.#options = options;
@@ -40,7 +42,8 @@ export class TransferStore {
   /** Throws a FailureError on disk errors. */
   static async open(options: TransferStoreOptions): Promise<TransferStore> {
     const store = new TransferStore(options);
-    const { next = 1, always = [], parcels = [] } = (await store.#file.read()) ?? {};
+    const { next = 1, always = [], departures = {}, parcels = [] } = (await store.#file.read()) ?? {};
+    store.#departures = departures;
     for (const machine of always) store.#trustedSenders.add(machine);
     for (const transfer of parcels) store.#transfers.set(transfer.shown.id, transfer);
     store.#nextId = Math.max(next, 1, ...parcels.map(({ shown }) => shown.id + 1));
@@ -70,6 +73,15 @@ export class TransferStore {
     if (always) this.#trustedSenders.add(machine);
     else this.#trustedSenders.delete(machine);
     await this.#persist(0);
+  }
+
+  /** Stops trusting the machines that have departed since the last call, at once. */
+  async endRights(departures: Departures): Promise<void> {
+    const departed = departedSince(this.#departures, departures);
+    this.#departures = departures;
+    const trusted = departed.filter((machine) => this.#trustedSenders.has(machine));
+    for (const machine of trusted) this.#trustedSenders.delete(machine);
+    if (trusted.length > 0) await this.#persist(0);
   }
 
   /** The transfer is on disk when this resolves. */
@@ -124,7 +136,12 @@ export class TransferStore {
   async #persist(id: number): Promise<void> {
     this.#notify(id);
     await this.#file
-      .write({ next: this.#nextId, always: [...this.#trustedSenders], parcels: [...this.#transfers.values()] })
+      .write({
+        next: this.#nextId,
+        always: [...this.#trustedSenders],
+        departures: this.#departures,
+        parcels: [...this.#transfers.values()],
+      })
       .catch((error: unknown) =>
         this.#options.logger.warn('could not save the list of transfers', { reason: String(error) }),
       );

@@ -2,6 +2,7 @@ import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { closedPolicy, nextSwarm, slotsMax, type OwnerPolicy } from '../../formats/owner-policy.ts';
 import { records } from '../../formats/records.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
+import { departedSince, type Departures } from '../../swarm/departures.ts';
 import { KeyedMutex } from '../common/concurrency.ts';
 import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -29,11 +30,28 @@ const withoutPermissions = ({ limits, ...policy }: OwnerPolicy): StoredPolicy =>
   accepts: { from: 'nobody' },
   lastListed: undefined,
   fullRights: [],
+  departures: undefined,
   limits: { ...limits, saved: undefined, answers: limits.answers.filter(({ about, yes }) => !yes && about !== 'job') },
   wakes: false,
   managedBy: undefined,
   decided: false,
 });
+
+/** The owner's refusals stay. */
+function withoutMachines(policy: StoredPolicy, departed: readonly string[]): StoredPolicy {
+  const { accepts, lastListed, fullRights, limits } = policy;
+  const stays = (id: string): boolean => !departed.includes(id);
+  const answers = limits.answers.filter(({ about, value, yes }) => about !== 'machine' || !yes || stays(value));
+  const rest = {
+    ...policy,
+    lastListed: lastListed?.filter(stays),
+    fullRights: fullRights.filter(stays),
+    limits: { ...limits, answers },
+  };
+  if (accepts.from !== 'listed') return rest;
+  const members = accepts.members.filter(stays);
+  return { ...rest, accepts: members.length === 0 ? { from: 'nobody' } : { from: 'listed', members } };
+}
 
 /** Returns the policy that applies in `swarm`: the machine's restrictions, and the permissions that were given to it. */
 function policyIn(swarm: string, policy: StoredPolicy, wasMember: boolean): StoredPolicy {
@@ -85,6 +103,24 @@ export class PolicyFile {
       if (stored !== closedPolicy && stored.swarm !== swarm)
         await this.#file.write({ ...this.#policy, slots: stored.slots });
     });
+  }
+
+  /**
+   * Withdraws the permissions of the machines that have departed since the last call, and returns whether any has. This is in
+   * effect at once, and even if it then throws a FailureError for a disk error.
+   */
+  async endRights(departures: Departures): Promise<boolean> {
+    const departed = departedSince(this.#policy.departures ?? {}, departures);
+    if (departed.length === 0) return false;
+    const withdraw = (): void => void (this.#policy = { ...withoutMachines(this.#policy, departed), departures });
+    withdraw();
+    await this.#writes.run(this.#file.path, async () => {
+      // A change that was being written has brought the earlier lists back.
+      withdraw();
+      const stored = (await this.#file.read()) ?? closedPolicy;
+      if (stored !== closedPolicy && !this.#isClosed) await this.#file.write({ ...this.#policy, slots: stored.slots });
+    });
+    return true;
   }
 
   /**

@@ -58,7 +58,6 @@ export const join = {
   'join.nameRule': 'Use 1 to {max} characters, none of them control characters.',
   'join.foreignMembershipList': 'The membership list belongs to another swarm.',
   'join.admitMembers': 'admit members',
-  'join.roleChanged': 'gets another role',
   'join.removeMembers': 'remove members',
   'join.notAMember': '{member} is not a member of this swarm.',
   'join.recordFailedCheck': 'The signed record did not pass its own check.',

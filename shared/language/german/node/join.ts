@@ -62,7 +62,6 @@ export const join: Record<keyof typeof english, string> = {
   'join.nameRule': 'Nimm 1 bis {max} Zeichen, keine Steuerzeichen.',
   'join.foreignMembershipList': 'Die Mitgliederliste gehört zu einem anderen Schwarm.',
   'join.admitMembers': 'Mitglieder aufnehmen',
-  'join.roleChanged': 'bekommt eine andere Rolle',
   'join.removeMembers': 'Mitglieder entfernen',
   'join.notAMember': '{member} gehört nicht zu diesem Schwarm.',
   'join.recordFailedCheck': 'Der unterschriebene Eintrag hat die eigene Prüfung nicht bestanden.',

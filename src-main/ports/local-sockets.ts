@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Failure } from '../../shared/domain/failure.ts';
 import type { ByteStream } from './streams.ts';
 
 /** A network on this machine that has a loopback interface of its own, as a sandbox does. */
@@ -32,6 +33,13 @@ export interface LocalSockets {
    * chunk after the next one is requested.
    */
   connect(target: LocalTarget, timeoutMs: number, isBulk?: boolean): Promise<LocalSocket>;
-  /** `port` 0 for any free one. Rejects with `port-in-use` or `not-authorised`. */
-  listen(port: number, onConnection: (socket: LocalSocket) => void): Promise<ListeningPort>;
+  /**
+   * `port` 0 for any free one. Rejects with `port-in-use` or `not-authorised`. Other users' connections are refused where the
+   * system can tell, and `onRefused` is called once for each reason.
+   */
+  listen(
+    port: number,
+    onConnection: (socket: LocalSocket) => void,
+    onRefused?: (failure: Failure) => void,
+  ): Promise<ListeningPort>;
 }

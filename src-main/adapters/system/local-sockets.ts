@@ -1,12 +1,17 @@
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { onlyOwnUser } from '../../os/local-connections.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { DoubleBufferedReader } from './double-buffered-reader.ts';
 
 const loopback = '127.0.0.1';
 const connectionsMax = 1_024;
+const refusalFailures = {
+  'other-user': makeFailure('not-authorised', msg('network.otherUserRefused')),
+  'unknown-user': makeFailure('not-authorised', msg('network.unknownUserRefused'), msg('network.keepConnectionOpen')),
+};
 
 export const localSockets: LocalSockets = {
   async connect(target, timeoutMs, isBulk = false) {
@@ -24,8 +29,15 @@ export const localSockets: LocalSockets = {
     throw new FailureError(unreachableFailure(target), { cause });
   },
 
-  async listen(port, onConnection) {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => onConnection(wrapSocket(socket)));
+  async listen(port, onConnection, onRefused) {
+    const server: Server = createServer(
+      { allowHalfOpen: true, noDelay: true },
+      onlyOwnUser(
+        // The port may have been closed during the check.
+        (socket) => (server.listening ? onConnection(wrapSocket(socket)) : socket.destroy()),
+        (refusal) => onRefused?.(refusalFailures[refusal]),
+      ),
+    );
     server.maxConnections = connectionsMax;
     server.listen({ host: loopback, port, exclusive: true });
     try {

@@ -52,7 +52,11 @@ export async function* forwardPort(
       open.delete(socket);
     }
   };
-  const listening: ListeningPort = await sockets.listen(wanted.port, (socket) => void handleConnection(socket));
+  const listening: ListeningPort = await sockets.listen(
+    wanted.port,
+    (socket) => void handleConnection(socket),
+    (failure) => emit({ type: 'failed', failure }),
+  );
   const stop = (): void => wake();
   signal.addEventListener('abort', stop, { once: true });
   try {

@@ -53,5 +53,8 @@ export const network = {
   'network.chooseOrOmitPort': 'Choose another, or leave it out to get a free one.',
   'network.localPortDenied': 'This user may not listen on port {port}.',
   'network.chooseHighLocalPort': 'Choose a port above 1023.',
+  'network.otherUserRefused': 'Another user of this machine tried to connect. The port is only for you.',
+  'network.unknownUserRefused': 'A program closed its connection before Skein could tell that it was yours.',
+  'network.keepConnectionOpen': 'Let the program wait for an answer, as “nc -N” does.',
   'network.cannotListen': 'Cannot listen on port {port}: {cause}',
 } as const;

@@ -58,5 +58,9 @@ export const network: Record<keyof typeof english, string> = {
   'network.chooseOrOmitPort': 'Wähle einen anderen, oder lass ihn weg, um einen freien zu bekommen.',
   'network.localPortDenied': 'Dieser Benutzer darf Port {port} nicht öffnen.',
   'network.chooseHighLocalPort': 'Wähle einen Port über 1023.',
+  'network.otherUserRefused': 'Ein anderer Benutzer dieses Rechners wollte sich verbinden. Der Port ist nur für dich.',
+  'network.unknownUserRefused':
+    'Ein Programm hat seine Verbindung geschlossen, bevor Skein erkennen konnte, ob sie von dir ist.',
+  'network.keepConnectionOpen': 'Lass das Programm auf eine Antwort warten, wie es „nc -N“ tut.',
   'network.cannotListen': 'Port {port} lässt sich nicht öffnen: {cause}',
 };

@@ -9,11 +9,16 @@ import {
   type AttachChannel,
   type TerminalInput,
 } from '../../../../shared/domain/attach.ts';
+import { onlyOwnUser } from '../../../os/local-connections.ts';
 import type { CliContext } from '../cli-context.ts';
 import { controlPath } from '../connection/control-socket-path.ts';
 import { shareKeyboard } from '../terminal/keyboard.ts';
 
 const portPollMs = 200;
+const refusalReasons = {
+  'other-user': 'it came from another user of this machine.',
+  'unknown-user': 'it was closed before Skein could tell that it was yours.',
+};
 
 /** Opens a channel to a job's running task. Null if the task cannot be reached. */
 export async function attachTo(
@@ -99,14 +104,18 @@ export async function forwardTaskPort(
       .on('close', () => local.end())
       .pipe(local);
   };
+  const lineEnd = context.world.stderr.isTTY === true ? '\r\n' : '\n';
   const server = createServer(
     { allowHalfOpen: true, noDelay: true },
-    (local) => void relay(local.unref().on('error', () => undefined)),
+    onlyOwnUser(
+      (local) => void relay(local.unref().on('error', () => undefined)),
+      (refusal) =>
+        context.world.stderr.write(`A connection to port ${port} was refused: ${refusalReasons[refusal]}${lineEnd}`),
+    ),
   );
   const listen = (wanted: number): Promise<unknown> =>
     once(server.listen({ host: '127.0.0.1', port: wanted, signal }), 'listening');
   await listen(port).catch(() => listen(0));
-  const lineEnd = context.world.stderr.isTTY === true ? '\r\n' : '\n';
   context.world.stderr.write(
     `Port ${port} of the command is at http://localhost:${(server.address() as AddressInfo).port}${lineEnd}`,
   );

@@ -4,6 +4,7 @@ import { createBlenderProgram } from './blender/blender.ts';
 import { developerTools } from './developer-tools/developer-tools.ts';
 import { ffmpegProgram } from './ffmpeg/ffmpeg.ts';
 import { imageMagickProgram } from './imagemagick/imagemagick.ts';
+import { libreOfficeProgram } from './libreoffice/libreoffice.ts';
 import { ocrMyPdfProgram } from './ocrmypdf/ocrmypdf.ts';
 import type { Program } from './program.ts';
 import { qpdfProgram } from './qpdf/qpdf.ts';
@@ -20,6 +21,7 @@ export const builtInPrograms = (runTool: RunTool, clock: Clock): readonly Progra
   ocrMyPdfProgram,
   whisperProgram,
   createBlenderProgram(runTool, clock),
+  libreOfficeProgram,
   tarProgram,
   rsyncProgram,
   ...developerTools,

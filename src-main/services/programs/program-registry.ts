@@ -7,7 +7,7 @@ import type { ExecutableVersionProbe } from '../../ports/executable-version.ts';
 import type { SelectedFile } from '../files/inputs/folder-walk.ts';
 import type { FileFormat } from '../files/pieces/file-format.ts';
 import type { FilePlaceholder } from './planning.ts';
-import type { OutputSample, Program, ProgramInstallation } from './program.ts';
+import type { OutputSample, Program, ProgramInstallation, ProgramProfile } from './program.ts';
 
 const featuresMax = 8;
 
@@ -99,6 +99,10 @@ export class ProgramRegistry {
 
   async adaptCommand(argv: readonly string[], versionOf: ExecutableVersionProbe): Promise<readonly string[]> {
     return this.get(argv[0])?.adaptCommand?.(argv, versionOf) ?? argv;
+  }
+
+  profileUsedBy(argv: readonly string[], env: Readonly<Record<string, string>>): ProgramProfile | undefined {
+    return this.all.find(({ profile }) => profile?.isUsedBy(argv, env))?.profile;
   }
 
   reportsUnreadableInput(errorLine: string): boolean {

@@ -22,6 +22,8 @@ export interface Program {
   readonly planner?: Planner;
   /** Fits a task's command to the version on its worker. */
   readonly adaptCommand?: (argv: readonly string[], versionOf: ExecutableVersionProbe) => Promise<readonly string[]>;
+  /** Present if processes that share a profile disturb each other. Each task then gets a temporary one. */
+  readonly profile?: ProgramProfile;
   /** Returns a percentage if the output is this program's. It is asked about every task, since a script may start it. */
   readonly progress?: (sample: OutputSample) => number | null;
   /** Matches its error line for an input that is damaged or of the wrong kind. Like `progress`, it is tried for every task. */
@@ -30,6 +32,18 @@ export interface Program {
   readonly format?: FileFormat;
   /** For `--verify`. It is chosen by the command, so that a submitter cannot choose what else runs on a worker. */
   readonly verify?: Verifier;
+}
+
+type Variables = Readonly<Record<string, string>>;
+
+/** The folder in which a program keeps a user's settings and state. */
+export interface ProgramProfile {
+  /** It is asked about every task, since a shell may start the program. */
+  isUsedBy(argv: readonly string[], env: Variables): boolean;
+  /** The variables that make `folder` the profile. */
+  variables(folder: string): Variables;
+  /** Fills a new profile from that of this machine's user. */
+  copyUserSettings(folder: string, env: Variables): Promise<void>;
 }
 
 export interface ProgramInstallation extends InstallHints {

@@ -39,6 +39,7 @@ import { fenceVariable, taskEnvironment } from '../attempt/task-environment.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
 import { withLocalBehaviour } from './local-behaviour.ts';
+import { withTemporaryProfile } from './temporary-profile.ts';
 import { runVerified, type VerifiedExit } from './verified-run.ts';
 import { windowsScriptFailure } from './windows-script-check.ts';
 
@@ -132,9 +133,12 @@ export async function runProcess(
   const isWhole = filesOf(own).some((file) => file.isWhole);
   const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
   // `runVerified` runs the command through the callback. To check a conversion, it may run further commands.
-  return runVerified(
-    { spec, item, isWhole, probed, request, launcher, programs: context.programs, signal: stoppedOrLockLost },
-    (command) => supervise(work, task, { ...request, argv: command }, context, { attemptStopped, stoppedOrLockLost }),
+  const { programs } = context;
+  return withTemporaryProfile(request, { programs, isOwnTask: work.submitter === context.self }, (ready) =>
+    runVerified(
+      { spec, item, isWhole, probed, request: ready, launcher, programs, signal: stoppedOrLockLost },
+      (command) => supervise(work, task, { ...ready, argv: command }, context, { attemptStopped, stoppedOrLockLost }),
+    ),
   );
 }
 

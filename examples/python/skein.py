@@ -874,6 +874,8 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
     if procedure == "services/forward":
         return {field: frame[field] for field in ("port", "pin") if field in frame}
+    if procedure == "services/offer" and "pinnedCallers" in frame:
+        return {"pinnedCallers": frame["pinnedCallers"]}
     if procedure == "topics/subscribe" and frame["type"] == "listening":
         return {"cursor": frame["cursor"]}
     if procedure == "topics/subscribe" and "source" in frame:

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { failureOf, joinSwarm, type SkeinClient } from '../../shared/contract/client.ts';
 import { contract } from '../../shared/contract/contract.ts';
 import type { JobDetail } from '../../shared/contract/job-views.ts';
 import type { Role } from '../../shared/domain/member.ts';
@@ -383,4 +383,49 @@ it('a member that becomes a worker runs a job whose key it did not get, under th
 it('a private job cannot be public too', async () => {
   const submitted = apiOf('author').tasks.submitPrivate({ argv: ['true'], cwd: swarm.folder, public: true });
   expect(await submitted.then(() => null, failureOf)).toMatchObject({ code: 'bad-input' });
+});
+
+it('a machine that returns has lost its rights, also where the owner was off', { timeout: 120_000 }, async () => {
+  const absent = swarm.nodes.find(({ name }) => name === 'bystander') ?? expect.unreachable();
+  const owners = ['runner', 'bystander'] as const;
+  const ended = new AbortController();
+  onTestFinished(() => ended.abort());
+  const offer = async (owner: Name, pinnedCallers?: Record<string, number>) => {
+    const wanted = { name: owner, target: { echo: true as const }, callers: ['guest'], pinnedCallers };
+    const frames = await apiOf(owner).services.offer(wanted, { signal: ended.signal });
+    const frame = await frames.next();
+    return frame.done === true ? undefined : frame.value.pinnedCallers;
+  };
+  const rightsOn = async (owner: Name) => {
+    const { accepts, fullRights } = await apiOf(owner).policy.get();
+    const { always } = (await apiOf(owner).sending.list()).view;
+    const call = await until(`the service of ${owner}`, waitMs, async () => {
+      const answer = apiOf('guest').services.call({ name: owner, body: 'works' });
+      const outcome = await answer.then(
+        ({ text }) => text,
+        (error: unknown) => failureOf(error).code,
+      );
+      return ['works', 'refused-by-owner'].includes(outcome) ? outcome : null;
+    });
+    return { accepts: accepts.from, fullRights: fullRights?.length, senders: always.length, call };
+  };
+  let pinnedCallers;
+  for (const owner of owners) {
+    await apiOf(owner).policy.set({ accepts: { from: 'listed', members: ['guest'] }, fullRights: ['guest'] });
+    await apiOf(owner).sending.trust({ machine: 'guest', always: true });
+    pinnedCallers = await offer(owner);
+    expect(await rightsOn(owner)).toEqual({ accepts: 'listed', fullRights: 1, senders: 1, call: 'works' });
+  }
+
+  await absent.stop();
+  await apiOf('guest').swarm.leave({ force: true });
+  await joinSwarm(apiOf('guest'), (await apiOf('admin').swarm.invite({ role: 'submitter', autoApprove: true })).link);
+  await absent.start();
+  await offer('bystander', pinnedCallers);
+  for (const owner of owners) {
+    await until(`${owner} to learn of it`, waitMs, async () =>
+      (await apiOf(owner).policy.get()).accepts.from === 'listed' ? null : true,
+    );
+    expect(await rightsOn(owner)).toEqual({ accepts: 'nobody', fullRights: 0, senders: 0, call: 'refused-by-owner' });
+  }
 });

@@ -165,3 +165,27 @@ describe('full rights', () => {
     expect(sandboxed()).toEqual([anna, ben]);
   });
 });
+
+describe('a departure', () => {
+  it('ends what the machine was allowed, keeps a refusal, and does not end a later yes', async () => {
+    await accept(listed(anna, ben), [anna, ben]);
+    const refusal = { about: 'machine', value: 'cleo', yes: false } as const;
+    const answers = [{ about: 'machine', value: anna, yes: true } as const, refusal];
+    await policy.set({ limits: { only: [], asks: true, answers } });
+    await policy.endRights({ anna: 2, cleo: 2 });
+    await start();
+    expect(policy.current).toMatchObject({ accepts: listed(ben), fullRights: [ben], limits: { answers: [refusal] } });
+
+    await accept(listed(anna, ben), [anna]);
+    await start();
+    await policy.endRights({ anna: 2, cleo: 2 });
+    expect(sandboxed()).toEqual([ben]);
+  });
+
+  it('of the only accepted machine leaves nobody accepted, even if a change is being saved', async () => {
+    await accept(listed(anna), [anna]);
+    await Promise.all([accept(listed(anna), [anna]), policy.endRights({ anna: 2 })]);
+    await start();
+    expect(policy.current).toMatchObject({ accepts: { from: 'nobody' }, fullRights: [] });
+  });
+});

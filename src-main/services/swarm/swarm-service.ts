@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import {
   FailureError,
   unwrapResult,
@@ -240,6 +241,8 @@ export function createSwarmService({
       unwrapResult(await requests.decide(id, admit && asAdmin === true ? 'admin' : admit, force));
       // Only now is a joining machine in the swarm to which this permission belongs.
       if (admit && fullRights === true && member !== undefined) {
+        // The admission comes first, since it ends the earlier rights of a machine that had left unseen.
+        await setImmediate();
         await policy.set(async () => ({ fullRights: [...new Set([...policy.current.fullRights, member])] }));
         changes.changed();
       }

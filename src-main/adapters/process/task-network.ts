@@ -24,11 +24,14 @@ const holderCommand = ['bwrap', '--unshare-user', '--unshare-net', ...runShell, 
 /** Runs a command until the shell's input ends, and ends when the command does. */
 const untilInputEnds = ['/bin/sh', '-c', 'exec 3<&0; { read -r _ <&3; kill $$; } > /dev/null 2>&1 & exec "$0" "$@"'];
 
-/** By default, `pasta` forwards the ports of both sides, and takes the gateway's address for this machine's loopback. */
+/**
+ * By default, `pasta` forwards the ports of both sides, and takes the gateway's address for this machine's loopback. It also gives the
+ * namespace this machine's address, which would hide a server that everybody else on the network can reach.
+ */
 const pastaOptions = [
   ...['--foreground', '--quiet', '--config-net', '--no-map-gw'],
   ...['--tcp-ports', 'none', '--udp-ports', 'none', '--tcp-ns', 'none', '--udp-ns', 'none'],
-  ...['--dns-forward', dnsAddress],
+  ...['--address', '10.0.2.100', '--netmask', '24', '--gateway', '10.0.2.2', '--dns-forward', dnsAddress],
 ];
 
 /** Why a network has no way out. */

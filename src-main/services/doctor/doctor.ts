@@ -23,8 +23,8 @@ export interface DoctorOptions<Peer> {
   readonly nearby: () => DoctorObservations['nearby'];
   /** A sentence on which features are held back by machines on an older version; usually empty. */
   readonly versions: (peer: Peer) => Text;
-  /** Repeats the test of views. */
-  readonly testViews: () => Promise<readonly Unrendered<Finding>[]>;
+  /** Repeats the tests of views and of the sandbox. */
+  readonly testWorker: () => Promise<readonly Unrendered<Finding>[]>;
   /** Findings that do not concern the network. */
   readonly otherFindings: (peer: Peer) => readonly Unrendered<Finding>[];
 }
@@ -35,7 +35,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
   probe,
   nearby,
   versions,
-  testViews,
+  testWorker,
   otherFindings,
 }: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose' | 'keepKey'> {
   return {
@@ -48,7 +48,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
       const [multicast, reached, views] = await Promise.all([
         probe.multicast(),
         peer?.reachabilityProbe.ask() ?? [],
-        testViews(),
+        testWorker(),
       ]);
       const observations: DoctorObservations = {
         links: probe.links(),

@@ -39,7 +39,7 @@ import { versionsView } from './version-messages.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
 import { describeFilesOnDemand, filesOnDemandFinding } from '../doctor/files-on-demand.ts';
-import { unusableProgramFinding } from '../doctor/unusable-programs.ts';
+import { sandboxFindings, unusableProgramFinding } from '../doctor/sandbox-findings.ts';
 import type { MachineViews } from '../files/view/machine-views.ts';
 import type { SandboxPolicy } from '../jobs/run/admit/sandbox-policy.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
@@ -114,7 +114,7 @@ export interface SwarmServiceOptions {
   readonly probe: NetworkProbe;
   readonly changes: ChangeNotifier;
   readonly policy: Pick<PolicyFile, 'current' | 'set'>;
-  readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn' | 'unusablePrograms'>;
+  readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn' | 'state' | 'unusablePrograms'>;
   readonly machineViews: Pick<MachineViews, 'flaw' | 'test'>;
   readonly clock: Clock;
   readonly facts: () => LocalNodeInfo;
@@ -176,10 +176,17 @@ export function createSwarmService({
       probe,
       nearby: () => neighbours.list(),
       versions: (peer) => versionsView(peer)?.words ?? '',
-      testViews: async () =>
-        isWorker()
-          ? [filesOnDemandFinding(describeFilesOnDemand(await machineViews.test(), policy.current.limits))]
-          : [],
+      testWorker: async () => {
+        if (!isWorker()) return [];
+        const [viewFlaw, sandbox] = await Promise.all([
+          machineViews.test(),
+          sandboxPolicy.isOn ? sandboxPolicy.state() : null,
+        ]);
+        return [
+          filesOnDemandFinding(describeFilesOnDemand(viewFlaw, policy.current.limits)),
+          ...sandboxFindings(sandbox),
+        ];
+      },
       otherFindings: (peer) => [
         ...majorityFindings(overview().view),
         ...jobFindings(peer),

@@ -57,7 +57,7 @@ async function start(code: string) {
 
 async function reached(): Promise<string> {
   const task = await start(`$| = 1; print "task";
-    for (qw(localhost 0.0.0.0 192.168.9.2 192.168.9.1 far.test)) {
+    for (qw(localhost 0.0.0.0 192.168.9.2 192.168.9.1 10.0.2.2 far.test)) {
       print " $_" if IO::Socket::INET->new(PeerAddr => "$_:6379", Timeout => 1) }
     print " display" if IO::Socket::UNIX->new(Peer => "\\0display")`);
   await task.exit;

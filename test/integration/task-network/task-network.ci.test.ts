@@ -11,7 +11,7 @@ const canRun =
   spawnSync('unshare', ['--net', '--mount', 'test', '-w', '/dev/net/tun']).status === 0;
 
 it.skipIf(!canRun)(
-  'a sandboxed task reaches other machines by name, and its own only if the owner says so',
+  'a sandboxed task reaches other machines by name, and the worker’s localhost only if the owner says so',
   async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'skein-network-'));
     const machine = [process.execPath, join(import.meta.dirname, 'mock-machine.ts'), folder.path];
@@ -19,7 +19,7 @@ it.skipIf(!canRun)(
     const { stdout } = await promisify(execFile)('unshare', ['--net', '--mount', 'sh', '-c', script, 'sh', ...machine]);
     const [namespace, seen = ''] = stdout.split('\n');
     expect(JSON.parse(seen)).toEqual({
-      own: 'task far.test',
+      own: 'task 192.168.9.2 far.test',
       port: 'got ping',
       remarks: [[expect.stringContaining('could not connect')], []],
       shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',

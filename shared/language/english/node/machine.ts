@@ -23,6 +23,7 @@ export const machine = {
   'machine.scanFailed': 'The sandbox cannot find out which files in {folder} are private: {detail}',
   'machine.tooManyPrivateFiles':
     'The sandbox cannot hide that many private files in {folder}. Its owner can move them into a folder that other users cannot enter.',
+  'machine.sandboxBroken': 'The sandbox does not work, so other members’ tasks do not run here.',
   'machine.programHidden': 'Other members’ tasks cannot use {program}, because the sandbox hides {file}.',
   'machine.programHiddenNext': 'Let other users read it and its folder, and keep that folder on the PATH.',
   'machine.programPackaged':

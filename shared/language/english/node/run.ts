@@ -21,7 +21,7 @@ export const run = {
   'run.notStartedInSandbox':
     'A program could not be found or started in the sandbox of the task’s machine, which hides most of the owner’s files.',
   'run.connectionFailedInSandbox':
-    'A task could not connect to a server. In a sandbox, localhost is the task’s own: neither your machine nor the one that runs it.',
+    'A task could not connect to a server. If that was on localhost: in a sandbox, localhost is neither your machine nor the one that runs the task.',
   'run.sandboxLacksNetwork': 'A task failed in a sandbox without the network. That machine’s sandbox settings say why.',
   'run.failedInSandbox':
     'A task failed in the sandbox of its machine, which hides most files that were not sent with the job.',

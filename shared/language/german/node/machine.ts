@@ -25,6 +25,7 @@ export const machine: Record<keyof typeof english, string> = {
   'machine.scanFailed': 'Die Sandbox kann nicht feststellen, welche Dateien in {folder} privat sind: {detail}',
   'machine.tooManyPrivateFiles':
     'Die Sandbox kann so viele private Dateien in {folder} nicht verbergen. Der Besitzer kann sie in einen Ordner verschieben, den andere Benutzer nicht öffnen dürfen.',
+  'machine.sandboxBroken': 'Sie hält nicht, darum läuft hier nichts von anderen.',
   'machine.programHidden':
     'Aufgaben anderer Mitglieder können {program} nicht verwenden, weil die Sandbox {file} verbirgt.',
   'machine.programHiddenNext':

@@ -24,7 +24,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.notStartedInSandbox':
     'Ein Programm ließ sich in der Sandbox des ausführenden Rechners nicht finden oder starten. Sie verbirgt die meisten Dateien seines Besitzers.',
   'run.connectionFailedInSandbox':
-    'Eine Aufgabe konnte sich nicht mit einem Server verbinden. In einer Sandbox gehört localhost der Aufgabe: Es ist weder dein Rechner noch der, der sie ausführt.',
+    'Eine Aufgabe konnte sich nicht mit einem Server verbinden. Falls er auf localhost läuft: In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
   'run.sandboxLacksNetwork':
     'Eine Aufgabe ist in einer Sandbox ohne Netz fehlgeschlagen. Den Grund nennen die Einstellungen jenes Rechners.',
   'run.failedInSandbox':

@@ -1,9 +1,18 @@
-/** Tells the owner which programs other members have asked for in vain, because they cannot start in the sandbox. */
+/** Tells the owner what does not work in the sandbox. */
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
+import type { SandboxState } from '../../../shared/contract/sandbox.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { UnusableProgram } from '../../ports/sandbox.ts';
 
+/** `sandbox` is null if it is off. */
+export function sandboxFindings(sandbox: SandboxState | null): Unrendered<Finding>[] {
+  const { flaw = null, networkFlaw } = sandbox ?? {};
+  if (flaw !== null) return [{ about: 'files', state: 'notice', text: msg('machine.sandboxBroken'), next: flaw }];
+  return networkFlaw === undefined ? [] : [{ about: 'files', state: 'notice', text: networkFlaw, next: '' }];
+}
+
+/** A program that other members have asked for in vain, because it cannot start in the sandbox. */
 export function unusableProgramFinding({ program, cause, file }: UnusableProgram): Unrendered<Finding> {
   const words = {
     hidden: { text: msg('machine.programHidden', { program, file }), next: msg('machine.programHiddenNext') },

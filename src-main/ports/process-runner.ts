@@ -109,6 +109,8 @@ export type ProcessExit =
     readonly lostResult?: string;
     /** How its surroundings, such as the sandbox, may have made it fail. */
     readonly failureRemarks?: readonly Text[];
+    /** What its user should know even if it has succeeded. */
+    readonly remarks?: readonly Text[];
     /** Set if it did not have the real home. */
     readonly homeUse?: HomeUse;
   };

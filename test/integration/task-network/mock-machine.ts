@@ -44,14 +44,14 @@ const policy = await SandboxPolicy.open(home, bubblewrap, {
   policy: () => ({ accepts: { from: 'everyone' }, fullRights: [] }),
 });
 
-async function start(code: string) {
+async function start(code: string, submitter = guest) {
   const root = mkdtempSync(join(home, 'task-'));
   const cwd = join(root, 'work');
   mkdirSync(cwd);
   const attempt = { root, progress: join(root, 'progress') };
   const output = { stdoutPath: join(root, 'stdout'), stderrPath: join(root, 'stderr'), outputBytesMax: 2 ** 26 };
   const request = { ...output, argv: ['perl', '-MIO::Socket', '-e', code], cwd, env: { PATH: '/usr/bin:/bin' } };
-  const task = unwrapResult(await policy.wrapRunner(runner, attempt, guest).start({ ...request, timeoutMs: null }));
+  const task = unwrapResult(await policy.wrapRunner(runner, attempt, submitter).start({ ...request, timeoutMs: null }));
   return { ...task, ...output, port: policy.portOf(guest, attempt, 6_379) };
 }
 
@@ -97,8 +97,8 @@ seen['none'] = await reached();
 
 sh('mount -t tmpfs tmpfs /dev/net');
 seen['flaw'] = (await policy.set({ network: true })).networkFlaw;
-const other = await bubblewrap.lendNetwork('other');
-seen['canBeEntered'] = other.entry.length > 0;
+const { remarks = [] } = await (await start('IO::Socket::INET->new("10.9.9.9:6379")', nodeId('other'))).exit;
+seen['withoutNetwork'] = remarks.map((remark) => english(remark));
 
 await runner.stop();
 console.log(JSON.stringify(seen));

@@ -25,7 +25,7 @@ it.skipIf(!canRun)(
       shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',
       none: 'task',
       flaw: expect.stringContaining('there is no /dev/net/tun'),
-      canBeEntered: true,
+      withoutNetwork: [expect.stringContaining('may be incomplete')],
     });
 
     const namespaceOf = (pid: string) => readlink(`/proc/${pid}/ns/net`).catch(() => null);

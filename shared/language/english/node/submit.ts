@@ -218,6 +218,8 @@ export const submit = {
     'Not sent, because it is large or git ignores it: {names}. The new lines will arrive beside it. To have them added, send it with --input.',
   'submit.appendsOutside':
     'Outside this folder: {names}. What the command appends there stays on the machine that runs it.',
+  'submit.startsWithVariable': 'The command starts with the variable {name} in place of a program.',
+  'submit.startWithEnv': 'Start it with: env {name}=…',
   'submit.noArgumentLists':
     '{separator} is GNU Parallel’s syntax. Skein passes it and what follows to a single command.',
   'submit.appendsUnreturned': 'What the command appends to {names} is not returned, because --output does not name it.',

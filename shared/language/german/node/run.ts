@@ -27,6 +27,8 @@ export const run: Record<keyof typeof english, string> = {
     'Eine Aufgabe konnte sich nicht mit einem Server verbinden. Falls er auf localhost läuft: In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
   'run.sandboxLacksNetwork':
     'Eine Aufgabe ist in einer Sandbox ohne Netz fehlgeschlagen. Den Grund nennen die Einstellungen jenes Rechners.',
+  'run.succeededWithoutNetwork':
+    'Eine Aufgabe wollte in einer Sandbox ohne Netz ins Netz, daher ist ihr Ergebnis vielleicht unvollständig. Den Grund nennen die Einstellungen jenes Rechners.',
   'run.failedInSandbox':
     'Eine Aufgabe ist in der Sandbox ihres Rechners fehlgeschlagen. Diese verbirgt die meisten Dateien, die nicht mitgeschickt wurden.',
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',

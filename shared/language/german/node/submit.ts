@@ -238,6 +238,8 @@ export const submit: Record<keyof typeof english, string> = {
     'Nicht gesendet, weil es groß ist oder git es ignoriert: {names}. Die neuen Zeilen landen daneben. Damit sie angehängt werden, gib es als Eingabe an.',
   'submit.appendsOutside':
     'Außerhalb dieses Ordners: {names}. Was der Befehl dort anhängt, bleibt auf dem Rechner, der ihn ausführt.',
+  'submit.startsWithVariable': 'Der Befehl beginnt mit der Variablen {name} statt mit einem Programm.',
+  'submit.startWithEnv': 'Beginne ihn mit: env {name}=…',
   'submit.noArgumentLists':
     '{separator} ist die Schreibweise von GNU Parallel. Skein gibt es mit allem danach an einen einzigen Befehl weiter.',
   'submit.appendsUnreturned':

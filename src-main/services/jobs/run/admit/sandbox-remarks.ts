@@ -34,6 +34,12 @@ export async function sandboxRemarks(
   return remarks;
 }
 
+/** Many programs take a server that they cannot reach for an empty one, as `curl -s` does in a pipeline. */
+export function remarksOnSuccess(exit: ProcessExit, network: SandboxNetwork): Text[] {
+  if (exit.type !== 'exited' || exit.exitCode !== 0 || typeof network === 'string') return [];
+  return network.flaw !== null && network.hasFailedToConnect() ? [msg('run.succeededWithoutNetwork')] : [];
+}
+
 /** The file of a stream to which nothing was written may not exist. */
 const isEmpty = (path: string): Promise<boolean> =>
   stat(path).then(

@@ -9,7 +9,7 @@ import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.t
 import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
 import { scratchInTmp } from '../attempt/tool-paths.ts';
-import { sandboxRemarks } from './sandbox-remarks.ts';
+import { remarksOnSuccess, sandboxRemarks } from './sandbox-remarks.ts';
 
 /** `shared` is this machine's network, with its servers. */
 export type NetworkAccess = 'none' | 'own' | 'shared';
@@ -58,7 +58,11 @@ export function sandboxedRunner(
       if (!started.ok) return started;
       const lent = untilEnded.move();
       const exit = started.value.exit
-        .then(async (ended) => ({ ...ended, failureRemarks: await sandboxRemarks(ended, request, network) }))
+        .then(async (ended) => ({
+          ...ended,
+          remarks: remarksOnSuccess(ended, network),
+          failureRemarks: await sandboxRemarks(ended, request, network),
+        }))
         .finally(() => lent.dispose());
       return ok({ ...started.value, exit });
     },

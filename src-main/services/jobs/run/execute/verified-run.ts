@@ -30,7 +30,6 @@ import { quotedCommand } from '../attempt/task-command.ts';
 export type VerifiedExit = ProcessExit & {
   /** Why the task has failed although its command has not. */
   readonly flaw?: Text;
-  readonly remarks?: readonly Text[];
   /** None of the task's files is returned. */
   readonly hasNoResult?: boolean;
   /** Set if the process could write outside its folder, on another machine than its submitter. */
@@ -118,7 +117,7 @@ export async function runVerified(
     // A job's status lists only its first remarks, so each task also gets its own in its standard error.
     const lines = remarks.map((text) => `skein: ${english(text)}\n`);
     await succeeds(appendFile(request.stderrPath, lines.join('')));
-    return { ...exit, remarks, isSilent: false };
+    return { ...exit, remarks: [...(exit.remarks ?? []), ...remarks], isSilent: false };
   } catch (error) {
     if (error instanceof ProcessEnded) return 'outcome' in error.end ? error.end : { ...error.end, hasNoResult: true };
     if (!(error instanceof FailureError) || error.failure.code !== 'bad-input') throw error;

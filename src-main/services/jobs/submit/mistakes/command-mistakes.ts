@@ -18,10 +18,18 @@ export function commandMistakes(job: ResolvedJob, ofPrograms: readonly FilePlace
   const hasKnownPlaceholders =
     (isForElements || submission.matrix !== undefined) && projectProgramOf(submission) === undefined;
   return [
+    ...leadingAssignment(asked.argv),
     ...argumentLists(asked.argv),
     ...(hasKnownPlaceholders ? unknownPlaceholders(job, ofPrograms) : []),
     ...unusedLists(job),
   ];
+}
+
+/** Only a shell takes this for a variable. As a program's name, every member would see its value. */
+function leadingAssignment([program = '']: readonly string[]): readonly Mistake[] {
+  const name = /^([A-Za-z_]\w*)=/.exec(program)?.[1];
+  if (name === undefined) return [];
+  return [{ problem: msg('submit.startsWithVariable', { name }), remedy: msg('submit.startWithEnv', { name }) }];
 }
 
 function argumentLists(argv: readonly string[]): readonly Mistake[] {

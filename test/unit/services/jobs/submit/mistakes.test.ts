@@ -51,6 +51,7 @@ it.each<[Options, string]>([
   [lines('sh', '-c', 'date'), 'Put {line} into the command'],
   [{ argv: ['train', '{lr}'], matrix: ['lr=1,2', 'seed=1-3'] }, 'does not use {seed}'],
   [{ argv: ['gzip', ':::', 'a', 'b'] }, '--each-file'],
+  [{ argv: ['PGPASSWORD=secret', 'psql'] }, 'env PGPASSWORD=…'],
   [table('lake.png,640\nhill.png,800\n', 'echo', '{1}', '{2}'), '--no-header'],
   [table('Anna,Rome\nBoris,Oslo\n', 'echo', '{1}'), '--no-header'],
   [table('name,amount\nAnna,10\nBoris\n', 'echo', '{name}', '{amount}'), 'Line 3 has too few cells'],

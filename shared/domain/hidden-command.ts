@@ -18,3 +18,6 @@ export interface CommandDigests {
 /** Whether a job's specification is the log's version, which must never run. */
 export const isCommandHidden = ({ encrypted }: { readonly encrypted?: object | undefined }): boolean =>
   encrypted !== undefined;
+
+/** The part of a command's first word that everybody may see. Users also put a variable or a whole command line there. */
+export const publicProgramOf = (word: string): string => word.replace(/[\s=].*/s, '');

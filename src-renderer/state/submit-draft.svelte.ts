@@ -186,8 +186,9 @@ export class SubmitDraft {
     // Unless the job ran in another way than its text suggests, the shell follows the user's edits.
     const isSuggested = [false, true].every((isWindows) => shellOf(this.command, isWindows) === shell);
     this.chosenShell = isSuggested ? null : shell;
-    // A name that only repeats the command would be wrong once that is edited.
-    this.name = name === nameOfLine(this.command) ? '' : name;
+    // A name that only repeats the command would be wrong once that is edited, and would show its arguments to every member.
+    const repeatsArguments = /\s/.test(name) && argv.join(' ').startsWith(name);
+    this.name = repeatsArguments || name === nameOfLine(this.command) ? '' : name;
     this.env = envText({ ...submission.surroundings?.env, ...env });
     this.cwd = cwd;
     this.inputs = (submission.inputs ?? []).join('\n');

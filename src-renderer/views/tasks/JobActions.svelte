@@ -10,6 +10,7 @@
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import type { Submission } from '../../../shared/contract/submission.ts';
   import { submitJob } from '../../../shared/contract/submit-job.ts';
+  import { hiddenText } from '../../../shared/domain/hidden-command.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
@@ -119,7 +120,7 @@
   <IconButton
     icon={Copy}
     label={t('jobs.duplicateAndEdit')}
-    disabled={app.isObserver}
+    disabled={app.isObserver || (!isOwn && detail.argv[1] === hiddenText)}
     onclick={() => void app.notices.attempt(() => duplicateJob(app, detail))}
   />
   {#if ended && isOwn}<IconButton icon={Trash} label={t('newJob.remove')} onclick={() => (removing = true)} />{/if}

@@ -13,6 +13,7 @@
   import SubmitSteps from './SubmitSteps.svelte';
   import TrialCard from './TrialCard.svelte';
   import { submitJobs, withoutShellLess, type JobsToSubmit } from './submit-jobs.ts';
+  import { publicProgramOf } from '../../../shared/domain/hidden-command.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
@@ -56,7 +57,7 @@
     const { name, command, submission } = draft;
     app.trial.leave(app.client);
     // Every member sees a job's name, but not its arguments.
-    const trialName = t('newJob.trialName', { name: name.trim() || command.trim().replace(/\s.*/s, '') }).slice(0, 120);
+    const trialName = t('newJob.trialName', { name: name.trim() || publicProgramOf(command.trim()) }).slice(0, 120);
     void app.notices.attempt(() =>
       app.questions.around(app.client, [{ submission }], ([answered]) =>
         app.trial.run(app.client, trialName, answered.submission),

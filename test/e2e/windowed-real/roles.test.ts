@@ -28,7 +28,7 @@ const pages: Record<string, { any?: string; worker?: string }> = {
   tasks: { any: 'Saved jobs' },
   [running]: { any: 'Output' },
   [failed]: { any: 'Output' },
-  [secret]: { any: 'Details', worker: 'Duplicate and edit' },
+  [secret]: { any: 'Details' },
   'locks/door': { worker: 'Force release…' },
   'values/colour': { worker: 'New key' },
   'queues/photos': { worker: 'New message' },

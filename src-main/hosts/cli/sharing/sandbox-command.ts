@@ -16,8 +16,8 @@ export function addSandboxCommand(program: Command, run: ActionFactory): void {
     .command('sandbox')
     .argument('[on|off]', 'turn the sandbox on or off; omit to test it and show its status')
     .description('isolate other members’ tasks from your files')
-    .option('--network', 'give tasks a network of their own, with outgoing access (default)')
-    .option('--share-network', 'give tasks this machine’s network, so that they also reach its local servers')
+    .option('--network', 'give tasks a network of their own (default)')
+    .option('--share-network', 'let tasks also reach this machine’s localhost')
     .option('--no-network', 'block network access in the sandbox')
     .addHelpText('after', help)
     .action(run((context, flags: SandboxFlags, setting?: string) => sandbox(context, flags, setting)));

@@ -78,7 +78,8 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const { consent, ownChanges, asOf, clock } = options;
     this.#options = options;
     this.served = new ServedFiles(options.listener);
-    this.#files = new SubmittedFiles({ job: consent.scope.job, disk: consent.disk, ownChanges, asOf, clock });
+    const { job, root } = consent.scope;
+    this.#files = new SubmittedFiles({ job, root, disk: consent.disk, ownChanges, asOf, clock });
   }
 
   async lookUp(path: string): Promise<SourceEntry | null> {

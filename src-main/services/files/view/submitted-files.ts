@@ -7,6 +7,7 @@ import type { JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { withReadFailure } from '../../common/file-failure.ts';
+import { pathWithin } from '../paths/path-matching.ts';
 import { readRange, stampAt, type Found, type Location } from './disk-entries.ts';
 import type { DiskTree } from './disk-tree.ts';
 import { isOriginalOf, type OwnChanges } from './own-changes.ts';
@@ -14,6 +15,8 @@ import { childOf, toViewPath } from './view-paths.ts';
 
 export interface SubmittedFilesOptions {
   readonly job: JobId;
+  /** The real path of the job's repository or folder. */
+  readonly root: string;
   readonly disk: DiskTree;
   /** Null if the task builds on the changes of the job's other tasks, as under a lock. */
   readonly ownChanges: OwnChanges | null;
@@ -107,7 +110,8 @@ export class SubmittedFiles {
   /** Throws if this folder, or one above it, has come here since the submission. Its files keep their old times then. */
   async #checkInPlace(local: string): Promise<void> {
     const parent = dirname(local);
-    if (parent === local) return;
+    // Above the job's folder, other programs often set a folder's times or mode while its parent changes, which looks the same.
+    if (parent === local || pathWithin(local, this.#options.root) !== null) return;
     const stamp = await stampAt(local);
     if (stamp === null || this.#foldersInPlace.get(local) === stamp.inode) return;
     if (await this.#wasRenamed(local, stamp)) throw this.changed(local);

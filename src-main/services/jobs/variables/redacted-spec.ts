@@ -1,7 +1,7 @@
 /** Splits a job's specification into what every member may see, and what only those see who may read or run the job. */
 import { win32 } from 'node:path';
 import * as z from 'zod/mini';
-import { hiddenText, type CommandDigests } from '../../../../shared/domain/hidden-command.ts';
+import { hiddenText, publicProgramOf, type CommandDigests } from '../../../../shared/domain/hidden-command.ts';
 import { commandHashIn, withHiddenValues } from '../../../../shared/domain/job-variables.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { hasPlaceholders, programWords } from '../../../core/tasks/command-kinds.ts';
@@ -58,7 +58,9 @@ export function redact(spec: JobSpec, publicName: string | undefined, digest: (v
 
 /** A whole command line that was passed as one word fails, but has its arguments in it. */
 function programOf([program = '', ...others]: readonly string[]): string {
-  return others.length > 0 || win32.isAbsolute(program) ? program : program.replace(/\s.*/s, '');
+  if (others.length > 0) return program.replace(/^(\w+)=.*/s, '$1');
+  // The path of a program may have spaces.
+  return win32.isAbsolute(program) ? program.replace(/\s+-\S.*/s, '') : publicProgramOf(program);
 }
 
 const lettersOf = (text: string): string => text.replaceAll(/[^\p{L}\p{N}]/gu, '');
@@ -70,6 +72,7 @@ const lettersOf = (text: string): string => text.replaceAll(/[^\p{L}\p{N}]/gu, '
 export function repeatsCommand(name: string, argv: readonly string[], outputs: readonly string[]): boolean {
   const lines = [argv.join(' '), ...argv.filter((word) => /\s/.test(word))];
   const start = lettersOf(name);
+  if (start !== '' && lettersOf(publicProgramOf(argv[0] ?? '')).startsWith(start)) return false;
   return (
     lines.some((line) => lettersOf(line).startsWith(start)) || outputs.some((path) => win32.basename(path) === name)
   );

@@ -63,6 +63,19 @@ it('only hidden arguments pass for those of an allowed command', () => {
 });
 
 it.each([
+  [['PGPASSWORD=secret', 'psql'], 'PGPASSWORD'],
+  [['PGPASSWORD=secret psql'], 'PGPASSWORD'],
+  [['/usr/bin/mysql -psecret'], '/usr/bin/mysql'],
+])('the first word of %j is logged as %s', (argv, program) => {
+  const spec = { name: argv.join(' '), argv, env: {}, outputs: [] } as unknown as Parameters<typeof redact>[0];
+  expect(redact(spec, undefined, () => '').argv).toEqual([program, '…']);
+});
+
+it('a name that is only the program’s is public', () => {
+  expect(repeatsCommand('backup', ['./backup.sh', '--password', 'secret'], [])).toBe(false);
+});
+
+it.each([
   ['zip -P "secret" a.zip', true],
   ['sh -c zip -P', true],
   ['a.zip', true],

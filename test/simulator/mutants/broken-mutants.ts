@@ -79,7 +79,7 @@ export const brokenMutants: readonly Mutant[] = [
     ...inFile('command-kinds'),
     name: 'estimate-shared-by-scripts',
     fault: 'all scripts of an interpreter share their history',
-    original: '[slots, programWords(argv)]',
+    original: '[slots, digests ? (digests.program ?? argv.slice(0, 1)) : programWords(argv)]',
     mutated: '[slots, argv[0]]',
   },
 ];

@@ -19,10 +19,10 @@ describe.skipIf(process.platform === 'win32')('the login shell', () => {
   it('runs again only after its files have changed or it has failed, and its last variables stay meanwhile', async () => {
     let now = 0;
     let version = 'first';
-    const printed = [{}, { THEME: 'dark' }, {}, { THEME: 'light' }];
+    const printed: Record<string, string>[] = [{}, { THEME: 'dark' }, {}, { THEME: 'light' }];
     const login = systemLoginEnvironment(
       { now: () => now as never },
-      async () => (printed.shift() ?? expect.unreachable()) as Record<string, string>,
+      async () => printed.shift() ?? expect.unreachable(),
       async () => version,
     );
     const themeLater = async (): Promise<string | undefined> => {

@@ -2,6 +2,7 @@ import { platform } from 'node:os';
 import { join } from 'node:path';
 import { unwrapResult } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
+import { systemLocales } from '../adapters/process/local-locale.ts';
 import { lockFile } from '../adapters/disk/process-lock.ts';
 import { usableLinks } from '../adapters/libp2p/local-addresses.ts';
 import { probeMulticast } from '../adapters/libp2p/multicast-probe.ts';
@@ -150,6 +151,7 @@ async function openServices(
   const startedAt = systemClock.wall();
   return createServices({
     loginEnvironment: systemLoginEnvironment(systemClock),
+    locales: systemLocales,
     stopping,
     invitations,
     requests,

@@ -1,4 +1,5 @@
 import { gpuVariablesOf } from '../../shared/domain/gpu-variables.ts';
+import { systemLocales } from '../adapters/process/local-locale.ts';
 import { findGpus, readGpuUsage } from '../adapters/process/gpus.ts';
 import { graphicsCards } from '../adapters/process/graphics-cards.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
@@ -56,6 +57,7 @@ export function createExecutionParts(
     connected,
     logger,
     hasProgram: inventory.hasProgram,
+    locales: systemLocales,
     programPath: inventory.programPath,
     storedOutput: inventory.storedOutput,
     versionOf: inventory.versionOf,

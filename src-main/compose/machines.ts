@@ -23,7 +23,7 @@ import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { MachineReports } from '../services/swarm/machine-reports.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
 import { Waker } from '../services/swarm/waker.ts';
-import { installedLocales } from '../os/local-locale.ts';
+import { installedLocales } from '../adapters/process/local-locale.ts';
 import { StoredRecord } from '../store/record.ts';
 import type { AllExecutionParts } from './execution.ts';
 import type { AllFileParts } from './file-transfer.ts';

@@ -1,4 +1,5 @@
 import type { SkeinServices } from '../api/service-interfaces.ts';
+import type { Locales } from '../ports/locales.ts';
 import type { LocalSockets } from '../ports/local-sockets.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { AutostartSetting } from '../ports/autostart.ts';
@@ -72,6 +73,7 @@ export interface ServicesOptions {
   readonly managed: ManagedMachine;
   readonly logger: Logger;
   readonly loginEnvironment: LoginEnvironment;
+  readonly locales: Locales;
   readonly policy: PolicyFile;
   readonly sharing: SharingMonitor;
   readonly clock: Clock;
@@ -107,7 +109,11 @@ export function createServices(options: ServicesOptions): SkeinServices {
         withAnswers: (submission) => withAnswers(requirePeer(holder), submission),
       }),
     },
-    { login: options.loginEnvironment, answersFor: (submission) => Answers.for(requirePeer(holder), submission) },
+    {
+      login: options.loginEnvironment,
+      locales: options.locales,
+      answersFor: (submission) => Answers.for(requirePeer(holder), submission),
+    },
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });
   const services = {

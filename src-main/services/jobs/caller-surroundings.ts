@@ -6,6 +6,7 @@ import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { localTimeZone } from '../../os/local-time-zone.ts';
+import type { Locales } from '../../ports/locales.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
@@ -18,12 +19,13 @@ import {
 } from './variables/activated-environment.ts';
 import { callerLocale } from './variables/caller-locale.ts';
 import { inheritedVariables, namedLoginVariables } from './variables/inherited-variables.ts';
-import { wordsOfCommand } from './variables/named-variables.ts';
+import { wordsOfCommand } from './named-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
 
 interface Sources {
   readonly login: LoginEnvironment;
+  readonly locales: Locales;
   readonly answersFor: (submission: CheckedSubmission) => Promise<Answers>;
 }
 
@@ -67,7 +69,7 @@ async function agreedSecrets(
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
   { callerEnv, ...submission }: CheckedSubmission,
-  { login, answersFor }: Sources,
+  { login, locales, answersFor }: Sources,
 ): Promise<Resolved> {
   const earlier = submission.surroundings;
   const programInHome = await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {});
@@ -78,7 +80,7 @@ async function resolveSurroundings(
   const { agreed, open } = await agreedSecrets(inherited.namedSecrets, submission, answersFor);
   const programs = possiblePrograms(tokenizeCommand(submission.argv));
   const zone = localTimeZone(callerEnv);
-  const locale = await callerLocale(callerEnv, earlier?.locale);
+  const locale = await callerLocale(callerEnv, earlier?.locale, locales);
   const surroundings = {
     timeZone: isTimeZone(zone) ? zone : 'UTC',
     locale,

@@ -1,6 +1,6 @@
 /** A command's variables, time zone and standard input, and lists and loops that scripts rely on. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { installedLocales } from '../../../src-main/os/local-locale.ts';
+import { installedLocales } from '../../../src-main/adapters/process/local-locale.ts';
 import { sharedHousehold } from './household.ts';
 
 const { folder, machine } = sharedHousehold(['ada', 'bob', 'cy']);

@@ -155,6 +155,7 @@ export class AttemptContexts {
       environments,
       programs,
       lockTurns: this.#options.lockTurns,
+      locales: this.#options.locales,
       fetcher,
       variablesOf: async (manifest, signal) =>
         this.#parts.admission.allowedVariables(

@@ -1,3 +1,4 @@
+import type { Locales } from '../../../ports/locales.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -52,6 +53,7 @@ export interface TaskExecutorOptions
   readonly memoryReports: Pick<MemoryReports, 'publishIfDue'>;
   readonly runTool: RunTool;
   readonly hasProgram: ExecutableCheck;
+  readonly locales: Locales;
   readonly storedOutput: Launcher['storedOutput'];
   /** Lets the runner get ready while an attempt's inputs arrive. */
   readonly prepareRunner: () => void;

@@ -1,6 +1,6 @@
 import { isNeutralLocale, localeIn, type Locale } from '../../../../shared/domain/locale.ts';
 import { localesLevel } from '../../../core/levels/feature-levels.ts';
-import { sessionLocale, usableLocale } from '../../../os/local-locale.ts';
+import type { Locales } from '../../../ports/locales.ts';
 import type { Replica } from '../../replica/replica.ts';
 
 /**
@@ -10,10 +10,11 @@ import type { Replica } from '../../replica/replica.ts';
 export async function callerLocale(
   callerEnv: Readonly<Record<string, string>> | undefined,
   earlier: Locale | undefined,
+  locales: Locales,
 ): Promise<Locale | undefined> {
   const locale =
-    callerEnv === undefined ? (earlier ?? (await sessionLocale())) : { ...earlier, ...localeIn(callerEnv) };
-  if (process.platform !== 'win32') return usableLocale(locale);
+    callerEnv === undefined ? (earlier ?? (await locales.ofSession())) : { ...earlier, ...localeIn(callerEnv) };
+  if (process.platform !== 'win32') return locales.usable(locale);
   return Object.keys(locale).length === 0 ? undefined : locale;
 }
 

@@ -1,3 +1,4 @@
+import type { Locales } from '../../../../ports/locales.ts';
 import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
 import type { EnvironmentRequest, Environments } from '../../../environments/environments.ts';
 import type { WorkFolders } from '../../../files/task-folders/work-folders.ts';
@@ -16,6 +17,7 @@ export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
   readonly lockTurns: Pick<LockTurns, 'isSubmitterPresent' | 'refreshInputs'>;
   /** The job's variables, as far as this machine's owner allows them. Throws a FailureError. */
+  readonly locales: Locales;
   readonly variablesOf: (manifest: JobManifest, signal: AbortSignal) => Promise<VariableValues>;
   readonly folders: Pick<WorkFolders, 'prepare'>;
   readonly diskSpace: TaskDiskSpace;

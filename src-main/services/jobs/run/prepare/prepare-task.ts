@@ -96,7 +96,7 @@ async function prepareWith(
   const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
-    ...(await localeVariablesFor(manifest.locale)),
+    ...(await localeVariablesFor(manifest.locale, context.locales)),
     ...(view === null ? variables : withActivatedEnvironment(variables)),
   };
   const environment = await prepareEnvironment(work, manifest, context, signal);

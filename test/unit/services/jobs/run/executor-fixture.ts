@@ -3,6 +3,7 @@ import type { AcceptLimits } from '../../../../../shared/domain/accept-limits.ts
 import { nodeId, type NodeId, type SwarmId } from '../../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../../shared/domain/sharing-conditions.ts';
+import { systemLocales } from '../../../../../src-main/adapters/process/local-locale.ts';
 import { localSockets } from '../../../../../src-main/adapters/system/local-sockets.ts';
 import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
@@ -140,6 +141,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       wrapRunner: () => programs,
     },
     hasProgram: async () => owner().hasProgram,
+    locales: systemLocales,
     programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
     runTool: () => Promise.reject(new Error('no job here is watched for evidence')),
     storedOutput: async () => null,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
 import { createIdentity, type Identity } from '../../../../../src-main/adapters/libp2p/identity.ts';
-import { fallbackLocale, posixNameOf } from '../../../../../src-main/os/local-locale.ts';
+import { posixNameOf, systemLocales } from '../../../../../src-main/adapters/process/local-locale.ts';
 import type { AttemptWork } from '../../../../../src-main/services/common/attempt-work.ts';
 import { identityOf } from '../../../../../src-main/services/files/ledger/runs.ts';
 import { localeVariablesFor } from '../../../../../src-main/services/jobs/run/attempt/locale-variables.ts';
@@ -117,9 +117,9 @@ it('a job inherits the variables that its command names wherever they were set, 
 
 it('a worker replaces its own locale by the job’s, but takes no path, no other variable and no locale that it lacks', async () => {
   const locale = { LANG: 'xx_XX.UTF-8', LC_CTYPE: 'UTF-8', LC_COLLATE: 'C', LC_TIME: '/tmp/x', LD_PRELOAD: 'x.so' };
-  expect(await localeVariablesFor(locale, { LC_ALL: 'de_DE.UTF-8' })).toEqual({
-    LANG: fallbackLocale,
-    LC_CTYPE: fallbackLocale,
+  expect(await localeVariablesFor(locale, systemLocales, { LC_ALL: 'de_DE.UTF-8' })).toEqual({
+    LANG: systemLocales.fallback,
+    LC_CTYPE: systemLocales.fallback,
     LC_COLLATE: 'C',
     LC_ALL: '',
   });

@@ -8,14 +8,15 @@ import {
   localeCharsMax,
   localeIn,
   type Locale,
-} from '../../shared/domain/locale.ts';
+} from '../../../shared/domain/locale.ts';
+import type { Locales } from '../../ports/locales.ts';
 
 const toolTimeoutMs = 10_000;
 /** After this time, a locale that was installed meanwhile is noticed. */
 const listLifetimeMs = 60_000;
 
 /** Reads UTF-8, and has the numbers of the C locale. Older versions of macOS lack `C.UTF-8`. */
-export const fallbackLocale = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';
+const fallbackLocale = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';
 
 /** Null if the program is missing or fails. */
 const outputOf = (program: string, args: readonly string[]): Promise<string | null> =>
@@ -51,7 +52,7 @@ export function installedLocales(): Promise<readonly string[]> {
  * Replaces the locales that this machine lacks, with which programs would print warnings and not even read UTF-8. That includes
  * `LC_CTYPE=UTF-8`, which terminals set on macOS.
  */
-export async function usableLocale(locale: Locale): Promise<Locale> {
+async function usableLocale(locale: Locale): Promise<Locale> {
   const isUsable = async (name: string, value: string): Promise<boolean> =>
     name === 'LANGUAGE' || isNeutralLocale(value) || (await installedLocales()).includes(canonicalLocaleName(value));
   const usable: Record<string, string> = {};
@@ -63,9 +64,11 @@ export async function usableLocale(locale: Locale): Promise<Locale> {
 let macRegion: Promise<string | null> | undefined;
 
 /** The locale of the user's session. On macOS only terminals set the variables, from the region in the system's settings. */
-export async function sessionLocale(): Promise<Locale> {
+async function sessionLocale(): Promise<Locale> {
   const locale = localeIn(process.env);
   if (process.platform !== 'darwin' || Object.keys(locale).length > 0) return locale;
   const region = await (macRegion ??= outputOf('defaults', ['read', '-g', 'AppleLocale']));
   return localeIn({ LANG: posixNameOf(region ?? '') });
 }
+
+export const systemLocales: Locales = { fallback: fallbackLocale, usable: usableLocale, ofSession: sessionLocale };

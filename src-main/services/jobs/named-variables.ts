@@ -2,11 +2,11 @@
 import { readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, parse, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
-import { workdirOf } from '../../../../shared/domain/file-modes.ts';
-import { toFsPath } from '../../../os/fs-path.ts';
-import { tokenizeCommand, tokenizeScript } from '../../common/command-words/command-tokenizer.ts';
-import { FolderReaders } from '../submit/guess/folder-readers.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
+import { workdirOf } from '../../../shared/domain/file-modes.ts';
+import { toFsPath } from '../../os/fs-path.ts';
+import { tokenizeCommand, tokenizeScript } from '../common/command-words/command-tokenizer.ts';
+import { FolderReaders } from './submit/guess/folder-readers.ts';
 
 const scriptBytesMax = 1_024 * 1_024;
 

@@ -111,6 +111,8 @@ export const services = {
           isOffered: z.boolean(),
           reason: textSchema,
           pinnedCallers: z.optional(pinnedCallersSchema),
+          /** The names of the callers that have left the swarm. They may no longer call, even if they join again. */
+          departedCallers: z.optional(z.array(z.string())),
         }),
       ),
     ),

@@ -1,4 +1,5 @@
 /** What a user of this Linux system must do to get what the sandbox and the views need. */
+import { existsSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import { quoteShellArgument } from '../../shared/domain/shell-quote.ts';
 import type { Text } from '../../shared/language/message.ts';
@@ -43,5 +44,15 @@ export function namespaceRemedy(): Text | null {
   const profile = quoteShellArgument(`${appArmorPreamble} ${appArmorProfile(name, process.execPath)}`);
   return msg('machine.allowNamespaces', {
     command: `echo ${profile} | sudo tee ${file} && sudo apparmor_parser --replace ${file}`,
+  });
+}
+
+/** How to let fusermount3 mount in `folder` where AppArmor limits its places and options, as since Ubuntu 25.04; null elsewhere. */
+export function mountRemedy(folder: string, profiles = '/etc/apparmor.d'): Text | null {
+  const profile = `${profiles}/fusermount3`;
+  if (!existsSync(profile)) return null;
+  const rules = quoteShellArgument(`mount fstype=fuse.skein -> ${folder}/*/, umount ${folder}/*/,`);
+  return msg('fuse.allowInAppArmor', {
+    command: `echo ${rules} | sudo tee -a ${profiles}/local/fusermount3 && sudo apparmor_parser --replace ${profile}`,
   });
 }

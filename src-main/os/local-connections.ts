@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { isIPv4, type Socket } from 'node:net';
 import { endianness, release } from 'node:os';
 
-/** `unknown-user`: the other end was closed before it could be looked up. */
-export type ConnectionRefusal = 'other-user' | 'unknown-user';
+/** `unknown-user`: the other end was closed before it could be looked up. `no-table`: `/proc/net/tcp` is unreadable or empty. */
+export type ConnectionRefusal = 'other-user' | 'unknown-user' | 'no-table';
 
 /** A table is read in parts, so a row can be missed while other connections come and go. */
 const lookUpsMax = 3;
@@ -49,8 +49,9 @@ async function refusalOf(socket: Socket): Promise<ConnectionRefusal | null> {
     // With WSL's mirrored networking, the other end of a connection that is still there belongs to Windows.
     if (/microsoft/i.test(release()) && findRow(table, endpoint(server), endpoint(client))) return null;
   }
-  // Android and WSL 1 list no sockets, not even the server's.
-  return /^\s*\d+:/m.test(await readTable('tcp')) ? 'unknown-user' : null;
+  if (/^\s*\d+:/m.test(await readTable('tcp'))) return 'unknown-user';
+  // WSL 1 has the sockets of Windows, and lists none, not even the server's.
+  return /Microsoft/.test(release()) ? null : 'no-table';
 }
 
 /** Empty if the system does not have or show it. */
@@ -58,7 +59,7 @@ async function readTable(name: 'tcp' | 'tcp6'): Promise<string> {
   try {
     return await readFile(`/proc/net/${name}`, 'latin1');
   } catch (error) {
-    if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
+    if (['ENOENT', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return '';
     throw error;
   }
 }

@@ -394,7 +394,7 @@ it('a machine that returns has lost its rights, also where the owner was off', {
     const wanted = { name: owner, target: { echo: true as const }, callers: ['guest'], pinnedCallers };
     const frames = await apiOf(owner).services.offer(wanted, { signal: ended.signal });
     const frame = await frames.next();
-    return frame.done === true ? undefined : frame.value.pinnedCallers;
+    return { frames, ...(frame.done === true ? expect.unreachable() : frame.value) };
   };
   const rightsOn = async (owner: Name) => {
     const { accepts, fullRights } = await apiOf(owner).policy.get();
@@ -409,11 +409,11 @@ it('a machine that returns has lost its rights, also where the owner was off', {
     });
     return { accepts: accepts.from, fullRights: fullRights?.length, senders: always.length, call };
   };
-  let pinnedCallers;
+  const offers: Awaited<ReturnType<typeof offer>>[] = [];
   for (const owner of owners) {
     await apiOf(owner).policy.set({ accepts: { from: 'listed', members: ['guest'] }, fullRights: ['guest'] });
     await apiOf(owner).sending.trust({ machine: 'guest', always: true });
-    pinnedCallers = await offer(owner);
+    offers.push(await offer(owner));
     expect(await rightsOn(owner)).toEqual({ accepts: 'listed', fullRights: 1, senders: 1, call: 'works' });
   }
 
@@ -421,7 +421,12 @@ it('a machine that returns has lost its rights, also where the owner was off', {
   await apiOf('guest').swarm.leave({ force: true });
   await joinSwarm(apiOf('guest'), (await apiOf('admin').swarm.invite({ role: 'submitter', autoApprove: true })).link);
   await absent.start();
-  await offer('bystander', pinnedCallers);
+  await offer('bystander', offers[1]?.pinnedCallers);
+  const told = await until('the offer to name its lost caller', waitMs, async () => {
+    const frame = await offers[0]?.frames.next();
+    return frame?.done === false && frame.value.departedCallers?.length ? frame.value.departedCallers : null;
+  });
+  expect(told).toEqual(['guest']);
   for (const owner of owners) {
     await until(`${owner} to learn of it`, waitMs, async () =>
       (await apiOf(owner).policy.get()).accepts.from === 'listed' ? null : true,

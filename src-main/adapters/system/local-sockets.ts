@@ -10,6 +10,7 @@ const loopback = '127.0.0.1';
 const connectionsMax = 1_024;
 const refusalFailures = {
   'other-user': makeFailure('not-authorised', msg('network.otherUserRefused')),
+  'no-table': makeFailure('not-authorised', msg('network.noSocketTable'), msg('network.allowSocketTable')),
   'unknown-user': makeFailure('not-authorised', msg('network.unknownUserRefused'), msg('network.keepConnectionOpen')),
 };
 

@@ -31,6 +31,8 @@ export interface ServiceRegistrationState {
   readonly instance: string;
   readonly isOffered: boolean;
   readonly reason: Text;
+  /** The callers that have lost their right. */
+  readonly departed: readonly NodeId[];
 }
 
 export interface ServiceRegistrarOptions {
@@ -91,7 +93,8 @@ export class ServiceRegistrar {
         else if (failure !== null && !isOutage(failure.code)) ownInstances.remove(instance);
         else ownInstances.add({ ...registration, id: instance, node: self, number, since: clock.wall() });
         isOffered = failure === null;
-        const state = { instance, isOffered, reason: failure?.message ?? '' };
+        const departed = (registration.callers ?? []).filter((caller) => registration.hasDeparted?.(caller) === true);
+        const state = { instance, isOffered, reason: failure?.message ?? '', departed };
         if (JSON.stringify(state) !== last) yield state;
         last = JSON.stringify(state);
       } while (await pause(clock, checkEveryMs, signal));

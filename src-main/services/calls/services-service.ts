@@ -70,7 +70,10 @@ export function createServicesService(
           'echo' in target
             ? offerEcho(peer.serviceRegistrar, registration, until)
             : peer.serviceRegistrar.register({ ...registration, target }, until);
-        for await (const state of states) yield { ...state, ...(pinnedCallers && { pinnedCallers }) };
+        for await (const { departed, ...state } of states) {
+          const departedCallers = departed.map((caller) => nodeRef(peer.membership, caller).name);
+          yield { ...state, ...(pinnedCallers && { pinnedCallers, departedCallers }) };
+        }
       });
     },
     call: async (input, { signal }) => {

@@ -1,6 +1,9 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { installRemedy } from '../../../src-main/os/linux-remedies.ts';
+import { installRemedy, mountRemedy } from '../../../src-main/os/linux-remedies.ts';
 
 it.each([
   ['ID=linuxmint\nID_LIKE="ubuntu debian"', 'Install the package passt: sudo apt install passt'],
@@ -10,4 +13,13 @@ it.each([
   ['ID=nixos', 'Install the package passt.'],
 ])('tells a user of %j how to install a package', (osRelease, remedy) => {
   expect(english(installRemedy('passt', osRelease))).toBe(remedy);
+});
+
+it('offers a rule for mounts only where AppArmor has a profile for fusermount3', () => {
+  using profiles = mkdtempDisposableSync(join(tmpdir(), 'skein-profiles-'));
+  expect(mountRemedy('/tmp/views', profiles.path)).toBeNull();
+  writeFileSync(join(profiles.path, 'fusermount3'), '');
+  expect(english(mountRemedy('/tmp/views', profiles.path) ?? '')).toContain(
+    `echo 'mount fstype=fuse.skein -> /tmp/views/*/, umount /tmp/views/*/,' | sudo tee -a ${profiles.path}/local/fusermount3`,
+  );
 });

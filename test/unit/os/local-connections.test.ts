@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { promisify } from 'node:util';
@@ -36,6 +36,19 @@ describe.runIf(process.platform === 'linux')('a local port', () => {
     expect(await Promise.all([read(port, 4711), read(port, 4711)])).toEqual(['', '']);
     expect(refusals).toEqual(['other-user']);
   });
+
+  it.runIf(spawnSync('unshare', ['--mount', 'true']).status === 0)(
+    'refuses everybody without the table of sockets',
+    async () => {
+      const server = `const { onlyOwnUser } = await import('${import.meta.resolve('../../../src-main/os/local-connections.ts')}');
+      const report = (what) => { console.log(what); process.exit() };
+      const server = net.createServer(onlyOwnUser(() => report('admitted'), report));
+      server.listen(0, '127.0.0.1', () => net.connect(server.address().port, '127.0.0.1').on('error', () => {}))`;
+      const hide = 'mount -t tmpfs tmpfs /proc/$$/net; exec "$0" -e "$1"';
+      const { stdout } = await promisify(execFile)('unshare', ['--mount', 'sh', '-ec', hide, process.execPath, server]);
+      expect(stdout).toBe('no-table\n');
+    },
+  );
 
   it('does not take a closed connection for root’s', async () => {
     const { port, refusals, admit } = await startServer();

@@ -8,6 +8,7 @@ export const fuse = {
   'fuse.mountRefused': 'This system does not let Skein mount a FUSE file system: {detail}',
   'fuse.allowDevice': 'Most systems allow that to every user: sudo chmod 666 /dev/fuse',
   'fuse.containerRemedy': 'If this is a container, start it with: {options}',
+  'fuse.allowInAppArmor': 'AppArmor limits what fusermount3 may mount here. To allow Skein’s mounts: {command}',
   'fuse.works': 'Tasks on this machine can fetch files on demand.',
   'fuse.onlyOwnTasks':
     'Only your own tasks fetch files on demand here, because you allow others only certain commands.',

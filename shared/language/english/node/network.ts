@@ -56,5 +56,8 @@ export const network = {
   'network.otherUserRefused': 'Another user of this machine tried to connect. The port is only for you.',
   'network.unknownUserRefused': 'A program closed its connection before Skein could tell that it was yours.',
   'network.keepConnectionOpen': 'Let the program wait for an answer, as “nc -N” does.',
+  'network.noSocketTable':
+    'Skein cannot tell whose a connection is, because this system does not show it /proc/net/tcp.',
+  'network.allowSocketTable': 'Let Skein read that file. A systemd service must not have ProcSubset=pid.',
   'network.cannotListen': 'Cannot listen on port {port}: {cause}',
 } as const;

@@ -10,6 +10,8 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.mountRefused': 'Dieses System lässt Skein kein FUSE-Dateisystem einhängen: {detail}',
   'fuse.allowDevice': 'Die meisten Systeme erlauben das jedem Konto: sudo chmod 666 /dev/fuse',
   'fuse.containerRemedy': 'Falls dies ein Container ist, starte ihn mit: {options}',
+  'fuse.allowInAppArmor':
+    'AppArmor beschränkt hier, was fusermount3 einhängen darf. So erlaubst du es für Skein: {command}',
   'fuse.works': 'Aufgaben auf diesem Rechner können Dateien bei Bedarf holen.',
   'fuse.onlyOwnTasks':
     'Nur deine eigenen Aufgaben holen hier Dateien bei Bedarf, weil du anderen nur bestimmte Befehle erlaubst.',

@@ -62,5 +62,8 @@ export const network: Record<keyof typeof english, string> = {
   'network.unknownUserRefused':
     'Ein Programm hat seine Verbindung geschlossen, bevor Skein erkennen konnte, ob sie von dir ist.',
   'network.keepConnectionOpen': 'Lass das Programm auf eine Antwort warten, wie es „nc -N“ tut.',
+  'network.noSocketTable':
+    'Skein kann nicht erkennen, von wem eine Verbindung ist, weil dieses System ihm /proc/net/tcp nicht zeigt.',
+  'network.allowSocketTable': 'Lass Skein diese Datei lesen. Ein systemd-Dienst darf nicht ProcSubset=pid haben.',
   'network.cannotListen': 'Port {port} lässt sich nicht öffnen: {cause}',
 };

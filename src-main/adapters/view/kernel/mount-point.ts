@@ -2,7 +2,7 @@ import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, real
 import { basename, dirname, join } from 'node:path';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { installRemedy } from '../../../os/linux-remedies.ts';
+import { installRemedy, mountRemedy } from '../../../os/linux-remedies.ts';
 import { listMounts } from '../../../os/mount-points.ts';
 import type { ViewFlaw } from '../../../ports/file-view.ts';
 import type { RunTool } from '../../../ports/helper-process.ts';
@@ -96,7 +96,10 @@ export class MountPoint {
         case 'missing':
           return absent(msg('fuse.noFusermount'), installRemedy('fuse3'));
         case 'failed':
-          return absent(msg('fuse.mountRefused', { detail: outcome.detail }), containerRemedy());
+          return absent(
+            msg('fuse.mountRefused', { detail: outcome.detail }),
+            mountRemedy(dirname(this.path)) ?? containerRemedy(),
+          );
         case 'timed-out':
           return { reason: msg('fuse.testUnfinished'), isAbsent: false };
       }

@@ -131,6 +131,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
     server !== null
       ? { path: server.path }
       : parseLocalAddress(flags.tcp === undefined ? '--http' : '--tcp', flags.tcp ?? flags.http ?? '');
+  const departed = new Set<string>();
   try {
     await followUntilInterrupted(context, async (client, signal) => {
       const states = await client.services.offer(
@@ -148,10 +149,19 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
         },
         { signal },
       );
-      for await (const { isOffered, reason } of states)
-        context.note(
-          isOffered ? `Offering “${name.toLowerCase()}”. Press Ctrl+C to stop.` : `Not offered now: ${reason}`,
-        );
+      let shown = '';
+      for await (const { isOffered, reason, departedCallers = [] } of states) {
+        const line = isOffered
+          ? `Offering “${name.toLowerCase()}”. Press Ctrl+C to stop.`
+          : `Not offered now: ${reason}`;
+        if (line !== shown) context.note((shown = line));
+        for (const caller of new Set(departedCallers).difference(departed)) {
+          departed.add(caller);
+          context.note(
+            `${caller} has left the swarm and may no longer call. If it joins again, start this command anew.`,
+          );
+        }
+      }
     });
   } finally {
     await server?.close();

@@ -17,6 +17,7 @@ import { shareKeyboard } from '../terminal/keyboard.ts';
 const portPollMs = 200;
 const refusalReasons = {
   'other-user': 'it came from another user of this machine.',
+  'no-table': 'Skein cannot tell whose it is, because this system does not show it /proc/net/tcp.',
   'unknown-user': 'it was closed before Skein could tell that it was yours.',
 };
 

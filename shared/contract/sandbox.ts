@@ -10,11 +10,16 @@ const settingsSchema = z.object({
 });
 export type SandboxConfig = z.infer<typeof settingsSchema>;
 
+const pastaNeedSchema = z.enum(['missing', 'outdated']);
+export type PastaNeed = z.infer<typeof pastaNeedSchema>;
+
 const sandboxSchema = z.extend(settingsSchema, {
   /** Why the sandbox does not work on this machine, according to a test run just now; null if it works. */
   flaw: z.nullable(z.string()),
   /** Why sandboxed tasks have no outgoing access although they may, and the remedy. */
   networkFlaw: z.optional(z.string()),
+  /** Set if the network needs a download of the program `pasta`. With an outdated one, closed ports time out instead of refusing. */
+  pastaNeed: z.optional(pastaNeedSchema),
 });
 export type SandboxState = z.infer<typeof sandboxSchema>;
 
@@ -24,7 +29,7 @@ export const sandbox = {
   get: procedure.output(sandboxSchema),
   /**
    * Changes the settings of the sandbox. Fails with `precondition-failed` if the sandbox would not work. Running tasks
-   * are not affected.
+   * are not affected. `download` first gets `pasta` from conda-forge.
    */
-  set: procedure.input(z.partial(settingsSchema)).output(sandboxSchema),
+  set: procedure.input(z.partial(z.extend(settingsSchema, { download: z.boolean() }))).output(sandboxSchema),
 };

@@ -8,6 +8,11 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { whyIneligible } from '../core/tasks/placement.ts';
 import { records } from '../formats/records.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
+import {
+  downloadProgram,
+  type ProgramDownload,
+  type ProgramDownloads,
+} from '../services/environments/download-program.ts';
 import type { EnvironmentParts } from '../services/environments/environment-parts.ts';
 import { withDownloadedTools } from '../services/environments/own-tools.ts';
 import { Replicator } from '../services/files/copies/replicator.ts';
@@ -68,7 +73,7 @@ import { LockTurns } from '../services/jobs/inputs/lock-turns.ts';
 import { refreshInputs } from '../services/jobs/submit/refresh-inputs.ts';
 
 /** With the components that only other areas use. */
-export interface AllFileParts extends FileParts, EnvironmentParts {
+export interface AllFileParts extends FileParts, EnvironmentParts, ProgramDownloads {
   readonly link: LinkScheduler;
   readonly traffic: TrafficCounter;
   readonly parts: ManifestParts;
@@ -125,7 +130,8 @@ export async function openFileParts(
   };
   const hasSpaceFor = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
   const environmentParts = createEnvironmentParts(machine, stack, exchange);
-  const tools = withDownloadedTools({ ...environmentParts, self, runTool, runner, env: baseEnvironment });
+  const ownEnvironments = { ...environmentParts, self, runTool, runner, env: baseEnvironment };
+  const tools = withDownloadedTools(ownEnvironments);
   const pieces = new Pieces({ ...common, home: home.pieces, runTool: tools, formats: machine.programs.formats });
   const absentInputs = new AbsentInputs(common);
   const inputReader = new InputReader({ ...common, signer: identity, pieces, absentInputs: absentInputs, hasSpaceFor });
@@ -230,6 +236,8 @@ export async function openFileParts(
     taskFiles: new TaskFiles({ ...copying, replicator }),
     jobVariables: new JobVariables({ ...common, identity, membership, connected }),
     ...environmentParts,
+    downloadProgram: (download: ProgramDownload, signal: AbortSignal) =>
+      downloadProgram(ownEnvironments, download, signal),
     pieces,
     resultForwarder,
     inputCopies,

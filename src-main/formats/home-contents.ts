@@ -18,6 +18,7 @@ export const machineEntries: readonly HomeEntry[] = [
   },
   { file: 'reserve', about: 'disk space that is set aside, so that the node can go on when the disk is full' },
   { file: 'content/', about: 'the blob store: inputs and results, by hash' },
+  { file: 'pasta', about: 'the program for the sandbox’s network, if you have had it downloaded' },
   { file: '.skein-downloads/', about: 'temporary files while packages are solved and downloaded' },
   {
     file: `${undeliveredFolder}/`,

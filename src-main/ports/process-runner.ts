@@ -107,6 +107,8 @@ export type ProcessExit =
     readonly leftInTemporary?: readonly StrayFile[];
     /** The path of one of them that its command names as a result, and that the submitter does not have. */
     readonly lostResult?: string;
+    /** It has tried to use the network in a sandbox that had none. */
+    readonly missedNetwork?: MissedNetwork;
     /** How its surroundings, such as the sandbox, may have made it fail. */
     readonly failureRemarks?: readonly Text[];
     /** What its user should know even if it has succeeded. */
@@ -114,6 +116,9 @@ export type ProcessExit =
     /** Set if it did not have the real home. */
     readonly homeUse?: HomeUse;
   };
+
+/** Since when a sandbox has had no network. */
+export type MissedNetwork = 'from-start' | 'midway';
 
 /** A file outside a task's folder, at `path` in a `place` such as `/tmp` or `~`. */
 export interface StrayFile {

@@ -1,6 +1,7 @@
+import type { PastaNeed } from '../../shared/contract/sandbox.ts';
 import type { FixedEntry } from './file-view.ts';
 import type { OtherNetwork } from './local-sockets.ts';
-import type { ProcessRequest } from './process-runner.ts';
+import type { MissedNetwork, ProcessRequest } from './process-runner.ts';
 
 /** Where a process finds the folder `temporary`. With a `root`, `/tmp` is part of that. */
 export const temporaryPathIn = ({ root }: Pick<ProcessRequest, 'root'>): string =>
@@ -37,6 +38,23 @@ export interface SandboxFlaw {
   readonly isAbsent: boolean;
 }
 
+export interface NetworkRequest {
+  /** A network may serve the processes of one user in turn; with null, it is a new one. */
+  readonly user: string | null;
+  /** The path of a `pasta` for a system that has none, or an old one. */
+  readonly downloadedPasta: string | null;
+}
+
+/** What the kernel has counted in a network since it was lent. */
+export interface NetworkUse {
+  /** Set if a process has tried to reach another machine or a name server while the network had no outgoing access. */
+  readonly missed: MissedNetwork | undefined;
+  /** A connection to its own loopback was refused. */
+  readonly wasRefusedLocally: boolean;
+  /** A server in it has got a connection. */
+  readonly hasServed: boolean;
+}
+
 /** A network that one process has to itself until it is disposed of. It has outgoing access, and none to this machine's loopback. */
 export interface OwnNetwork extends OtherNetwork, Disposable {
   /** Why it has no outgoing access, and the remedy; null if it has. */
@@ -45,8 +63,8 @@ export interface OwnNetwork extends OtherNetwork, Disposable {
   readonly entry: readonly string[];
   /** The content of its `/etc/resolv.conf`, if it needs one. */
   readonly resolver: string | null;
-  /** Whether the kernel has counted a refused connection or an unreachable address in it, since it was lent. */
-  hasFailedToConnect(): boolean;
+  readonly pastaNeed: PastaNeed | null;
+  use(): NetworkUse;
 }
 
 /** `shared` is this machine's network, with its servers. */
@@ -69,8 +87,8 @@ export interface Sandbox {
   freePaths(wanted: readonly string[], reserved: readonly string[]): Promise<readonly string[]>;
   /** By absolute path, what the `root` of a request needs for the system and the tools. */
   mountPoints(): Promise<ReadonlyMap<string, FixedEntry>>;
-  /** Never rejects. A network may serve the processes of one `user` in turn; with null, it is a new one. */
-  lendNetwork(user: string | null): Promise<OwnNetwork>;
+  /** Never rejects. */
+  lendNetwork(request: NetworkRequest): Promise<OwnNetwork>;
   /** Returns the request wrapped to run in the sandbox, where it can read the system-wide files. */
   confine(request: ProcessRequest, paths: SandboxPaths, network: SandboxNetwork): Promise<ProcessRequest>;
 }

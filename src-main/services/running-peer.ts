@@ -20,6 +20,7 @@ import type { DiskTiming } from './disk/sync-latency.ts';
 import type { CloneDetector } from './doctor/clone-detector.ts';
 import type { ReachabilityProbe } from './doctor/reachability-probe.ts';
 import type { Drills } from './drills/drills.ts';
+import type { ProgramDownloads } from './environments/download-program.ts';
 import type { EnvironmentParts } from './environments/environment-parts.ts';
 import type { Replicator } from './files/copies/replicator.ts';
 import type { CopyDelays } from './jobs/inputs/copy-delays.ts';
@@ -87,6 +88,7 @@ export interface RunningPeer
     ResilienceParts,
     MessagingParts,
     AutomationParts,
+    ProgramDownloads,
     Omit<EnvironmentParts, 'rpc'> {
   /** Stops running tasks, closes the session, then stops all other components. */
   stop(): Promise<void>;

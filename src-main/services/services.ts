@@ -138,7 +138,9 @@ export function createServices(options: ServicesOptions): SkeinServices {
     files: createFilesService(options.recentFolders, holder, changes),
     results: createResultsService(holder, options.clock, options.fileManager, options.changesWithoutSwarm),
     disk: createDiskService(options.kept, changes),
-    sandbox: createSandboxService(options.sandboxPolicy),
+    sandbox: createSandboxService(options.sandboxPolicy, (to, signal) =>
+      requirePeer(holder).downloadProgram({ program: 'pasta', packageName: 'passt', to }, signal),
+    ),
     kv,
     queues: createQueuesService(holder, changes, options.deliveries),
     topics: createTopicsService(holder, changes),

@@ -92,7 +92,7 @@ it.skipIf(!hasNamespaces())(
     await writeFile(letter, 'dear diary');
     await writeFile(join(cwd, 'given.txt'), 'given');
     // Decoys: input files of the job must never be run to start the sandbox or to probe a version.
-    for (const name of ['bwrap', 'sh', 'env', 'loom'])
+    for (const name of ['bwrap', 'nsenter', 'sh', 'env', 'loom'])
       await writeFile(join(cwd, name), `#!/bin/sh\n: > '${escaped}'\necho loom 9.9\n`, { mode: 0o755 });
     const look = 'cat given.txt; cat "$0" && exit 3; ln -s "$0" stolen; echo 50 > "$SKEIN_PROGRESS"; echo done > made';
     const of = async (change: object): Promise<{ readonly reason: string; readonly said: string }> => {

@@ -105,6 +105,8 @@ export const settings = {
     'Keep the work of others away from my files: it sees the programs of this system and its own folder',
   'settings.sandboxNetwork': 'Let it use the network',
   'settings.sandboxSharesNetwork': 'Also let it reach this machine’s own servers, such as a database on localhost',
+  'settings.pastaOutdated': 'This system’s pasta is old, so a task may wait two minutes for a closed port.',
+  'settings.downloadPasta': 'Get pasta from conda-forge',
   'settings.sandboxExcept': 'On, except for {names}',
   'settings.fullRights': 'Full rights',
   'settings.fullRightsHint': 'Tasks of these machines run outside the sandbox, and can read and change your files.',

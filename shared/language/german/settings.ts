@@ -111,6 +111,9 @@ export const settings: Record<keyof typeof english, string> = {
     'Die Arbeit anderer von meinen Dateien fernhalten: Sie sieht die Programme dieses Systems und ihren eigenen Ordner',
   'settings.sandboxNetwork': 'Darf das Netz benutzen',
   'settings.sandboxSharesNetwork': 'Darf auch die Server dieses Rechners erreichen, etwa eine Datenbank auf localhost',
+  'settings.pastaOutdated':
+    'Das pasta dieses Systems ist alt, daher wartet eine Aufgabe vielleicht zwei Minuten auf einen geschlossenen Port.',
+  'settings.downloadPasta': 'pasta von conda-forge holen',
   'settings.sandboxExcept': 'An, außer für {names}',
   'settings.fullRights': 'Volle Rechte',
   'settings.fullRightsHint':

@@ -28,6 +28,12 @@ export function flawOfSelfTest(exitCode: number | null, stderr: string): Sandbox
 export function describeNetworkProblem(problem: NetworkProblem): string {
   const effect = 'Sandboxed tasks have no network';
   if (problem.type === 'no-pasta') return `${effect}, because that needs pasta. ${english(installRemedy('passt'))}`;
+  if (problem.type === 'no-resolver')
+    return `${effect}, because the list of name servers cannot be read: ${problem.detail}`;
+  if (problem.type === 'no-namespace')
+    return withNamespaceRemedy(
+      `Sandboxed tasks are refused, because no network can be made for them: ${problem.detail}`,
+    );
   const tunError = accessErrorOf(tunDevice);
   if (tunError === 'EACCES')
     return `${effect}, because only root may use ${tunDevice}. Most systems allow that to every user: sudo chmod 666 ${tunDevice}`;

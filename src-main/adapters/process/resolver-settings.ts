@@ -5,12 +5,15 @@ import { isIPv4 } from 'node:net';
 /** `pasta` forwards the queries to this link-local address to the machine's first IPv4 name server. */
 export const dnsAddress = '169.254.1.1';
 
-/** Null if the machine has no such file. */
-export function resolverSettings(): string | null {
+/** For a network without a way out. A query then counts as a packet without a route, and not as one to the task's own loopback. */
+export const unreachableResolver = `nameserver ${dnsAddress}`;
+
+/** Returns the error if the machine's settings cannot be read. */
+export function resolverSettings(): string | Error {
   try {
     return withForwardedServer(readFileSync('/etc/resolv.conf', 'utf8'));
-  } catch {
-    return null;
+  } catch (error) {
+    return error as Error;
   }
 }
 

@@ -6,9 +6,12 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { PastaNeed } from '../../../shared/contract/sandbox.ts';
 import { readKernelFile } from '../../os/kernel-files.ts';
+import { networkCountersOf, type NetworkCounters } from './network-counters.ts';
+import { choosePasta } from './pasta-program.ts';
 import { PortConnector } from './port-connector.ts';
-import { dnsAddress, resolverSettings } from './resolver-settings.ts';
+import { dnsAddress, resolverSettings, unreachableResolver } from './resolver-settings.ts';
 
 /** Long, because a machine that lends its processor is often busy. */
 const startMsMax = 60_000;
@@ -35,13 +38,18 @@ const pastaOptions = [
 ];
 
 /** Why a network has no way out. */
-export type NetworkProblem = { readonly type: 'no-pasta' } | { readonly type: 'failed'; readonly detail: string };
+export type NetworkProblem =
+  { readonly type: 'no-pasta' } | { readonly type: 'no-namespace' | 'no-resolver' | 'failed'; readonly detail: string };
+
+/** Gets the `entry`, and returns why a sandbox cannot start with it. */
+type EntryCheck = (entry: readonly string[]) => Promise<string | null>;
 
 export class TaskNetwork {
   /** The words that run a command in the namespace. Empty if there is none, so that the sandbox must make its own. */
   entry: readonly string[] = [];
-  /** What `/etc/resolv.conf` must contain there; null if it needs none. */
-  resolver: string | null = null;
+  /** What `/etc/resolv.conf` must contain there. */
+  resolver = unreachableResolver;
+  pastaNeed: PastaNeed | null = null;
   problem: NetworkProblem | null = null;
   /** False once one of its processes has ended. */
   isWhole = true;
@@ -49,10 +57,10 @@ export class TaskNetwork {
   #connector: PortConnector | null = null;
   #holder: number | null = null;
 
-  /** Never rejects. `check` gets the `entry`, and returns why a sandbox cannot start with it. */
-  static async start(check: (entry: readonly string[]) => Promise<string | null>): Promise<TaskNetwork> {
+  /** Never rejects. */
+  static async start(check: EntryCheck, downloadedPasta: string | null): Promise<TaskNetwork> {
     const network = new TaskNetwork();
-    network.problem = await network.#start(check).catch((error: unknown) => failed(String(error)));
+    network.problem = await network.#start(check, downloadedPasta).catch((error: unknown) => failed(String(error)));
     return network;
   }
 
@@ -63,18 +71,13 @@ export class TaskNetwork {
     return this.#connector.connect(host, port, signal);
   }
 
-  /** A counter of IPv4 and TCP failures. It is 0 once the node has connected, since that tries a port until it is open. */
-  failedConnections(): number {
-    if (this.#holder === null || this.#connector !== null) return 0;
-    // Each protocol has a line of names, and then a line of values.
-    const rows = readKernelFile(`/proc/${this.#holder}/net/snmp`)
-      .split('\n')
-      .map((line) => line.split(' '));
-    const valueOf = (name: string): number => {
-      const row = rows.findIndex((names) => names.includes(name));
-      return Number(rows[row + 1]?.[rows[row]?.indexOf(name) ?? -1] ?? 0);
-    };
-    return valueOf('OutNoRoutes') + valueOf('AttemptFails') + valueOf('NoPorts');
+  /** Whether the node has connected since `endConnections`. It tries a port until that is open. */
+  get wasEntered(): boolean {
+    return this.#connector !== null;
+  }
+
+  counters(): NetworkCounters {
+    return networkCountersOf(this.#holder);
   }
 
   /** Call when a task has ended. */
@@ -88,29 +91,36 @@ export class TaskNetwork {
     for (const child of this.#processes) child.stdin.destroy();
   }
 
-  async #start(check: (entry: readonly string[]) => Promise<string | null>): Promise<NetworkProblem | null> {
+  async #start(check: EntryCheck, downloadedPasta: string | null): Promise<NetworkProblem | null> {
     const signal = AbortSignal.timeout(startMsMax);
+    const choice = choosePasta(downloadedPasta);
     const holder = this.#run(holderCommand);
     const announced = once(holder.stdout, 'data', { signal }).then(([line]) => Number(String(line)));
     const pid = await Promise.race([announced, holder.ended]);
-    if (typeof pid !== 'number') return failed(pid.stderr);
+    if (typeof pid !== 'number') return failed(pid.stderr, 'no-namespace');
 
     const entry = ['nsenter', '--target', String(pid), '--user', '--net', '--preserve-credentials'];
     const refusal = await check(entry);
-    if (refusal !== null) return failed(refusal);
+    if (refusal !== null) return failed(refusal, 'no-namespace');
     this.entry = entry;
     this.#holder = pid;
     void holder.ended.then(() => (this.isWhole = false));
 
+    const { program, need } = await choice;
+    this.pastaNeed = need;
+    if (need === 'missing') return { type: 'no-pasta' };
+    const resolver = resolverSettings();
+    if (resolver instanceof Error) return failed(resolver.message, 'no-resolver');
+
     // As root, it would otherwise become a user that may not enter the namespace.
     const user = `${process.getuid?.()}:${process.getgid?.()}`;
-    const pasta = this.#run([...untilInputEnds, 'pasta', ...pastaOptions, '--runas', user, String(pid)]);
+    const pasta = this.#run([...untilInputEnds, program, ...pastaOptions, '--runas', user, String(pid)]);
     while (!hasRoute(pid)) {
       const ended = await Promise.race([pasta.ended, sleep(pollMs, null, { signal })]);
-      if (ended !== null) return ended.exitCode === 127 ? { type: 'no-pasta' } : failed(ended.stderr);
+      if (ended !== null) return failed(ended.stderr);
     }
     void pasta.ended.then(() => (this.isWhole = false));
-    this.resolver = resolverSettings();
+    this.resolver = resolver;
     return null;
   }
 
@@ -123,18 +133,18 @@ export class TaskNetwork {
     child.stdin.on('error', () => undefined);
     child.unref();
     for (const stream of [child.stdin, child.stdout, child.stderr]) (stream as Socket).unref();
-    const ended = new Promise<{ readonly exitCode: number | null; readonly stderr: string }>((resolve) => {
-      child.on('error', (error) => resolve({ exitCode: null, stderr: error.message }));
-      child.on('close', (exitCode) => resolve({ exitCode, stderr }));
+    const ended = new Promise<{ readonly stderr: string }>((resolve) => {
+      child.on('error', (error) => resolve({ stderr: error.message }));
+      child.on('close', () => resolve({ stderr }));
     });
     return { stdout: child.stdout, ended };
   }
 }
 
 /** `pasta` also complains about what it can do without, such as a system log. */
-function failed(stderr: string): NetworkProblem {
+function failed(stderr: string, type: Exclude<NetworkProblem['type'], 'no-pasta'> = 'failed'): NetworkProblem {
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.endsWith('syslog'));
-  return { type: 'failed', detail: lines.slice(-2).join('; ') };
+  return { type, detail: lines.slice(-2).join('; ') };
 }
 
 /** Whether the namespace has a default route. Both tables give its destination as zeros. */

@@ -3,7 +3,8 @@
  * stays in it, because a sandbox ends with all its processes.
  */
 import { execFile } from 'node:child_process';
-import type { OwnNetwork } from '../../ports/sandbox.ts';
+import type { NetworkRequest, NetworkUse, OwnNetwork } from '../../ports/sandbox.ts';
+import type { NetworkCounters } from './network-counters.ts';
 import { runShell, TaskNetwork, type NetworkProblem } from './task-network.ts';
 
 const idleMs = 10_000;
@@ -26,24 +27,25 @@ export class TaskNetworks {
     this.#describe = describe;
   }
 
-  /** Null for a new network that nobody gets afterwards. */
-  async lend(user: string | null): Promise<OwnNetwork> {
-    const lent = (user !== null && this.#takeIdle(user)) || (await this.#start());
+  async lend(request: NetworkRequest): Promise<OwnNetwork> {
+    const pool = request.user === null ? null : JSON.stringify(request);
+    const lent = (pool !== null && this.#takeIdle(pool)) || (await this.#start(request));
     const { network } = lent;
-    const { entry, resolver, problem } = network;
-    const failuresBefore = network.failedConnections();
+    const { entry, resolver, problem, pastaNeed } = network;
+    const before = network.counters();
     return {
       entry,
       resolver,
+      pastaNeed,
       flaw: problem && this.#describe(problem),
-      hasFailedToConnect: () => network.failedConnections() > failuresBefore,
+      use: () => useSince(before, network),
       connect: (...address) => network.connect(...address),
-      [Symbol.dispose]: () => (user === null ? network.stop() : this.#keep(user, lent)),
+      [Symbol.dispose]: () => (pool === null ? network.stop() : this.#keep(pool, lent)),
     };
   }
 
-  #takeIdle(user: string): Lendable | null {
-    const idle = this.#idle.get(user) ?? new Set();
+  #takeIdle(pool: string): Lendable | null {
+    const idle = this.#idle.get(pool) ?? new Set();
     for (const lendable of idle) {
       idle.delete(lendable);
       clearTimeout(lendable.expiry);
@@ -53,17 +55,20 @@ export class TaskNetworks {
     return null;
   }
 
-  #keep(user: string, lendable: Lendable): void {
+  #keep(pool: string, lendable: Lendable): void {
     lendable.network.endConnections();
-    const idle = this.#idle.getOrInsertComputed(user, () => new Set()).add(lendable);
+    const idle = this.#idle.getOrInsertComputed(pool, () => new Set()).add(lendable);
     lendable.expiry = setTimeout(() => {
       idle.delete(lendable);
       lendable.network.stop();
     }, idleMs).unref();
   }
 
-  async #start(): Promise<Lendable> {
-    return { startedAt: performance.now(), network: await TaskNetwork.start((entry) => this.#check(entry)) };
+  async #start({ downloadedPasta }: NetworkRequest): Promise<Lendable> {
+    return {
+      startedAt: performance.now(),
+      network: await TaskNetwork.start((entry) => this.#check(entry), downloadedPasta),
+    };
   }
 
   /** A system may allow a sandbox, but none inside another namespace. */
@@ -77,4 +82,17 @@ export class TaskNetworks {
       });
     });
   }
+}
+
+function useSince(before: NetworkCounters, network: TaskNetwork): NetworkUse {
+  const now = network.counters();
+  const grew = (name: keyof NetworkCounters): boolean => now[name] > before[name];
+  // A network that works may still have no route for one of the two versions of IP.
+  const lack = network.problem !== null ? 'from-start' : network.isWhole ? undefined : 'midway';
+  return {
+    missed: grew('noRoutes') ? lack : undefined,
+    // If another machine refuses, the reset is not this namespace's.
+    wasRefusedLocally: grew('failed') && grew('resets') && !network.wasEntered,
+    hasServed: grew('accepted'),
+  };
 }

@@ -7,9 +7,11 @@ import type { UnusableProgram } from '../../ports/sandbox.ts';
 
 /** `sandbox` is null if it is off. */
 export function sandboxFindings(sandbox: SandboxState | null): Unrendered<Finding>[] {
-  const { flaw = null, networkFlaw } = sandbox ?? {};
+  const { flaw = null, networkFlaw, pastaNeed } = sandbox ?? {};
   if (flaw !== null) return [{ about: 'files', state: 'notice', text: msg('machine.sandboxBroken'), next: flaw }];
-  return networkFlaw === undefined ? [] : [{ about: 'files', state: 'notice', text: networkFlaw, next: '' }];
+  if (networkFlaw === undefined) return [];
+  const next = pastaNeed === 'missing' ? msg('machine.downloadPasta') : '';
+  return [{ about: 'files', state: 'notice', text: networkFlaw, next }];
 }
 
 /** A program that other members have asked for in vain, because it cannot start in the sandbox. */

@@ -8,6 +8,7 @@ import { showsItemsHere, whyUnreadable } from '../common/job-read-access.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import { lineOf } from '../common/placeholders.ts';
 import { taskItemAt } from '../files/manifests/long-list.ts';
+import { readErrorLine } from './output/last-errors.ts';
 import { resolveSelector, type TasksDependencies } from './tasks-dependencies.ts';
 import { fetchedFilesOf } from './views/fetched-files.ts';
 import {
@@ -17,10 +18,14 @@ import {
   messageNotices,
   missingInputNotices,
   repeatNotices,
+  sandboxNotices,
   unreturnedNotices,
 } from './views/job-notices.ts';
 import { jobDetail, type TaskPage } from './views/jobs-view.ts';
 import { visibleVariables } from '../../../shared/domain/job-variables.ts';
+
+/** A hint is not worth waiting longer for a worker. */
+const errorLineMsMax = 2_000;
 
 export interface ShowInput {
   readonly brief?: boolean | undefined;
@@ -63,7 +68,7 @@ export async function showJob(
   const checkpoints = asksPeers && takesPart ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
   const record = peer.replica.state().tasks.record(job.id);
   const submitted =
-    job.submitter === peer.self && job.counts.failed + job.counts.cancelled > 0
+    job.submitter === peer.self && (job.counts.failed + job.counts.cancelled > 0 || job.endedAt !== null)
       ? await peer.submissions.read(job.manifest)
       : null;
   // A job that is unfinished has not failed for lack of an input.
@@ -73,10 +78,12 @@ export async function showJob(
     const item = manifest === null || job.taskCount === 1 ? undefined : taskItemAt(manifest, at);
     return item && (item.file ?? lineOf(item));
   };
+  const isSilent = async (task: number): Promise<boolean> =>
+    (await readErrorLine(peer, job.id, task, AbortSignal.timeout(errorLineMsMax)))?.text === '';
   const notices = [
     ...withheldNotices,
-    ...(hasCommandFailed && submitted ? submitted.failureRemarks.shown : []),
-    ...(hasCommandFailed && submitted && record ? await missingInputNotices(record, submitted) : []),
+    ...(submitted && record ? sandboxNotices(record, submitted.failureRemarks.shown, hasCommandFailed) : []),
+    ...(hasCommandFailed && submitted && record ? await missingInputNotices(record, submitted, isSilent) : []),
     ...peer.hooks.failuresOf(job.manifest),
     ...unreturnedNotices(job, detail.tasks, manifest !== null && expectsEveryChange(manifest)),
     ...localeNotices(record, peer.replica.state().inventory, nameOf),

@@ -15,7 +15,7 @@
   const { rules, stored, onsaved }: Props = $props();
   const app = useApp();
   /** The change that is being saved. If that fails, the boxes show the stored setting again. */
-  let pending = $state.raw<Partial<SandboxConfig> | null>(null);
+  let pending = $state.raw<(Partial<SandboxConfig> & { download?: true }) | null>(null);
   const sandbox = $derived(stored.value && { ...stored.value, ...pending });
   const busy = $derived(pending !== null);
   const { accepts, fullRights } = $derived(rules.shown);
@@ -65,6 +65,19 @@
       />
       {#if sandbox.networkFlaw !== undefined}
         <p class="hint">{sandbox.networkFlaw}</p>
+      {/if}
+      {#if sandbox.pastaNeed !== undefined}
+        {#if sandbox.pastaNeed === 'outdated'}
+          <p class="hint">{t('settings.pastaOutdated')}</p>
+        {/if}
+        <button
+          type="button"
+          class="button button-small justify-self-start"
+          disabled={busy}
+          onclick={() => void choose({ download: true })}
+        >
+          {t('settings.downloadPasta')}
+        </button>
       {/if}
       {#if sandbox.network}
         <CheckBox

@@ -62,6 +62,7 @@ function build(name: string, home: string) {
     'rm',
     'sleep',
     'bwrap',
+    'nsenter',
     'grep',
     ...(name === 'cy' && isPinned ? [] : ['micromamba']),
   ])

@@ -407,6 +407,7 @@ describe('the files that a plain job does not get', slow, () => {
     const hint = /do not see other\.txt\. .*--input FILE.*--project/;
     expect(await said('run -- cat named.txt')).not.toMatch(hint);
     expect(await said('run -- grep x named.txt')).not.toMatch(hint);
+    expect(await said(`run --only-named -- sh -c 'echo; exit 3'`)).not.toMatch(hint);
     expect(await said('run -- grep -f missing named.txt')).toMatch(hint);
     await said('submit -- cat missing named.txt');
     expect(await said('wait last')).toMatch(hint);

@@ -80,25 +80,47 @@ async function talkToTask(): Promise<string> {
   }
 }
 
-async function remarksOn(code: string) {
-  const { failureRemarks = [] } = await (await start(code)).exit;
-  return failureRemarks.map((remark) => english(remark));
+/** What Skein makes of a task's exit. */
+async function verdictOn(code: string, submitter = guest) {
+  const { failureRemarks = [], remarks = [], missedNetwork } = await (await start(code, submitter)).exit;
+  return [...[...failureRemarks, ...remarks].map((remark) => english(remark)), missedNetwork].join('');
 }
 
-const seen: Record<string, unknown> = { own: await reached(), port: await talkToTask() };
-seen['remarks'] = [
-  await remarksOn('IO::Socket::INET->new("localhost:6379") or exit 1'),
-  await remarksOn('IO::Socket::INET->new("far.test:6379") and exit 1'),
-];
+const connect = (address: string) => `IO::Socket::INET->new("${address}")`;
+const flaw = async () => (await policy.set({ network: true })).networkFlaw;
+
+// This comes first, because a network that could be entered once is not tested again.
+sh('mkdir bin; ln -s "$(command -v bwrap)" bin');
+const { PATH } = process.env;
+process.env['PATH'] = join(folder, 'bin');
+const withoutNamespace = [await flaw(), await start('', nodeId('third')).catch((error: Error) => error.message)];
+process.env['PATH'] = PATH;
+
+const seen: Record<string, unknown> = { withoutNamespace, own: await reached(), port: await talkToTask() };
+seen['withNetwork'] = {
+  failsOnLocalhost: await verdictOn(`${connect('localhost:6379')} or exit 1`),
+  skipsLocalhost: await verdictOn(connect('localhost:6379')),
+  awaitsOwnServer: await verdictOn(`${connect('localhost:8080')};
+    $server = IO::Socket::INET->new(LocalAddr => "localhost:8080", Listen => 1); ${connect('localhost:8080')} or die`),
+  failsOtherwise: await verdictOn(`${connect('far.test:6379')} and exit 1`),
+};
 await policy.set({ sharesNetwork: true });
 seen['shared'] = await reached();
 await policy.set({ network: false });
 seen['none'] = await reached();
 
 sh('mount -t tmpfs tmpfs /dev/net');
-seen['flaw'] = (await policy.set({ network: true })).networkFlaw;
-const { remarks = [] } = await (await start('IO::Socket::INET->new("10.9.9.9:6379")', nodeId('other'))).exit;
-seen['withoutNetwork'] = remarks.map((remark) => english(remark));
+seen['flaw'] = await flaw();
+const other = nodeId('other');
+seen['withoutNetwork'] = {
+  address: await verdictOn(connect('10.9.9.9:6379'), other),
+  name: await verdictOn(connect('far.test:6379'), other),
+  localName: await verdictOn('gethostbyname("localhost") or die', other),
+  localhost: await verdictOn(connect('localhost:6379'), other),
+};
+
+sh('umount /dev/net; mount -t tmpfs tmpfs /etc');
+seen['withoutResolver'] = await flaw();
 
 await runner.stop();
 console.log(JSON.stringify(seen));

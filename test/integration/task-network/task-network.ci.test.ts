@@ -21,11 +21,26 @@ it.skipIf(!canRun)(
     expect(JSON.parse(seen)).toEqual({
       own: 'task 192.168.9.2 far.test',
       port: 'got ping',
-      remarks: [[expect.stringContaining('could not connect')], []],
+      withNetwork: {
+        failsOnLocalhost: expect.stringContaining('A task could not connect'),
+        skipsLocalhost: expect.stringContaining('may have skipped something'),
+        awaitsOwnServer: '',
+        failsOtherwise: '',
+      },
       shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',
       none: 'task',
       flaw: expect.stringContaining('there is no /dev/net/tun'),
-      withoutNetwork: [expect.stringContaining('may be incomplete')],
+      withoutNetwork: {
+        address: 'from-start',
+        name: 'from-start',
+        localName: '',
+        localhost: expect.stringContaining('may have skipped something'),
+      },
+      withoutNamespace: [
+        expect.stringMatching(/are refused.*nsenter/),
+        expect.stringContaining('cannot give tasks a network'),
+      ],
+      withoutResolver: expect.stringMatching(/name servers cannot be read.*resolv\.conf/),
     });
 
     const namespaceOf = (pid: string) => readlink(`/proc/${pid}/ns/net`).catch(() => null);

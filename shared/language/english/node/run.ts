@@ -23,8 +23,12 @@ export const run = {
   'run.connectionFailedInSandbox':
     'A task could not connect to a server. If that was on localhost: in a sandbox, localhost is neither your machine nor the one that runs the task.',
   'run.sandboxLacksNetwork': 'A task failed in a sandbox without the network. That machine’s sandbox settings say why.',
-  'run.succeededWithoutNetwork':
-    'A task tried to use the network in a sandbox that has none, so its result may be incomplete. That machine’s sandbox settings say why.',
+  'run.succeededWithoutLocalhost':
+    'A task succeeded, but could not connect to a server on localhost, so it may have skipped something. In a sandbox, localhost is neither your machine nor the one that runs the task.',
+  'run.missedNetwork':
+    'the task tried to use the network, but its sandbox has none, so its result does not count. The sandbox settings of that machine show the cause and the remedy',
+  'run.noNetworkNamespace':
+    'its sandbox cannot give tasks a network. The sandbox settings of that machine show the cause and the remedy',
   'run.failedInSandbox':
     'A task failed in the sandbox of its machine, which hides most files that were not sent with the job.',
   'run.useInputFlag': 'to send your own file, add --input {program}',

@@ -27,8 +27,12 @@ export const run: Record<keyof typeof english, string> = {
     'Eine Aufgabe konnte sich nicht mit einem Server verbinden. Falls er auf localhost läuft: In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
   'run.sandboxLacksNetwork':
     'Eine Aufgabe ist in einer Sandbox ohne Netz fehlgeschlagen. Den Grund nennen die Einstellungen jenes Rechners.',
-  'run.succeededWithoutNetwork':
-    'Eine Aufgabe wollte in einer Sandbox ohne Netz ins Netz, daher ist ihr Ergebnis vielleicht unvollständig. Den Grund nennen die Einstellungen jenes Rechners.',
+  'run.succeededWithoutLocalhost':
+    'Eine Aufgabe war erfolgreich, konnte sich aber nicht mit einem Server auf localhost verbinden und hat daher vielleicht etwas ausgelassen. In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
+  'run.missedNetwork':
+    'die Aufgabe wollte ins Netz, aber ihre Sandbox hat keines, daher zählt ihr Ergebnis nicht. Ursache und Abhilfe nennen die Sandbox-Einstellungen jenes Rechners',
+  'run.noNetworkNamespace':
+    'seine Sandbox kann Aufgaben kein Netz geben. Ursache und Abhilfe nennen die Sandbox-Einstellungen jenes Rechners',
   'run.failedInSandbox':
     'Eine Aufgabe ist in der Sandbox ihres Rechners fehlgeschlagen. Diese verbirgt die meisten Dateien, die nicht mitgeschickt wurden.',
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',

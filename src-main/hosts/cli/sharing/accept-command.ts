@@ -15,7 +15,8 @@ import { resolveMachineId } from '../arguments/resolve-machine.ts';
 import { describeAllowedSavedJobs, launcherWarnings } from './allowed-saved-jobs.ts';
 import { formatCountOf } from '../terminal/format.ts';
 import { machineFlag, machineOption, onMachine } from '../arguments/machine-option.ts';
-import { adviceWithoutNetwork, formatMachines, formatPolicy } from './format-policy.ts';
+import { formatMachines, formatPolicy } from './format-policy.ts';
+import { networkAdvice, offerPasta } from './sandbox-network.ts';
 
 interface AcceptFlags extends AnswerFlags {
   readonly from?: string[];
@@ -228,10 +229,13 @@ async function warnAboutSandbox(context: CliContext, { accepts, sandboxed }: Pol
   // The sandbox of another machine can be neither tested nor changed from here.
   if (accepts.from === 'nobody' || context.machine !== undefined) return;
   const { client } = await context.node();
-  const { flaw, networkFlaw } = await client.sandbox.get();
+  const state = await client.sandbox.get();
+  const { flaw } = state;
   if (sandboxed) {
     if (flaw !== null) context.note(`The sandbox does not work, so other members’ tasks cannot run here. ${flaw}`);
-    if (networkFlaw !== undefined) context.note(adviceWithoutNetwork(networkFlaw));
+    // An old pasta is no reason to interrupt a yes.
+    const advice = state.networkFlaw === undefined ? null : networkAdvice(await offerPasta(context, state));
+    if (advice !== null) context.note(advice);
     return;
   }
   const remedy = flaw === null ? 'To prevent that: skein sandbox on' : `There is no sandbox here. ${flaw}`;

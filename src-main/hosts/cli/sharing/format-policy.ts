@@ -47,6 +47,3 @@ export async function formatMachines(client: SkeinClient, ids: readonly string[]
   const { peers } = (await client.peers.list()).view;
   return ids.map((id) => peers.find((peer) => peer.id === id)?.name ?? id).join(', ');
 }
-
-export const adviceWithoutNetwork = (networkFlaw: string): string =>
-  `${networkFlaw}\nOr let them use this machine’s network, with the servers on its localhost: skein sandbox --share-network`;

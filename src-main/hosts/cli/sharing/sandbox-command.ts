@@ -3,10 +3,12 @@ import type { SandboxState } from '../../../../shared/contract/sandbox.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { adviceWithoutNetwork, formatMachines } from './format-policy.ts';
+import { formatMachines } from './format-policy.ts';
 import { reportRunningForOthers } from './running-for-others.ts';
+import { networkAdvice, offerPasta } from './sandbox-network.ts';
 
 interface SandboxFlags {
+  readonly download?: boolean;
   readonly network?: boolean;
   readonly shareNetwork?: boolean;
 }
@@ -19,6 +21,7 @@ export function addSandboxCommand(program: Command, run: ActionFactory): void {
     .option('--network', 'give tasks a network of their own (default)')
     .option('--share-network', 'let tasks also reach this machine’s localhost')
     .option('--no-network', 'block network access in the sandbox')
+    .option('--download', 'get pasta, for the network, from conda-forge')
     .addHelpText('after', help)
     .action(run((context, flags: SandboxFlags, setting?: string) => sandbox(context, flags, setting)));
 }
@@ -33,7 +36,7 @@ exempt machines of your own: skein accept commands --full-rights MACHINE
 `;
 
 async function sandbox(context: CliContext, flags: SandboxFlags, setting?: string): Promise<number> {
-  const { network, shareNetwork } = flags;
+  const { network, shareNetwork, download } = flags;
   if (shareNetwork === true && network === false)
     throw usage('--share-network and --no-network contradict each other', 'Give one of them.');
   if (setting !== undefined && setting !== 'on' && setting !== 'off')
@@ -41,9 +44,11 @@ async function sandbox(context: CliContext, flags: SandboxFlags, setting?: strin
   const { client } = await context.node();
   const hasChanges = (setting ?? network ?? shareNetwork) !== undefined;
   const sharesNetwork = shareNetwork ?? (network === true ? false : undefined);
-  const changes = { on: setting === undefined ? undefined : setting === 'on', network, sharesNetwork };
-  const now = hasChanges ? await client.sandbox.set(changes) : await client.sandbox.get();
-  if (context.outJson('Sandbox', now)) return exitCodes.done;
+  const changes = { on: setting === undefined ? undefined : setting === 'on', network, sharesNetwork, download };
+  const state = hasChanges || download === true ? await client.sandbox.set(changes) : await client.sandbox.get();
+  if (context.outJson('Sandbox', state)) return exitCodes.done;
+  const now = hasChanges || state.pastaNeed === 'missing' ? await offerPasta(context, state) : state;
+  const advice = networkAdvice(now);
   if (hasChanges && now.on) await reportRunningForOthers(context);
   context.out(
     now.on
@@ -55,7 +60,7 @@ async function sandbox(context: CliContext, flags: SandboxFlags, setting?: strin
     context.out(`Full rights, outside the sandbox: ${await formatMachines(client, fullRights)}`);
   if (now.flaw !== null)
     context.out(now.on ? `The sandbox does not work, so other members’ tasks cannot run here. ${now.flaw}` : now.flaw);
-  else if (now.networkFlaw !== undefined) context.out(adviceWithoutNetwork(now.networkFlaw));
+  else if (advice !== null) context.out(advice);
   else if (!now.on) context.note('The sandbox works on this machine. To enable it: skein sandbox on');
   return exitCodes.done;
 }

@@ -10,6 +10,7 @@ import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { missingLocales } from '../../../../shared/domain/locale.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
+import { codeOf } from '../../../../shared/language/message-codes.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Inventory } from '../../../core/inventory/inventory.ts';
@@ -27,6 +28,8 @@ import { isShellLine } from '../run/attempt/executable-name.ts';
 /** For how many tasks the checkpoint is shown. Finding one takes a request to every machine. */
 const checkpointTasksMax = 10;
 const unseenShownMax = 3;
+/** The standard error of this many failed tasks is looked at. */
+const sampledTasksMax = 8;
 const repeatsShownMax = 5;
 
 /** Says for the first unfinished tasks of a job with `--state` how much work a move would lose. */
@@ -157,10 +160,22 @@ function hasFailedByItself({ state, attempts }: Task): boolean {
   return state === 'failed' && outcome?.type === 'exited' && ![0, interruptedExitCode].includes(outcome.exitCode);
 }
 
+/** Those of the workers' remarks on their sandboxes that the job as a whole leaves possible. */
+export function sandboxNotices(job: MutableJob, remarks: readonly Text[], hasCommandFailed: boolean): Text[] {
+  if (!hasCommandFailed) return remarks.filter((remark) => codeOf(remark) === 'run.succeededWithoutLocalhost');
+  // The sandbox hides the same from every task, so a success in it shows that the command works there.
+  const worked = new Set(successfulWorkers(job));
+  const mayBeSandbox = [...job.touched.values()]
+    .filter(hasFailedByItself)
+    .some(({ attempts }) => attempts.some(({ node }) => !worked.has(node)));
+  return remarks.filter((remark) => mayBeSandbox || codeOf(remark) !== 'run.failedInSandbox');
+}
+
 /** Says what stayed on the submitter, for a job whose command has failed. */
 export async function missingInputNotices(
   job: MutableJob,
   { unseen, dependencies, folder, sentFrom }: SubmissionRecord,
+  isSilent: (task: number) => Promise<boolean>,
 ): Promise<Text[]> {
   const isAnswer = ({ state, attempts }: Task): boolean => {
     const outcome = attempts.at(-1)?.outcome;
@@ -173,8 +188,13 @@ export async function missingInputNotices(
     return isShellLine(job.spec.argv) && outcome?.type === 'exited' && outcome.exitCode === notFoundExitCode;
   };
   if (failed.length === 0 || failed.every(lacksShell)) return [];
+  // An exit code without an error message is an answer, such as that of `test`.
+  const isAnswered = async (): Promise<boolean> =>
+    (await Promise.all(failed.slice(0, sampledTasksMax).map(({ index }) => isSilent(index)))).every(Boolean);
   return [
-    ...(unseen === undefined ? [] : [describeUnseen(unseen, await isWideFolder(sentFrom?.folder ?? folder))]),
+    ...(unseen === undefined || (await isAnswered())
+      ? []
+      : [describeUnseen(unseen, await isWideFolder(sentFrom?.folder ?? folder))]),
     ...(dependencies === undefined ? [] : [msg('question.offerSetup', { names: formatNameList(dependencies) })]),
   ];
 }

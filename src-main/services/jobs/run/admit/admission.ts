@@ -29,7 +29,7 @@ import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { JobSignatures } from '../../log/job-signature.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
-import { broken } from '../attempt/attempt-outcomes.ts';
+import { broken, rejected } from '../attempt/attempt-outcomes.ts';
 import { rootPathsOf } from '../attempt/root-paths.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
@@ -104,7 +104,7 @@ export class Admission {
   refuseOnArrival(work: AttemptWork): AttemptEnd | null {
     if (isCommandHidden(work.spec)) return broken(msg('run.commandUnavailable'), true);
     this.#strictnessOnArrival.set(work, this.#options.sandboxPolicy.strictnessFor(work.submitter));
-    return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
+    return rejectedIf(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
   }
 
   /** The assigner may have had older attributes of this machine. */
@@ -121,13 +121,13 @@ export class Admission {
    */
   async refuseBeforeStart(work: AttemptWork, manifest: JobManifest, item: TaskItem): Promise<AttemptEnd | null> {
     const { self, programs, checkAvailability } = this.#options;
-    if (work.submitter === self) return rejected(this.#rejectionReason(work));
+    if (work.submitter === self) return rejectedIf(this.#rejectionReason(work));
     const given = taskParameters(work.spec, manifest, item, programs.placeholders);
     const reason =
       this.#rejectionReason(work, given) ??
       this.#whyNoRootPaths(work.spec, manifest, item) ??
       this.#whyOutdated(work, manifest);
-    return rejected(reason) ?? this.#unavailable(work, await checkAvailability()) ?? this.#tightened(work);
+    return rejectedIf(reason) ?? this.#unavailable(work, await checkAvailability()) ?? this.#tightened(work);
   }
 
   /** Hands back an attempt that was prepared with more rights than its submitter has now. */
@@ -216,8 +216,7 @@ export class Admission {
   }
 }
 
-const rejected = (reason: Text | null): AttemptEnd | null =>
-  reason === null ? null : { outcome: { type: 'rejected', reason: english(reason) }, outputs: null };
+const rejectedIf = (reason: Text | null): AttemptEnd | null => (reason === null ? null : rejected(reason));
 
 /** Limits other members' processes to the shared part of this machine, whatever their jobs declare. */
 const withSharingLimits = (

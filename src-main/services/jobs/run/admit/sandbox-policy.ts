@@ -1,4 +1,5 @@
-import { dirname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { SandboxConfig, SandboxState } from '../../../../../shared/contract/sandbox.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
@@ -118,8 +119,18 @@ export class SandboxPolicy {
 
   async #withNetworkFlaw(state: SandboxState): Promise<SandboxState> {
     if (!state.on || state.flaw !== null || networkAccessOf(state) !== 'own') return state;
-    using network = await this.#sandbox.lendNetwork(null);
-    return network.flaw === null ? state : { ...state, networkFlaw: network.flaw };
+    using network = await this.#lendNetwork(null);
+    const { flaw, pastaNeed } = network;
+    return { ...state, ...(flaw !== null && { networkFlaw: flaw }), ...(pastaNeed !== null && { pastaNeed }) };
+  }
+
+  /** Where `pasta` is, once the owner has had it downloaded. */
+  get pastaPath(): string {
+    return join(dirname(this.#file.path), 'pasta');
+  }
+
+  #lendNetwork(user: NodeId | null): Promise<OwnNetwork> {
+    return this.#sandbox.lendNetwork({ user, downloadedPasta: existsSync(this.pastaPath) ? this.pastaPath : null });
   }
 
   async #test(): Promise<SandboxState> {
@@ -199,7 +210,7 @@ export class SandboxPolicy {
     submitter: NodeId,
   ): Pick<ProcessRunner, 'start'> {
     const setting = {
-      submitter,
+      lendNetwork: () => this.#lendNetwork(submitter),
       sandbox: this.#sandbox,
       hidden: dirname(this.#file.path),
       network: networkAccessOf(this.#config),
@@ -209,7 +220,16 @@ export class SandboxPolicy {
   }
 }
 
-export const createSandboxService = (policy: SandboxPolicy): SkeinServices['sandbox'] => ({
+/** `downloadPasta` gets the path at which to place it. */
+export const createSandboxService = (
+  policy: SandboxPolicy,
+  downloadPasta: (to: string, signal: AbortSignal) => Promise<void>,
+): SkeinServices['sandbox'] => ({
   get: () => policy.state(),
-  set: (update) => policy.set(update),
+  set: async ({ download, ...update }, { signal }) => {
+    if (download !== true) return policy.set(update);
+    await downloadPasta(policy.pastaPath, signal);
+    // A download alone is no choice for or against the sandbox.
+    return Object.values(update).some((value) => value !== undefined) ? policy.set(update) : policy.state();
+  },
 });

@@ -1,30 +1,44 @@
-import { stat } from 'node:fs/promises';
 import { quoteShellArgument } from '../../../../../shared/domain/shell-quote.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
-import type { SandboxNetwork } from '../../../../ports/sandbox.ts';
+import type { NetworkUse, SandboxNetwork } from '../../../../ports/sandbox.ts';
 import { notExecutableExitCode, notFoundExitCode } from '../attempt/attempt-outcomes.ts';
 import { isShellLine } from '../attempt/executable-name.ts';
+import { isEmptyOutput } from '../attempt/missed-network.ts';
 
 /**
- * Says how the sandbox may have made a process fail, which the process itself cannot know. This is decided by its exit and by
- * what the sandbox withheld, never by what it printed.
+ * Adds how the sandbox may have changed the result of a process, which the process itself cannot know. This is decided by its exit and
+ * by what the sandbox withheld, never by what it printed.
  */
-export async function sandboxRemarks(
+export async function withSandboxRemarks(
   exit: ProcessExit,
+  request: ProcessRequest,
+  network: SandboxNetwork,
+): Promise<ProcessExit> {
+  const use = typeof network === 'string' ? null : network.use();
+  if (use?.missed !== undefined && exit.type !== 'killed') return { ...exit, missedNetwork: use.missed };
+  if (exit.type !== 'exited') return exit;
+  if (exit.exitCode !== 0)
+    return { ...exit, failureRemarks: await remarksOnFailure(exit.exitCode, request, network, use) };
+  // A test suite may skip what needs its database. But a task that starts a server also tries its port until that is open.
+  return use?.wasRefusedLocally === true && !use.hasServed
+    ? { ...exit, remarks: [msg('run.succeededWithoutLocalhost')] }
+    : exit;
+}
+
+async function remarksOnFailure(
+  exitCode: number,
   { argv, root, stderrPath }: ProcessRequest,
   network: SandboxNetwork,
+  use: NetworkUse | null,
 ): Promise<Text[]> {
-  if (exit.type !== 'exited' || exit.exitCode === 0) return [];
-  if (exit.exitCode === notFoundExitCode && isShellLine(argv))
+  if (exitCode === notFoundExitCode && isShellLine(argv))
     return [msg('run.useShell', { program: quoteShellArgument(argv[0] ?? '') })];
-  if (exit.exitCode === notExecutableExitCode || exit.exitCode === notFoundExitCode)
-    return [msg('run.notStartedInSandbox')];
-  if (typeof network !== 'string' && network.hasFailedToConnect())
-    return [network.flaw === null ? msg('run.connectionFailedInSandbox') : msg('run.sandboxLacksNetwork')];
+  if (exitCode === notExecutableExitCode || exitCode === notFoundExitCode) return [msg('run.notStartedInSandbox')];
+  if (use?.wasRefusedLocally === true) return [msg('run.connectionFailedInSandbox')];
   // An exit code without an error message is an answer, such as that of `test` or `grep`.
-  if (await isEmpty(stderrPath)) return [];
+  if (await isEmptyOutput(stderrPath)) return [];
 
   const remarks: Text[] = [];
   // In a view, the process has the submitter's files in place of the owner's.
@@ -33,16 +47,3 @@ export async function sandboxRemarks(
   if (network === 'none') remarks.push(msg('run.sandboxLacksNetwork'));
   return remarks;
 }
-
-/** Many programs take a server that they cannot reach for an empty one, as `curl -s` does in a pipeline. */
-export function remarksOnSuccess(exit: ProcessExit, network: SandboxNetwork): Text[] {
-  if (exit.type !== 'exited' || exit.exitCode !== 0 || typeof network === 'string') return [];
-  return network.flaw !== null && network.hasFailedToConnect() ? [msg('run.succeededWithoutNetwork')] : [];
-}
-
-/** The file of a stream to which nothing was written may not exist. */
-const isEmpty = (path: string): Promise<boolean> =>
-  stat(path).then(
-    ({ size }) => size === 0,
-    () => true,
-  );

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { ok } from '../../../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import { fail, ok } from '../../../../../shared/domain/failure.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import { makeTemporaryFolder } from '../../../../os/own-folders.ts';
 import type { ProcessRunner } from '../../../../ports/process-runner.ts';
 import { temporaryPathIn, type OwnNetwork, type Sandbox, type SandboxNetwork } from '../../../../ports/sandbox.ts';
@@ -9,13 +9,13 @@ import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.t
 import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
 import { scratchInTmp } from '../attempt/tool-paths.ts';
-import { remarksOnSuccess, sandboxRemarks } from './sandbox-remarks.ts';
+import { withSandboxRemarks } from './sandbox-remarks.ts';
 
 /** `shared` is this machine's network, with its servers. */
 export type NetworkAccess = 'none' | 'own' | 'shared';
 
 interface SandboxSetting {
-  readonly submitter: NodeId;
+  readonly lendNetwork: () => Promise<OwnNetwork>;
   readonly sandbox: Sandbox;
   /** Skein's home. */
   readonly hidden: string;
@@ -35,6 +35,9 @@ export function sandboxedRunner(
     start: async (request) => {
       using untilEnded = new DisposableStack();
       const network = await networkFor(setting, folder.root, untilEnded);
+      // Nothing would show that the process has missed the network.
+      if (typeof network !== 'string' && network.entry.length === 0)
+        return fail('refused-by-owner', msg('run.noNetworkNamespace'));
       const temporary = join(folder.root, 'tmp');
       const scratchName = request.mayLeaveResultInTmp === true && request.root === undefined ? scratchInTmp : undefined;
       // Synchronous, because the task keeps its slot meanwhile.
@@ -58,11 +61,7 @@ export function sandboxedRunner(
       if (!started.ok) return started;
       const lent = untilEnded.move();
       const exit = started.value.exit
-        .then(async (ended) => ({
-          ...ended,
-          remarks: remarksOnSuccess(ended, network),
-          failureRemarks: await sandboxRemarks(ended, request, network),
-        }))
+        .then((ended) => withSandboxRemarks(ended, request, network))
         .finally(() => lent.dispose());
       return ok({ ...started.value, exit });
     },
@@ -70,12 +69,12 @@ export function sandboxedRunner(
 }
 
 async function networkFor(
-  { sandbox, submitter, network, networks }: SandboxSetting,
+  { lendNetwork, network, networks }: SandboxSetting,
   root: string,
   untilEnded: DisposableStack,
 ): Promise<SandboxNetwork> {
   if (network !== 'own') return network;
-  const own = untilEnded.use(await sandbox.lendNetwork(submitter));
+  const own = untilEnded.use(await lendNetwork());
   networks.set(root, own);
   untilEnded.defer(() => void networks.delete(root));
   return own;

@@ -68,6 +68,12 @@ export const broken = (
   outputs: null,
 });
 
+/** Ends an attempt because of this machine's settings. The job's other tasks then stay away too. */
+export const rejected = (reason: Text): AttemptEnd => ({
+  outcome: { type: 'rejected', reason: english(reason) },
+  outputs: null,
+});
+
 /** Ends a task whose view has failed. Another attempt helps only if the cause lay on this machine. */
 export function viewFailed(failure: Failure): AttemptEnd {
   const { code, message, hint } = failure;
@@ -88,6 +94,7 @@ export const missingRequirement = (reason: Text): AttemptEnd => ({
  * machines may have it.
  */
 export function notStarted({ code, message }: Failure, { spec }: AttemptWork, item: TaskItem): AttemptEnd {
+  if (code === 'refused-by-owner') return rejected(message);
   const exitCode = exitCodeForStartFailure(code);
   if (exitCode === undefined) return broken(message, true);
   const mayExistElsewhere = code !== 'bad-input' && namesInstalledExecutable(spec.argv, item);

@@ -32,6 +32,7 @@ import type { Admission } from '../admit/admission.ts';
 import type { AttemptContext, AttemptEnd, Launcher, TaskLock, Variables } from '../attempt/attempt-context.ts';
 import { broken, notStarted, viewFailed } from '../attempt/attempt-outcomes.ts';
 import { Cancellation } from '../attempt/cancellation.ts';
+import { endWithoutNetwork } from '../attempt/missed-network.ts';
 import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
 import { TakenInputs } from '../attempt/taken-inputs.ts';
 import { taskCommand } from '../attempt/task-command.ts';
@@ -252,6 +253,11 @@ async function supervise(
   if (view !== null && view.failure !== null && !stoppedOrLockLost.aborted) {
     await folder.markReturned();
     return viewFailed(view.failure);
+  }
+
+  if (exit.missedNetwork !== undefined && !stoppedOrLockLost.aborted) {
+    await folder.markReturned();
+    return endWithoutNetwork(exit.missedNetwork, spec, manifest, request.stdoutPath);
   }
 
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;

@@ -62,6 +62,8 @@ export async function finishAttempt(
   const end = await returnOutputs(work, ended, context, signal);
   if (end.outcome.type === 'exited' && end.outcome.exitCode !== 0)
     await context.uploader.remarkOnFailure(work, exit.failureRemarks ?? []);
+  // Other jobs get these with their results.
+  else if (hasSucceeded && !returnsFiles(work.spec)) await context.uploader.remarkOnFailure(work, exit.remarks ?? []);
   const hasPrintedNothing = exit.isSilent === true && exit.dropped.stdout + exit.dropped.stderr === 0;
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };
 }

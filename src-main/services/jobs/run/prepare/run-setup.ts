@@ -9,7 +9,8 @@ import { chainCmdLines } from '../../../../windows/cmd-quoting.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { createFolderInside } from '../../../files/task-folders/paths-inside.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
-import { broken, leftInHomeOutcome, outcomeOf } from '../attempt/attempt-outcomes.ts';
+import { broken, leftInHomeOutcome, outcomeOf, rejected } from '../attempt/attempt-outcomes.ts';
+import { rejectedForNetwork } from '../attempt/missed-network.ts';
 import { graceMsAfter } from '../attempt/planned-move.ts';
 import type { EnteredEnvironment } from './attempt-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
@@ -82,16 +83,16 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
       : ['sh', '-ec', `exec >&2; ${command}`];
   const cwd = await ensureSubfolder(folder, setup.setupDir);
   signal.throwIfAborted();
-  const started = unwrapResult(
-    await launcher.runner.start({
-      ...request,
-      argv,
-      cwd,
-      folders: [folder],
-      timeoutMs: null,
-      outputBytesMax: Number.MAX_SAFE_INTEGER,
-    }),
-  );
+  const start = await launcher.runner.start({
+    ...request,
+    argv,
+    cwd,
+    folders: [folder],
+    timeoutMs: null,
+    outputBytesMax: Number.MAX_SAFE_INTEGER,
+  });
+  if (!start.ok && start.failure.code === 'refused-by-owner') throw new SetupError(rejected(start.failure.message));
+  const started = unwrapResult(start);
   context.progressed('running');
   const kill = (): void => started.kill(graceMsAfter(signal, launcher.killGraceMs));
   signal.addEventListener('abort', kill);
@@ -99,6 +100,7 @@ async function runCommand(work: AttemptWork, setup: Setup, context: PrepareConte
   const exit = await started.exit.finally(launcher.trackProcess(started, argv));
   signal.removeEventListener('abort', kill);
 
+  if (exit.missedNetwork !== undefined) throw new SetupError(rejectedForNetwork());
   const exitCode = shellExitCodeOf(exit);
   if (exitCode === undefined) throw new SetupError({ outcome: outcomeOf(exit, spec, signal), outputs: null });
 

@@ -190,7 +190,7 @@ async function runAssignedJob(
   const last = 11;
   const each = { type: 'range', from: 0, to: last } as const;
   const { job } = await api.tasks.submit({
-    argv: [process.execPath, '--version'],
+    argv: ['node', '--version'],
     cwd: tmpdir(),
     onlyNamed: true,
     each,

@@ -180,7 +180,7 @@ async function runJob(swarm: LocalSwarm, work: Work): Promise<Outcome> {
   const { job } = await submitter.api.tasks.submit({
     name: 'compress',
     // Starting Node.js for each file takes long enough that work is left when the coordinator dies.
-    argv: [process.execPath, '-e', compressProgram, '{file}'],
+    argv: ['node', '-e', compressProgram, '{file}'],
     cwd: source,
     onlyNamed: true,
     each: { type: 'files', globs: ['**/*'] },

@@ -46,6 +46,7 @@ const windowsClone = 'test/windows/swarm/clone.test.ts';
 export const parts = {
   check: scriptPart('scripts/check/check.ts'),
   unit: { ...scriptPart('scripts/test/test.ts'), projects: [...projects.unit, ...projects.smoke] },
+  demo: scriptPart('scripts/demo/demo.ts --once'),
   heavy: vitestPart(projects.heavy),
   integration: vitestPart(['integration']),
   jobs: vitestPart(['jobs']),

@@ -7,6 +7,7 @@ await runParts([
   ['npm run test:tools', tools],
   ['npm run check', { ...scriptPart('scripts/check/check.ts --low-priority'), inBackground: true }],
   ['npm test', parts.unit],
+  ['npm run demo', parts.demo],
   ['the desktop journey', scriptPart(`scripts/desktop/test-desktop.ts ${ciFilter}`)],
   ['every feature area', vitestPart(ciProjects, [ciFilter])],
   ['faults', scriptPart(...faultRuns)],

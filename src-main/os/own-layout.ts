@@ -40,7 +40,7 @@ const contains = (pattern: RegExp) => (path: string) => pattern.test(readHead(pa
 
 /** What Skein itself puts into an attempt's folder. */
 export const attemptEntry =
-  /^(work|tmp|var-tmp|skein-view-[0-9a-f]{16}|checkpoint|evidence|progress|stdin|std(out|err)([.-].+)?|(dropped|left)\.json(\..+)?|\.DS_Store)$/;
+  /^(work|tmp|var-tmp|skein-view-[0-9a-f]{16}|checkpoint|evidence|progress|sandbox-status|stdin|std(out|err)([.-].+)?|(dropped|left)\.json(\..+)?|\.DS_Store)$/;
 /** Marks an attempt's folder in which the task has left other things. */
 export const attemptMarker = '.skein-attempt';
 

@@ -20,6 +20,8 @@ export interface SandboxPaths {
   readonly files: readonly string[];
   /** A folder whose other contents are hidden from the process, wherever it is located. */
   readonly hidden: string;
+  /** A path out of the process's reach, for the file that `hasStarted` reads. */
+  readonly status?: string;
   /** The process is Skein's own, and need not wait until the owner's private files in the system's folders are found. */
   readonly isSelfTest?: boolean;
 }
@@ -91,4 +93,9 @@ export interface Sandbox {
   lendNetwork(request: NetworkRequest): Promise<OwnNetwork>;
   /** Returns the request wrapped to run in the sandbox, where it can read the system-wide files. */
   confine(request: ProcessRequest, paths: SandboxPaths, network: SandboxNetwork): Promise<ProcessRequest>;
+  /**
+   * Whether the exit code is the command's own. Otherwise the sandbox could not be set up, as when a file vanishes just before it is
+   * masked. `status` is that of the request's paths.
+   */
+  hasStarted(exitCode: number, status: string): boolean;
 }

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { mkdtemp, readlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { readKernelFile } from '../../os/kernel-files.ts';
@@ -28,6 +29,10 @@ const selfTestTimeoutMs = 60_000;
  */
 const ignoreSigterm = 'trap "" TERM INT QUIT';
 const restoreSigterm = ['/usr/bin/env', '--default-signal=TERM,INT,QUIT'];
+
+/** bubblewrap reports an exit code on this descriptor only if it has started the command. */
+const statusDescriptor = '7';
+const setUpExitCode = 1;
 
 /** The descriptors from which bubblewrap reads the content of a file. */
 const resolverDescriptor = '8';
@@ -70,7 +75,21 @@ export const bubblewrap: Sandbox = {
     ...(await wrapCommand(request, place, network, processIdLimit)),
     entersFolder: undefined,
   }),
+  hasStarted(exitCode, status) {
+    if (exitCode !== setUpExitCode || mayHaveExitCode(status)) return true;
+    forgetMounts();
+    return false;
+  },
 };
+
+/** In doubt the command counts as started, so that it does not run twice. */
+function mayHaveExitCode(status: string): boolean {
+  try {
+    return readFileSync(status, 'utf8').includes('"exit-code"');
+  } catch {
+    return true;
+  }
+}
 
 type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'entersFolder' | 'env' | 'folders' | 'mounts' | 'root'>;
 
@@ -81,13 +100,13 @@ async function wrapCommand(
   idLimit: number | null,
 ): Promise<Command> {
   const { argv, cwd, entersFolder, env, mounts = [], root } = command;
-  const { scratchName = '' } = paths;
+  const { scratchName = '', status = '/dev/null' } = paths;
   const { entry = [], resolver = null } = typeof network === 'string' ? {} : network;
   const start = mounts.find(({ folder }) => isWithin(cwd, folder));
   // `--die-with-parent` would kill the processes that finish the command's work. The sandbox's first process belongs to the
   // command's tree, and takes all others with it when that is killed.
   const options = [
-    ...['--unshare-all', '--cap-drop', 'ALL'],
+    ...['--unshare-all', '--cap-drop', 'ALL', '--json-status-fd', statusDescriptor],
     ...(network === 'shared' || entry.length > 0 ? ['--share-net'] : []),
     ...(idLimit === null ? [] : setLastId),
     ...(await mountOptions(command, paths, { network: network !== 'none', resolver: resolverOptions(network) })),
@@ -99,7 +118,7 @@ async function wrapCommand(
   const { carriers, envArgument } = carryVariables({ ...env, TMPDIR: join(temporaryPathIn({ root }), scratchName) });
   const inside = [...restoreSigterm, envArgument, ...commandForEnv(argv)];
   return {
-    argv: [...outerShell(contents), ...entry, 'bwrap', ...options, '--', ...inside],
+    argv: [...outerShell(contents, status), ...entry, 'bwrap', ...options, '--', ...inside],
     cwd: '/',
     env: { ...carriers, PATH: process.env['PATH'] ?? '' },
   };
@@ -110,11 +129,14 @@ function resolverOptions(network: SandboxNetwork): readonly string[] {
   return network === 'none' || network.resolver === null ? [] : ['--ro-bind-data', resolverDescriptor, resolverPath()];
 }
 
-/** Runs the words that follow it, with a descriptor for each of the `contents`. No line of those is the end mark of a here-document. */
-function outerShell(contents: ReadonlyMap<string, string>): readonly string[] {
-  const redirections = [...contents.keys()].map((descriptor) => `${descriptor}<<'.'`);
+/**
+ * Runs the words that follow it, with a descriptor for the `status` file and one for each of the `contents`. No line of those is the end
+ * mark of a here-document.
+ */
+function outerShell(contents: ReadonlyMap<string, string>, status: string): readonly string[] {
+  const redirections = [`${statusDescriptor}>"$0"`, ...[...contents.keys()].map((descriptor) => `${descriptor}<<'.'`)];
   const documents = [...contents.values()].map((content) => `${content}\n.\n`);
-  return ['/bin/sh', '-c', `${ignoreSigterm}; exec "$0" "$@" ${redirections.join(' ')}\n${documents.join('')}`];
+  return ['/bin/sh', '-c', `${ignoreSigterm}; exec "$@" ${redirections.join(' ')}\n${documents.join('')}`, status];
 }
 
 /**

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { joinSwarm } from '../../../shared/contract/client.ts';
 import { household } from './household.ts';
 
@@ -9,7 +10,12 @@ const hasSandbox = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', '
 const patiently = { timeout: 60_000 };
 
 describe.skipIf(!hasSandbox)('machines whose owners have only said yes', () => {
-  const { machine, folder } = household(['desk', 'nas', 'laptop'], { keepsSandbox: true });
+  const toolsOf = (home: string) => `${home}-tools`;
+  const build = (name: string, home: string) => {
+    const environment = { PATH: `${toolsOf(home)}:${process.env['PATH']}` };
+    return new NodeProcess({ name, home, flags: ['--slots', '2'], environment });
+  };
+  const { machine, folder } = household(['desk', 'nas', 'laptop'], { keepsSandbox: true, build });
   const on = (name: string) => `skein --home '${machine(name).home}'`;
 
   async function seesFiles(submitter: string, worker: string): Promise<boolean> {
@@ -66,6 +72,26 @@ describe.skipIf(!hasSandbox)('machines whose owners have only said yes', () => {
     expect(await sh(`skein run --only-named --on nas -- sh -c 'cp a $(mktemp); cat a > /tmp/x; cat < /tmp/x'`)).toBe(
       'a',
     );
+  });
+
+  it('run a task once although a hidden file vanishes while its sandbox starts, and fail it if none can start', async () => {
+    const { sh } = await folder();
+    const tools = toolsOf(machine('nas').home);
+    const lock = join(tools, '.lock');
+    onTestFinished(() => rm(tools, { recursive: true }));
+    const real = await sh('command -v bwrap');
+    const beforeMasking = async (code: string) => {
+      await mkdir(tools, { recursive: true });
+      await writeFile(lock, '');
+      const script = `#!/bin/sh\ncase "$*" in *${lock}*) ${code};; esac\nexec ${real} "$@"\n`;
+      await writeFile(join(tools, 'bwrap'), script, { mode: 0o755 });
+    };
+
+    await beforeMasking(`rm ${lock}`);
+    expect(await sh(`echo in | skein run --on nas -- sh -c 'cat; exit 1' || echo $?`)).toBe('in\n1');
+    await sh(`test ! -e ${lock}`);
+    await beforeMasking('exit 1');
+    expect(await sh('! skein run --on nas -- true 2>&1')).toContain('its sandbox could not be set up');
   });
 
   it('do not run a job that needs the real home, and give --each-machine a home of its own', async () => {

@@ -66,6 +66,7 @@ export const run = {
   'run.cancelledBeforeStart': 'The task was cancelled before it started.',
   'run.noSuchElement': 'The list of tasks has no element {index}.',
   'run.cannotCreateFiles': 'Its files cannot be created here: {reason}.',
+  'run.sandboxNotSetUp': 'its sandbox could not be set up',
   'run.attemptStopped': 'The task was stopped: {reason}',
   'run.lockRevoked': 'The lock {lock} was revoked.',
   'run.sandboxBroken': 'the sandbox that its owner requires does not work: {problem}',

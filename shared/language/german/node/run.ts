@@ -71,6 +71,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.cancelledBeforeStart': 'Die Arbeit wurde abgebrochen, bevor sie begann.',
   'run.noSuchElement': 'Die Liste der Aufgaben hat kein Element {index}.',
   'run.cannotCreateFiles': 'Ihre Dateien können hier nicht liegen: <t>{reason}</t>.',
+  'run.sandboxNotSetUp': 'ihre Sandbox ließ sich nicht einrichten',
   'run.attemptStopped': 'Die Aufgabe wurde angehalten: <t>{reason}</t>',
   'run.lockRevoked': 'Die Sperre {lock} wurde weggenommen.',
   'run.sandboxBroken': 'die Abschottung, die sein Besitzer will, funktioniert nicht: <t>{problem}</t>',

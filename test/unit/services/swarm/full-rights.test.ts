@@ -40,6 +40,7 @@ async function start(): Promise<void> {
       [Symbol.dispose]: () => undefined,
     }),
     confine: () => expect.unreachable('no process starts'),
+    hasStarted: () => expect.unreachable('no process starts'),
   };
   sandbox = await SandboxPolicy.open(home, system, { self, policy: () => policy.current });
 }

@@ -9,6 +9,7 @@ import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.t
 import { namedPathsOf, namedResultsOf } from '../attempt/named-results.ts';
 import { startWithTemporaryFolders } from '../attempt/temporary-folders.ts';
 import { scratchInTmp } from '../attempt/tool-paths.ts';
+import { startRepeatedly } from './repeated-start.ts';
 import { withSandboxRemarks } from './sandbox-remarks.ts';
 
 /** `shared` is this machine's network, with its servers. */
@@ -47,7 +48,8 @@ export function sandboxedRunner(
       writeFileSync(folder.progress, '', { flag: 'a' });
       // In memory where possible, as programs expect.
       const sharedMemory = await makeTemporaryFolder('task', '/dev/shm').catch(() => temporary);
-      const paths = { temporary, varTemporary, scratchName, sharedMemory, files: [folder.progress], hidden };
+      const status = join(folder.root, 'sandbox-status');
+      const paths = { temporary, varTemporary, scratchName, sharedMemory, files: [folder.progress], hidden, status };
       const folders = [
         { path: temporary, place: temporaryPathIn(request) },
         ...(varTemporary === undefined ? [] : [{ path: varTemporary, place: '/var/tmp' }]),
@@ -55,7 +57,12 @@ export function sandboxedRunner(
       ];
       const started = await startWithTemporaryFolders(
         folders,
-        async () => runner.start(await sandbox.confine(request, paths, network)),
+        () =>
+          startRepeatedly(request, {
+            start: async (next) => runner.start(await sandbox.confine(next, paths, network)),
+            whyUnstarted: (exit) =>
+              exit.type === 'exited' && !sandbox.hasStarted(exit.exitCode, status) ? msg('run.sandboxNotSetUp') : null,
+          }),
         scratchName === undefined ? namedResultsOf(request.argv) : resultsInTmpOf(request.argv),
       );
       if (!started.ok) return started;

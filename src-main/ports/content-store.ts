@@ -115,11 +115,6 @@ export interface StagingOptions {
   readonly signal?: AbortSignal | undefined;
   /** The source files are no longer needed, so they may be moved instead of copied. */
   readonly mayMove?: boolean;
-  /**
-   * A small file that is stored already stays in its pack, even if that holds other files, which then travel with it. So a project in
-   * which one file has changed need not be sent again.
-   */
-  readonly reusesPacks?: boolean;
   /** Nobody is writing the files, however recently they were changed. */
   readonly isSettled?: boolean;
   /** Called for a file that changed during every attempt to read it, so the stored bytes may mix old and new data. */

@@ -94,7 +94,7 @@ export async function stagingBytes(files: readonly FileToStore[], store: Staging
 async function readFiles(
   files: readonly FileToStore[],
   store: StagingStore,
-  { hold, signal, mayMove = false, reusesPacks = false, progress }: StagingOptions,
+  { hold, signal, mayMove = false, progress }: StagingOptions,
 ): Promise<{ readonly stored: StoredFile[]; readonly isKnown: readonly boolean[] }> {
   const startedAt = Date.now();
   // Pinned before it is stored: an eviction may run while the other files are read.
@@ -104,10 +104,14 @@ async function readFiles(
   };
   // Files that may be moved were just created and will not be at that path again, so they bypass the cache.
   const cached = mayMove ? files.map(() => null) : await store.known.find(files, hold);
-  const mixed = reusesPacks ? new Set() : await packsWithOtherFiles(cached, store);
+  const mixed = await packsWithOtherFiles(cached, store);
   const stored = cached.map((file) => (file !== null && mixed.has(file.hash) ? null : file));
   const isKnown = stored.map((file) => file !== null);
-  const groups = isKnown.includes(false) ? groupIntoBlobs(files, stored) : [];
+  // Changed files are packed apart from those that only lost their pack, which a workspace has already.
+  const groups = [
+    ...groupIntoBlobs(files, (index) => cached[index] === null),
+    ...groupIntoBlobs(files, (index) => cached[index] !== null && stored[index] === null),
+  ];
   progress?.(stored.reduce((sum, file) => sum + (file?.bytes ?? 0), 0));
   const stageGroup = async (group: readonly number[]): Promise<void> => {
     signal?.throwIfAborted();
@@ -154,16 +158,16 @@ async function packsWithOtherFiles(
   return mixed;
 }
 
-/** Groups the indexes of the files not yet stored, in file order. Each group becomes one blob. */
+/** Groups the indexes of the files to store, in file order. Each group becomes one blob. */
 function groupIntoBlobs(
   files: readonly FileToStore[],
-  stored: readonly (StoredFile | null)[],
+  isToStore: (index: number) => boolean,
 ): readonly (readonly number[])[] {
   const groups: number[][] = [];
   let pack: number[] = [];
   let bytes = 0;
   for (const [index, file] of files.entries()) {
-    if (stored[index] !== null) continue;
+    if (!isToStore(index)) continue;
     if (file.bytes > packedFileBytesMax) {
       groups.push([index]);
       continue;

@@ -112,7 +112,7 @@ export async function storePlan(
       selected.filter((entry) => !isInPlace(entry)),
       view?.ahead && new Set([...view.ahead, ...plan.items.flatMap(filesOfItem).map(({ path }) => path)]),
       store,
-      { ...storing, reusesPacks: mode.sendsFolder && !leavesOutFiles(submission) },
+      storing,
     )),
     ...sharedInputs.flatMap((entry) => asStored(entry) ?? []),
     ...foldersToCreate(plan.destinations.folders),
@@ -201,9 +201,6 @@ export async function storePlan(
   return written;
 }
 
-/** An earlier job may have packed those files with the project's others. */
-const leavesOutFiles = ({ exclude = [] }: InputSet['job']['submission']): boolean => exclude.length > 0;
-
 /** A machine that gets only the paths in `apart` must not find the other files in their blobs. */
 async function storeSharedEntries(
   entries: readonly SelectedEntry[],
@@ -213,9 +210,8 @@ async function storeSharedEntries(
 ): Promise<readonly StagedEntry[]> {
   if (apart === undefined) return storeEntries(entries, store, options);
   const stored = new Map<string, StagedEntry>();
-  for (const [isApart, group] of Map.groupBy(entries, ({ path }) => apart.has(path)))
-    for (const entry of await storeEntries(group, store, isApart ? { ...options, reusesPacks: false } : options))
-      stored.set(entry.path, entry);
+  for (const group of Map.groupBy(entries, ({ path }) => apart.has(path)).values())
+    for (const entry of await storeEntries(group, store, options)) stored.set(entry.path, entry);
   return entries.flatMap(({ path }) => stored.get(path) ?? []);
 }
 

@@ -98,6 +98,8 @@ export const run = {
   'run.drained': 'its machine is being drained',
   'run.shuttingDown': 'its machine is shutting down',
   'run.toolFailed': '{program} has failed: {reason}',
+  'run.setupChangedFetched': 'The set-up changed {names}, which its machine fetches on demand and so cannot keep.',
+  'run.sendSetupFiles': 'Add {flags}, or --project.',
   'run.setupFailed': 'the set-up failed with exit code {exitCode}, in task {task}',
   'run.cannotAttach': 'Task {task} accepts no such connection now.',
   'run.noRoom': 'the task needs {size} of disk space, more than its machine can spare',

@@ -89,15 +89,15 @@ export async function planView(
 
 /**
  * For a project that travels because of an answer: a machine with a view gets ahead only what it would get without that answer, and the
- * ignore files. A set-up cannot fetch files, so a job with one sends the project to every machine.
+ * ignore files. With a set-up it gets the folders and links too, or a folder in which that creates a file would count as installed.
  */
 export async function withProjectOnDemand(view: ViewPlan, { job, spec, shared }: SubmissionPlan): Promise<ViewPlan> {
-  if (spec.setup !== undefined) return view;
   const root = await realFolder(job.folder.root);
   const typedPaths = view.scope.typed.flatMap((path) => pathInRoots([root, job.folder.root], path) ?? []);
   const typed = new Map(typedPaths.map((path) => [composed(path), true]));
   const isAhead = (entry: SharedInput): boolean =>
     entry.reason !== 'folder' ||
+    (spec.setup !== undefined && entry.type !== 'file') ||
     // The disk has another version of such a file, or none.
     (entry.type === 'file' && (entry.stored ?? entry.content) !== undefined) ||
     /(^|\/)\.(git|skein)ignore$/.test(entry.path) ||

@@ -92,7 +92,9 @@ async function planOnDemand(
 ): Promise<SubmissionPlan> {
   const plan = await runStages(peer, { ...job, isOnDemand: true }, submitting);
   const view = await planView(peer, plan, await typedPathsOf(plan.job, plan.items));
-  return onlyInViews({ ...plan, view }, workers);
+  const isAnswered = job.submission.isProjectAnswered === true && !keepsWholeFolder(job.submission);
+  const narrowed = isAnswered && job.mode.sendsFolder ? await withProjectOnDemand(view, plan) : view;
+  return onlyInViews({ ...plan, view: narrowed }, workers);
 }
 
 async function runStages(

@@ -15,9 +15,10 @@ import type { TaskInputs } from '../../../../files/task-folders/work-folders.ts'
 import type { Mirrored } from '../../../../files/workspaces/mirrored.ts';
 import { Relocation } from '../../../../files/workspaces/relocation.ts';
 import type { WorkspaceLease } from '../../../../files/workspaces/workspaces.ts';
+import { viewFailed } from '../../attempt/attempt-outcomes.ts';
 import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from '../attempt-environment.ts';
 import type { PrepareContext } from '../prepare-context.ts';
-import { runSetup } from '../run-setup.ts';
+import { runSetup, SetupError } from '../run-setup.ts';
 import type { TaskView } from '../view/task-view.ts';
 
 /** The task for which a folder is opened. */
@@ -114,7 +115,7 @@ export class WorkspaceUse {
 
   /** Runs the job's set-up, if it has one that has not yet succeeded here. `request` describes the task's own process. */
   async setUp(request: ProcessRequest, signal: AbortSignal): Promise<void> {
-    const { work } = this.#task;
+    const { work, view } = this.#task;
     const command = work.spec.setup;
     if (command === undefined) return;
     const { workspace } = this.lease;
@@ -132,7 +133,10 @@ export class WorkspaceUse {
         writer: writerOf(work),
         statReader: this.#context.store.statReader,
       },
-      () => runSetup(work, setup, this.#context),
+      () =>
+        runSetup(work, setup, this.#context).catch((error: unknown) => {
+          throw view?.failure && !signal.aborted ? new SetupError(viewFailed(view.failure)) : error;
+        }),
     );
   }
 

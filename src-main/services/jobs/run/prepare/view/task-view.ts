@@ -6,7 +6,13 @@ import type { ViewDetails } from '../../../../../../shared/domain/view.ts';
 import type { ChangeReceiver } from '../../../../../formats/view-changes.ts';
 import { makeTemporaryFolder, removeTree } from '../../../../../os/own-folders.ts';
 import type { FileView, FixedEntry, ViewDriver } from '../../../../../ports/file-view.ts';
-import type { HomeUse, ProcessExit, ProcessRequest, RunningProcess } from '../../../../../ports/process-runner.ts';
+import type {
+  FolderMount,
+  HomeUse,
+  ProcessExit,
+  ProcessRequest,
+  RunningProcess,
+} from '../../../../../ports/process-runner.ts';
 import { emptySource, type ViewSource } from '../../../../../ports/view-source.ts';
 import { succeeds } from '../../../../common/succeeds.ts';
 import type { AttemptFolder } from '../../../../files/task-folders/attempt-folder.ts';
@@ -16,6 +22,7 @@ import type { ClosedView } from '../folder/closed-view.ts';
 import type { HomeRunner } from '../home/task-home.ts';
 import { HomeInView, type Caches } from './home-in-view.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
+import type { SetupFiles } from './setup-files.ts';
 import { sortOutChanges } from './sort-out-changes.ts';
 import { withHome } from './with-home.ts';
 
@@ -30,6 +37,8 @@ export interface TaskViewOptions {
   readonly nameFor: (taskFolder: string) => string;
   /** Throws a FailureError. */
   readonly source: () => Promise<ViewSource>;
+  /** Null if a set-up has nothing to fetch. */
+  readonly setupFiles: SetupFiles | null;
   readonly receiver: ChangeReceiver;
   /** Aborts when the attempt is stopped. */
   readonly signal: AbortSignal;
@@ -86,9 +95,9 @@ export class TaskView implements AsyncDisposable {
     return join(this.prefixFor(taskFolder), '/', this.details.folder).replace(/(?<=.)\/$/, '');
   }
 
-  /** Call before a set-up that runs in the task's folder. It gets nothing but that folder, at the path at which the command sees it. */
+  /** Call before a set-up that runs in the task's folder. It gets nothing but the project, at the path at which the command sees it. */
   beginSetup(taskFolder: string): void {
-    if (!this.isRoot) this.#taskFolder = taskFolder;
+    if (!this.isRoot || this.#options.setupFiles !== null) this.#taskFolder = taskFolder;
   }
 
   /** The next process is the task's command. */
@@ -130,7 +139,7 @@ export class TaskView implements AsyncDisposable {
       cwd: '/',
       entersFolder: join(this.pathOf(taskFolder), relative(taskFolder, request.cwd)),
       env: { ...request.env, ...view.env },
-      ...(this.isRoot ? { mounts, root: view.path } : { mounts: [...mounts, { folder: view.path, path: view.path }] }),
+      ...this.#showing(view, mounts),
     };
     const home = join(this.prefixFor(taskFolder), '/', details.home);
     const started = await runner
@@ -151,6 +160,14 @@ export class TaskView implements AsyncDisposable {
     });
   }
 
+  /** How a sandbox shows the view. That of a set-up has only the job's folder of it. */
+  #showing({ path }: FileView, mounts: readonly FolderMount[]): Pick<ProcessRequest, 'mounts' | 'root'> {
+    if (!this.isRoot) return { mounts: [...mounts, { folder: path, path }] };
+    if (this.#isSetUp) return { mounts, root: path };
+    const { folder } = this.details;
+    return { mounts: [...mounts, { folder: join(path, folder), path: `/${folder}` }] };
+  }
+
   /** The view moves files between this folder and the task's. */
   async #makeFolder(taskFolder: string): Promise<string> {
     const { root } = this.#options.attempt;
@@ -161,7 +178,7 @@ export class TaskView implements AsyncDisposable {
   }
 
   async #open(taskFolder: string, files: string, mounted: readonly string[], caches?: Caches): Promise<OpenView> {
-    const { details, places, driver, mountPoints, nameFor, source } = this.#options;
+    const { details, places, driver, mountPoints, nameFor, source, setupFiles } = this.#options;
     const folders = (paths: readonly string[]) => paths.map((path) => [path, { type: 'folder' }] as const);
     const requested = mountPoints === null ? [] : mounted.map((path) => path.slice(1));
     const uncovered = requested.filter((path) => !lineageOf(path).some((above) => mountPoints?.has(above)));
@@ -177,7 +194,7 @@ export class TaskView implements AsyncDisposable {
       scratch,
       fixed,
       name: nameFor(taskFolder),
-      source: this.#isSetUp ? await source() : emptySource,
+      source: this.#isSetUp ? await source() : (setupFiles?.within(await source()) ?? emptySource),
       taskFolder: { path: details.folder, local: taskFolder },
     });
     const localPathOf = (path: string): string =>
@@ -196,10 +213,13 @@ export class TaskView implements AsyncDisposable {
     argv: readonly string[],
     exit: ProcessExit,
   ): Promise<ProcessExit> {
-    const { details, places, isSingleTask, receiver } = this.#options;
+    const { details, places, isSingleTask, receiver, setupFiles } = this.#options;
     const closed = await this.#closeUnlessStopped(view);
     if (!closed.ok) return this.#fail(exit, closed.failure);
-    if (!this.#isSetUp) return exit;
+    if (!this.#isSetUp) {
+      const refusal = setupFiles?.refusalOf(closed.value.changes) ?? null;
+      return refusal === null ? exit : this.#fail(exit, refusal);
+    }
 
     const isFixed = (path: string): boolean => fixed.has(path);
     const { returned, inCaches, strays } = sortOutChanges(closed.value.changes, { places, isFixed, isSingleTask });

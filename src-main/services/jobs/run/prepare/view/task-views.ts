@@ -25,6 +25,7 @@ import type { Replica } from '../../../../replica/replica.ts';
 import type { JobViews } from '../../../inputs/job-views.ts';
 import type { SandboxPolicy } from '../../admit/sandbox-policy.ts';
 import { OwnPlaces } from './own-places.ts';
+import { SetupFiles } from './setup-files.ts';
 import { TaskView } from './task-view.ts';
 import { withoutOwnPlaces } from './worker-source.ts';
 
@@ -55,7 +56,13 @@ interface ViewedAttempt {
 type Known = Pick<RemoteSourceOptions, 'names' | 'project' | 'copies' | 'isConnected'>;
 
 /** What all tasks of a job share. */
-const prepared = new WeakMap<ViewDetails, { readonly places: OwnPlaces; readonly known: Known }>();
+interface Prepared {
+  readonly places: OwnPlaces;
+  readonly setupFiles: SetupFiles | null;
+  readonly known: Known;
+}
+
+const prepared = new WeakMap<ViewDetails, Prepared>();
 
 export class TaskViews {
   readonly #options: TaskViewsOptions;
@@ -78,8 +85,9 @@ export class TaskViews {
     const { self, machineViews, connected } = this.#options;
     const { view: details } = manifest;
     if (details === undefined || !(await machineViews.isAvailable())) return null;
-    const { places, known } = prepared.getOrInsertComputed(details, () => ({
+    const { places, setupFiles, known } = prepared.getOrInsertComputed(details, () => ({
       places: new OwnPlaces(details),
+      setupFiles: work.spec.setup === undefined ? null : SetupFiles.of(manifest),
       known: {
         names: details.names === undefined ? null : new NameHashes(details.names),
         project: details.unsent && new SentProject(details.folder, details.unsent),
@@ -94,6 +102,7 @@ export class TaskViews {
     return new TaskView({
       details,
       places,
+      setupFiles,
       mountPoints,
       signal,
       attempt: folder,

@@ -40,6 +40,8 @@ export const begunAppendSchema = z.object({
   path: z.string(),
   offset: count,
   part: z.object({ hash: hashField, at: count, bytes: count }),
+  /** The task is known to have appended. Otherwise its file has only grown. */
+  isCertain: optionalFlag,
 });
 export type BegunAppend = z.infer<typeof begunAppendSchema>;
 

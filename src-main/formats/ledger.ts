@@ -43,6 +43,7 @@ export const ledgerFileSchema = z.object({
       isPacked: z.optional(z.boolean()),
       isAppended: z.optional(z.boolean()),
       wasInput: z.boolean(),
+      isItem: z.optional(z.boolean()),
       mayBeNew: z.optional(z.boolean()),
       /** The result cannot be made again. Releases up to 0.8 did not record this. */
       isOnlyCopy: z.optional(z.boolean()),

@@ -27,11 +27,9 @@ import { InputPatterns, parseGlob } from '../files/inputs/input-patterns.ts';
 import { runIdOf } from '../files/ledger/runs.ts';
 import { pathWithin } from '../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../files/paths/real-path.ts';
-import { appendRuleFor } from '../files/results/placing/appended-results.ts';
 import type { ResultLookupDependencies } from '../jobs/submit/record/recorded-results.ts';
 import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.ts';
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
-import { findWrittenFiles } from '../jobs/submit/guess/written-files.ts';
 import type { Feed } from './feeds.ts';
 import { HiddenEdits } from './hidden-edits.ts';
 import { isRunUnfinished } from './run-state.ts';
@@ -238,17 +236,7 @@ export class FolderFeed implements Feed {
       (run) => isOwnRun(run) || run.name === submission.name,
     );
     // A file that the jobs append to equals none of their results.
-    const job = { ...submission, tasks: [], taskCount: 0 };
-    const { appended } = await findWrittenFiles(job, {
-      cwd: submission.cwd,
-      statReader: this.#options.peer().store.statReader,
-    });
-    const record = appended.record(() => false);
-    return new Set(
-      suspects.filter(
-        (file) => results.has(file) || (results.wasWritten(file) && appendRuleFor(record, file.path) !== null),
-      ),
-    );
+    return new Set(suspects.filter((file) => results.has(file) || results.collectsLines(file)));
   }
 
   /** The files whose latest task did not succeed. They stay listed after the log has forgotten their jobs. */

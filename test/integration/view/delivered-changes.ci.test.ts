@@ -113,6 +113,24 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     );
   });
 
+  it('add up in the outputs that a list names, whose other results stay at their paths', slow, async () => {
+    const task = 'echo $1 >> all.csv; echo $1 >> new.csv; echo $1 > $1.out';
+    const { sh } = await folder({ 'task.sh': task, 'all.csv': '0\n' });
+    // No reading of the command can tell what this script does.
+    const command = `sh -c 'eval "$(cat task.sh)"' sh {n}`;
+    const outputs = `--output all.csv --output new.csv --output '{n}.out'`;
+    await sh(`skein submit --wait --on bob --each n=1-2 ${outputs} -- ${command}`);
+    expect(await sh('ls | xargs; sort *.csv | xargs')).toBe('1.out 2.out all.csv new.csv task.sh\n0 1 1 2 2');
+  });
+
+  it('do not make a watch run for the table that its script appends to', slow, async () => {
+    const { sh } = await folder({ 'task.sh': 'table=$(echo all).csv; cat "$1" >> $table', 'a.csv': 'a\n' });
+    await sh(`skein submit --name table --on bob --watch '*.csv' -- sh task.sh {}; eventually grep a all.csv`);
+    for (const name of ['b', 'c']) await sh(`echo ${name} > ${name}.csv; eventually grep ${name} all.csv`);
+    await sh('skein plan remove table');
+    expect(await sh('xargs < all.csv')).toBe('a b c');
+  });
+
   it.each(['', '--output old.log'])('include the old lines of an unsent file with --into %s', slow, async (flags) => {
     const { sh } = await folder({ 'work/task.sh': 'echo 1 >> old.log', 'work/old.log': '0\n' });
     const job = `skein run --on bob --into ../out ${flags} -- sh < task.sh`;

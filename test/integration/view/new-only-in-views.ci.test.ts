@@ -31,6 +31,16 @@ describe.skipIf(!hasFuse())('--new-only in a view', () => {
     expect(await run()).toEqual(['a.mkv', 'b.mkv', 'c.mkv']);
   });
 
+  it('replaces the row that a script has appended, also if only one task runs again', async () => {
+    const task = 'table=$(echo all).csv; echo $1 $(cat $1.txt) >> $table';
+    const { sh } = await folder({ 'task.sh': task, 'all.csv': 'head\n', '1.txt': 'a', '2.txt': 'b' });
+    const run = jobIn(sh, '--on bob --each n=1-2 -- sh task.sh {n}');
+    await run();
+    await sh('echo c > 2.txt');
+    expect(await run()).toHaveLength(1);
+    expect(await sh('sort all.csv')).toBe('1 a\n2 c\nhead');
+  });
+
   it('knows which names a task missed while its submitter was off', async () => {
     const { sh, cwd } = await folder({ 'a.mkv': 'a\n', 'b.mkv': 'b\n' });
     // Encoded, so that the path is the worker's own.

@@ -117,6 +117,7 @@ export const submit = {
     'Name outputs relative to the folder the program runs in. To have them arrive elsewhere, add --into.',
   'submit.noJobNumber': 'The log gave the job no number.',
   'submit.moreWarnings': 'And {count} more like these.',
+  'submit.unlessAppended': 'A task that fetches on demand needs none if it only appends to those files.',
   'submit.folderPerTask':
     'Tasks may return files with the same names, so each gets a folder in {folder}, such as {example}.',
   'submit.useOneFolder': 'If their names differ, ask for “{pattern}” to get them all in one folder.',

@@ -133,6 +133,7 @@ export const submit: Record<keyof typeof english, string> = {
     'Nenne Ergebnisse vom Ordner aus, in dem das Programm läuft. Sollen sie anderswo ankommen, trag den Ordner unter --into ein.',
   'submit.noJobNumber': 'Das Protokoll hat dem Auftrag keine Nummer gegeben.',
   'submit.moreWarnings': 'Und {count} weitere dieser Art.',
+  'submit.unlessAppended': 'Eine Aufgabe, die Dateien bei Bedarf holt, braucht keinen, wenn sie an diese nur anhängt.',
   'submit.folderPerTask':
     'Aufgaben bringen vielleicht Dateien mit gleichen Namen zurück: Jede bekommt einen Ordner in {folder}, etwa {example}.',
   'submit.useOneFolder': 'Wenn sich die Namen unterscheiden, verlange „{pattern}“: Dann liegen alle in einem Ordner.',

@@ -31,6 +31,8 @@ export interface TaskResult {
 export interface PlacedResult extends TaskResult {
   /** Whether the task also had an input file of this name. */
   readonly wasInput: boolean;
+  /** That input was the file for which the task was run. Releases up to 0.9 did not record this. */
+  readonly isItem?: boolean | undefined;
   /** That input may have been sent only because the command names it as its destination. The result then owes nothing to it. */
   readonly mayBeNew?: boolean | undefined;
   /** It cannot be made again: its task deleted inputs, or updated a file that was the user's own or such a result. */
@@ -132,7 +134,9 @@ export function placedResults(
     const folder = isOutsideName(entry.path) ? '' : (subfolder ?? '');
     const path = posix.join(folder, sanitizePath(entry.path, process.platform));
     const wasInput = sharedInputs.has(path) || taskInputs.has(path);
-    const mayBeNew = wasInput && getsDestinations && !ownFiles.includes(path);
-    return { run, task, entry: { ...entry, path }, wasInput, ...(mayBeNew && { mayBeNew }), argv, hasElement };
+    const isItem = ownFiles.includes(path);
+    const mayBeNew = wasInput && getsDestinations && !isItem;
+    const use = { wasInput, ...(isItem && { isItem }), ...(mayBeNew && { mayBeNew }) };
+    return { run, task, entry: { ...entry, path }, ...use, argv, hasElement };
   });
 }

@@ -346,19 +346,21 @@ export class FolderChanges {
   /** The superseded lines to remove: those of tasks that have succeeded and have appended to the same file again. */
   #supersededTexts(id: JobId, { superseded = [], appendOffsets, appended }: SubmissionHistory): AppendedTexts {
     const { tasks } = this.#options.replica.state();
+    const certainPaths = new Set<string>();
     const replacedTexts = superseded.flatMap(([taskIndex, earlierTexts]) => {
       if (tasks.task(id, taskIndex)?.state !== 'succeeded') return [];
       // An offset is recorded for each file to which this task's result has been appended.
       const hasAppendedAgain = (path: string): boolean => appendOffsets.of(taskIndex, path) !== undefined;
+      for (const { path } of earlierTexts) if (appendOffsets.isCertain(taskIndex, path)) certainPaths.add(path);
       return earlierTexts.filter(({ path }) => hasAppendedAgain(path));
     });
 
     return [...Map.groupBy(replacedTexts, ({ path }) => path)].flatMap(([path, texts]) => {
       // Each text is all that one task appended to the file.
       const isWrittenBySeveralTasks = texts.length > 1;
-      // If only one task wrote a file and the command line shows no append, the task may have rewritten it with more
-      // content. Its earlier lines then stay.
-      const isKnownAppend = isWrittenBySeveralTasks || appendRuleFor(appended, path) !== null;
+      // If only one task wrote a file and neither its view nor the command shows an append, the task may have rewritten it
+      // with more content. Its earlier lines then stay.
+      const isKnownAppend = isWrittenBySeveralTasks || certainPaths.has(path) || appendRuleFor(appended, path) !== null;
       return isKnownAppend ? texts : [];
     });
   }

@@ -64,6 +64,7 @@ export class AppendOffsets {
   /** `wholeAttempt` is the attempt whose lines are known to have been appended. */
   readonly #appends = new Map<string, { readonly offset: number; readonly wholeAttempt?: string }>();
   readonly #open = new Map<string, BegunAppend>();
+  readonly #certain = new Set<string>();
   readonly #latestKeyByName = new Map<string, string>();
   readonly #texts = new Map<number, AppendedTexts>();
 
@@ -73,6 +74,11 @@ export class AppendOffsets {
 
   wholeAttemptOf(task: number, name: string): string | undefined {
     return this.#appends.get(keyOf(task, name))?.wholeAttempt;
+  }
+
+  /** See `BegunAppend`. */
+  isCertain(task: number, name: string): boolean {
+    return this.#certain.has(keyOf(task, name));
   }
 
   /** The appends that have begun and not ended. */
@@ -96,6 +102,7 @@ export class AppendOffsets {
   begin(append: BegunAppend): void {
     this.add(append.task, append.name, append.offset);
     this.#open.set(keyOf(append.task, append.name), append);
+    if (append.isCertain === true) this.#certain.add(keyOf(append.task, append.name));
   }
 
   end({ task, name, isWhole }: EndedAppend): void {

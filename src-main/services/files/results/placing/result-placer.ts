@@ -28,7 +28,7 @@ import { Producers } from './producers.ts';
 import type { EndedTask, ResultsJob } from './results-job.ts';
 import { prepareDelivery, type TaskDelivery } from './task-delivery.ts';
 import { readTaskResults } from './task-results.ts';
-import { taskSubfolderOf } from './task-subfolder.ts';
+import { taskSubfolderOf, type PlacedTask } from './task-subfolder.ts';
 
 export interface PlacedResults {
   /** The hashes of the blobs that hold the results. */
@@ -94,10 +94,7 @@ export class ResultPlacer {
   }
 
   /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
-  taskSubfolder(
-    job: Omit<ResultsJob, 'submittedAt'>,
-    task: Pick<EndedTask, 'index' | 'failed' | 'isCancelled'>,
-  ): Promise<string | null> {
+  taskSubfolder(job: Omit<ResultsJob, 'submittedAt'>, task: PlacedTask): Promise<string | null> {
     return taskSubfolderOf(this.#context, job, task);
   }
 

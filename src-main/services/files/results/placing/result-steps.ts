@@ -18,7 +18,7 @@ import { conflictName } from '../../paths/name-suffix.ts';
 import { realFolder } from '../../paths/real-path.ts';
 import type { Content, Origin, Step } from '../../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
-import { addedText, type Findings, hasContentOf, isSavedSince, type TaskFacts } from './file-facts.ts';
+import { addedText, appendRuleOf, type Findings, hasContentOf, isSavedSince, type TaskFacts } from './file-facts.ts';
 import { storeAsItIs } from './kept-contents.ts';
 import { creationMode, resultMode } from './result-modes.ts';
 import type { PathRules } from './result-paths.ts';
@@ -266,7 +266,8 @@ export class ResultSteps {
     const isNew = writtenBytes === 0 && added.bytes > 0;
     if (isNew) {
       const { hash, at, bytes, text } = added;
-      const append = { name: entry.path, path, offset: size, part: { hash, at, bytes } };
+      const isCertain = appendRuleOf(entry, appends) !== null;
+      const append = { name: entry.path, path, offset: size, part: { hash, at, bytes }, isCertain };
       await appends.begin(append, text.isLines ? text : undefined);
     }
     const logged = isNew ? { offset: size, text: added.text, before } : undefined;

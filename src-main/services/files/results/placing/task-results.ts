@@ -19,7 +19,7 @@ import type { JobChangeLog } from './job-change-log.ts';
 import type { PlacingContext } from './placing-context.ts';
 import { spellingOf } from './result-spelling.ts';
 import { type EndedTask, type ResultsJob, submissionTimeOf } from './results-job.ts';
-import { taskSubfolderOf } from './task-subfolder.ts';
+import { appendsToSharedOutputs, taskSubfolderOf } from './task-subfolder.ts';
 import { readAttemptInputs } from '../records/attempt-inputs.ts';
 
 /** All paths are spelled as in the user's folder; see `result-spelling.ts`. */
@@ -69,6 +69,14 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   const { item } = inputs;
   const givenAt = refreshed?.readAt ?? submissionTimeOf(job, context.clock);
 
+  const listed = await readDifference(store, task.list);
+  if (record.perTask && !task.failed) {
+    const { appended } = (await records.acceptedOf(job.manifest, task.name)) ?? nothingAccepted;
+    const begun = filesOf(presentEntries(listed)).flatMap(({ path, isAppended }) => (isAppended ? path : []));
+    if (!policy.keepsExistingFiles && appendsToSharedOutputs(job, inputs.manifest, [...appended, ...begun]))
+      await records.recordInJobFolder(job.manifest, task.name);
+  }
+
   // A task that has failed into a subfolder changes nothing else, so its files from outside the job's folder go there too.
   const subfolder = await taskSubfolderOf(context, job, task);
   const run = await runOf(job, record);
@@ -78,7 +86,6 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
   const view = new ViewResults(accepted ?? nothingAccepted, run.folder);
 
   // What the task returned. The list comes from the worker, and may name files that nobody asked for.
-  const listed = await readDifference(store, task.list);
   const edited = editedInputsOf(sent, item, accepted);
   const { requested } = partitionRequestedOutputs(listed, outputPatterns(spec), item, edited);
   const returned = await spelling.spellEntries(view.withDeletions(requested));

@@ -1,15 +1,18 @@
 /** Chooses the subfolder of the job's folder that gets a task's results. */
+import { posix } from 'node:path';
 import type { JobManifest } from '../../../../../shared/domain/task.ts';
 import { english, phrase } from '../../../../../shared/language/message.ts';
+import { placeholdersIn } from '../../../common/placeholders.ts';
 import { formatProducer } from '../../ledger/runs.ts';
 import { taskItemAt } from '../../manifests/long-list.ts';
 import { sanitizePath } from '../../manifests/portable-paths.ts';
-import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
+import { longJobFolderName, longOutputsCollide, outputsCollide, taskFolderNames } from './per-task-folders.ts';
 import type { PlacingContext } from './placing-context.ts';
 import type { EndedTask, ResultsJob } from './results-job.ts';
 
 type Context = Pick<PlacingContext, 'manifests' | 'caches'>;
 type Job = Omit<ResultsJob, 'submittedAt'>;
+export type PlacedTask = Pick<EndedTask, 'index' | 'failed' | 'isCancelled'> & Partial<Pick<EndedTask, 'name'>>;
 
 const namesByManifest = new WeakMap<JobManifest, readonly string[]>();
 
@@ -17,8 +20,9 @@ const namesByManifest = new WeakMap<JobManifest, readonly string[]>();
 export async function taskSubfolderOf(
   context: Context,
   job: Job,
-  { index, failed, isCancelled }: Pick<EndedTask, 'index' | 'failed' | 'isCancelled'>,
+  { index, name: attempt = '', failed, isCancelled }: PlacedTask,
 ): Promise<string | null> {
+  if (!failed && job.record.inJobFolder.has(attempt)) return null;
   const own = job.record.perTask ? await ownFolderOf(context, job, index) : null;
   if (!failed) return own === null ? null : sanitizePath(own, process.platform);
   if (own === null && (await context.caches.policyOf(job)).placesFailedResults) return null;
@@ -26,6 +30,19 @@ export async function taskSubfolderOf(
   const outcome = isCancelled === true && job.record.policy !== undefined ? 'cancelled' : 'failed';
   const name = phrase`${own ?? formatProducer({ job: job.id, taskCount: job.taskCount }, index)} (${outcome})`;
   return sanitizePath(english(name), process.platform);
+}
+
+const collidingByManifest = new WeakMap<JobManifest, readonly string[]>();
+
+/** Whether a task needs no folder of its own after all, since it has `appended` to each output that other tasks return too. */
+export function appendsToSharedOutputs({ spec }: Job, manifest: JobManifest, appended: readonly string[]): boolean {
+  const { long, items } = manifest;
+  // With `--new-only`, the manifest may have only one of the job's tasks.
+  const collides = (output: string): boolean =>
+    placeholdersIn([output]).length === 0 ||
+    (long === undefined ? outputsCollide([output], items) : longOutputsCollide([output], long));
+  const colliding = collidingByManifest.getOrInsertComputed(manifest, () => spec.outputs.filter(collides));
+  return colliding.length > 0 && colliding.every((output) => appended.includes(posix.normalize(output)));
 }
 
 /** In a job whose tasks each have a folder, it is named after the task's item if possible, and otherwise after its index. */

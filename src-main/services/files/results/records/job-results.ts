@@ -151,7 +151,7 @@ export class JobResults {
       (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
     const isCancelled = wasCancelled(task, name);
     const job = { ...this.#job, record: this.#history };
-    const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, failed, isCancelled });
+    const subfolder = await this.#dependencies.delivery.taskSubfolder(job, { index, name, failed, isCancelled });
     return { name, index, folder: join(this.folder, subfolder ?? ''), isSetApart: failed && subfolder !== null };
   }
 

@@ -31,6 +31,7 @@ export const prefixes = {
   cut: 'cut ',
   absent: 'absent ',
   postponed: 'postponed ',
+  inJobFolder: 'in-job-folder ',
   unsettled: 'unsettled ',
   settled: 'settled ',
   appendBegun: 'append-begun ',
@@ -92,6 +93,7 @@ function applyResultEvent(history: LiveHistory, lineOffset: number, event: strin
   if (event.startsWith(prefixes.published))
     for (const name of event.slice(prefixes.published.length).split(' ')) history.published.add(name);
   if (event.startsWith(prefixes.spilled)) history.spilled.add(event.slice(prefixes.spilled.length));
+  if (event.startsWith(prefixes.inJobFolder)) history.inJobFolder.add(event.slice(prefixes.inJobFolder.length));
   if (event.startsWith(prefixes.postponed)) history.postponed.add(event.slice(prefixes.postponed.length));
 }
 

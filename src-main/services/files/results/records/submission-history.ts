@@ -20,6 +20,8 @@ export interface SubmissionHistory extends SubmissionRecord {
    * inputs. When the job has ended, the inputs are moved, and the results are written only if that fails.
    */
   readonly postponed: ReadonlySet<string>;
+  /** Attempts that get no folder of their own despite `perTask`, because they only appended to the outputs that tasks share. */
+  readonly inJobFolder: ReadonlySet<string>;
   /** The result lists that are stored as blobs. */
   readonly listBlobs: readonly ContentHash[];
   /** Attempts for which a message was sent to the `resultsTo` queue. */
@@ -30,7 +32,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly spilled: ReadonlySet<string>;
   /** By attempt. Any other attempt had the inputs of the submission. */
   readonly refreshed: ReadonlyMap<string, RefreshedInputs>;
-  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf' | 'wholeAttemptOf'>;
+  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'isCertain' | 'textsOf' | 'wholeAttemptOf'>;
   /** Whether the job's change log has anything that its summary may have to mention. */
   readonly hasChanges?: boolean;
   /** In a job with `resultsTo` or a lock: the tasks with changes that wait for the settlement, which may fail them. */
@@ -59,6 +61,7 @@ export interface LiveHistory extends SubmissionRecord {
   readonly delivered: AttemptNumberMap;
   readonly waiting: AttemptNumberMap;
   readonly postponed: Set<string>;
+  readonly inJobFolder: Set<string>;
   readonly listBlobs: ContentHash[];
   readonly published: Set<string>;
   readonly joined: Set<string>;
@@ -89,6 +92,7 @@ export const newHistory = (record: SubmissionRecord): LiveHistory => ({
   delivered: new AttemptNumberMap(),
   waiting: new AttemptNumberMap(),
   postponed: new Set(),
+  inJobFolder: new Set(),
   unsettledTasks: new Set(),
   listBlobs: [],
   published: new Set(),

@@ -252,6 +252,11 @@ export class SubmissionRecords {
   }
 
   /** Not synced, for the same reason. */
+  recordInJobFolder(manifest: ContentHash, name: string): Promise<void> {
+    return this.#record(manifest, prefixes.inJobFolder + name, { sync: false });
+  }
+
+  /** Not synced, for the same reason. */
   async recordUnsettled(manifest: ContentHash, task: number): Promise<void> {
     if ((await this.#historyOf(manifest))?.unsettledTasks.has(task) !== true)
       await this.#record(manifest, `${prefixes.unsettled}${task}`, { sync: false });

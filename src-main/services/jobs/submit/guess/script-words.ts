@@ -1,6 +1,7 @@
 /**
  * Reads the shell scripts, Python scripts and Makefile that a command runs, to learn which files and folders it writes
- * to.
+ * to. This is only for jobs that may run without a view. There, lines that a task appends to a file that it was not sent look exactly
+ * like a new version of that file, and would replace the lines of the earlier runs.
  */
 import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';

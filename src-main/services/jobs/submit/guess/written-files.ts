@@ -47,7 +47,7 @@ interface Job {
   /** Whether they get a file that they append to even if git ignores it. */
   readonly sendsOwnResults?: boolean;
   /** A view finds the files of a task, and sees what it appends, so its scripts need not be read. */
-  readonly skipsScripts?: boolean;
+  readonly skipsScripts: boolean;
   readonly argv: readonly string[];
   readonly outputs: readonly string[];
   /** Empty if the tasks are too many to list, or their values come from other members. */

@@ -25,6 +25,7 @@ export function planWarnings(plan: SubmissionPlan): Text[] {
   const folderNames = plan.long === undefined ? taskFolderNames(tasks) : tasks.map(longJobFolderName);
   const example = folderNames.slice(0, exampleFoldersShown).join(', ');
   warnings.push(msg('submit.folderPerTask', { folder: plan.job.resultsFolder, example }));
+  if (plan.view !== undefined) warnings.push(msg('submit.unlessAppended'));
   const pattern = perTaskOutputPatterns(plan.spec.outputs, tasks)?.join(' ');
   if (pattern !== undefined) warnings.push(msg('submit.useOneFolder', { pattern }));
   return warnings;

@@ -111,14 +111,12 @@ async function readCommandOf(
   const sendsNamedFiles = rules.namedFiles && mode.findsFilesInCommand;
   // When pieces are joined, the old lines of a file that they append to would be repeated.
   const sendsAppendedFiles = sendsNamedFiles && submission.split === undefined;
-  // Whether tasks share a named output, and which earlier lines they replace, is decided before any view has seen an append.
-  const plansByAppends = template.outputs.length > 0 || submission.newOnly === true;
   const written = await findWrittenFiles(
     {
       ...command,
       env: template.env,
       workdir: folder.workdir,
-      skipsScripts: isOnDemand && (taskCountOf(elements) === 1 || !plansByAppends),
+      skipsScripts: isOnDemand,
       sendsFolders: rules.namedFiles || mode.sendsFolder,
       taskCount: sendsAppendedFiles ? taskCountOf(elements) : 0,
     },

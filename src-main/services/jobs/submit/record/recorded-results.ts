@@ -98,7 +98,7 @@ export class RecordedResults {
     const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
-    const ended = { index: task.index, failed, isCancelled: wasCancelled(task, name) };
+    const ended = { index: task.index, name, failed, isCancelled: wasCancelled(task, name) };
     const taskFolder = await delivery.taskSubfolder({ ...job, record }, ended);
     return withAppendMarks(
       placedResults(this, task.index, taskFolder, await spellingOf(this).spellEntries(entries)),

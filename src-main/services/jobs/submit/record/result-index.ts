@@ -75,6 +75,12 @@ export class ResultIndex {
     return this.#byPath.get(file.absolute)?.some(({ isAppended }) => isAppended === true) === true;
   }
 
+  /** Like `wasAppended`, but a task's lines in its own item count only until somebody else changes that file. */
+  collectsLines(file: SelectedFile): boolean {
+    const appends = this.#byPath.get(file.absolute)?.filter(({ isAppended }) => isAppended === true) ?? [];
+    return appends.some(({ isItem, changedMs }) => isItem !== true || changedMs === file.changedMs);
+  }
+
   /** Whether a job that wrote to the file's path was also sent a file of that name. */
   wasInput(file: SelectedFile): boolean {
     return this.#byPath.get(file.absolute)?.some(({ wasInput }) => wasInput) === true;

@@ -195,6 +195,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'packages.nameOnlyDirect': 'Name only those that the command uses itself.',
   'recovery.addAbandonFlag': 'Confirm that these are gone for good: {machines}',
   'run.useInputFlag': 'to send your own file, enter {program} under --input',
+  'run.sendSetupFiles': 'Enter those files under --input.',
   'schedule.givePlanNumber': 'Choose it on the Tasks page.',
   'submit.planRunMayExist': 'A job of plan {name} may exist and keep running. Check the plan before you try again.',
   'status.onEndFailed': 'The command at the end of job {job} failed: <t>{reason}</t>',

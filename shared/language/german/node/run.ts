@@ -107,7 +107,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.toolFailed': '{program} ist gescheitert: {reason}',
   'run.setupChangedFetched':
     'Die Einrichtung hat {names} geändert, was ihr Rechner nur bei Bedarf holt und daher nicht behalten kann.',
-  'run.sendSetupFiles': 'Mit {flags} oder --project geht es.',
+  'run.sendSetupFiles': 'Trag diese Dateien unter --input ein.',
   'run.setupFailed': 'Die Einrichtung endete mit Exit-Code {exitCode}, in Aufgabe {task}',
   'run.cannotAttach': 'Aufgabe {task} nimmt jetzt keine solche Verbindung an.',
   'run.noRoom': 'die Aufgabe braucht {size} Speicherplatz, mehr als ihr Rechner entbehren kann',

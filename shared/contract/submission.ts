@@ -40,6 +40,8 @@ const surroundingsSchema = z.object({
   activated: z.optional(z.object({ program: z.string(), folder: z.string(), isByPath: z.optional(z.boolean()) })),
   /** Where the caller's shell finds the command's program, if that is a folder of the user's own, such as `~/bin/tool`. */
   programInHome: z.optional(z.string()),
+  /** By name, the paths below the home of the command's programs for which no worker may run another. */
+  ownPrograms: z.optional(z.record(z.string(), z.string())),
 });
 export type Surroundings = z.infer<typeof surroundingsSchema>;
 

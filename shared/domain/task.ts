@@ -320,6 +320,7 @@ export interface JobManifest {
   readonly timeZone?: string | undefined;
   /** The submitter's locale. Without it, tasks have that of their machine. */
   readonly locale?: Locale | undefined;
+  readonly ownPrograms?: readonly OwnProgram[] | undefined;
   readonly variables?: EncryptedText | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
@@ -432,4 +433,12 @@ export interface FollowedState {
   readonly serial: number;
   /** Equal to `serial`. Workers of release 0.9 require it. */
   readonly emptiedAt: number;
+}
+
+/** A program that the submitter has in a personal folder, at `path` below the home. */
+export interface OwnProgram {
+  readonly name: string;
+  readonly path: string;
+  readonly hash: string;
+  readonly isScript: boolean;
 }

@@ -85,6 +85,9 @@ export const manifestSchema = z.object({
   environment: z.optional(environmentDetailsField),
   timeZone: z.optional(z.string()),
   locale: z.optional(z.record(z.string(), z.string())),
+  ownPrograms: z.optional(
+    z.array(z.object({ name: z.string(), path: z.string(), hash: z.string(), isScript: z.boolean() })),
+  ),
   variables: z.optional(encryptedVariablesField),
   inPlace: ifValid(z.boolean()),
   refreshesInputs: ifValid(z.boolean()),

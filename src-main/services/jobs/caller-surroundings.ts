@@ -19,7 +19,8 @@ import {
 } from './variables/activated-environment.ts';
 import { callerLocale } from './variables/caller-locale.ts';
 import { inheritedVariables, namedLoginVariables } from './variables/inherited-variables.ts';
-import { wordsOfCommand } from './named-variables.ts';
+import { findOwnPrograms } from './variables/own-programs.ts';
+import { mentionsOf } from './named-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
 
@@ -73,9 +74,9 @@ async function resolveSurroundings(
 ): Promise<Resolved> {
   const earlier = submission.surroundings;
   const programInHome = await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {});
-  const words = await wordsOfCommand(submission, programInHome);
-  const caller = callerEnv ?? (await namedLoginVariables(words, login));
-  const inherited = await inheritedVariables(caller, words, process.env, login);
+  const mentions = await mentionsOf(submission, programInHome);
+  const caller = callerEnv ?? (await namedLoginVariables(mentions, login));
+  const inherited = await inheritedVariables(caller, mentions, process.env, login);
   const { env, optionalEnv, ofLogin, secrets } = inherited;
   const { agreed, open } = await agreedSecrets(inherited.namedSecrets, submission, answersFor);
   const programs = possiblePrograms(tokenizeCommand(submission.argv));
@@ -95,10 +96,11 @@ async function resolveSurroundings(
       (await findProgramOfLocalEnvironment(programs, submission)) ??
       (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {})),
     programInHome,
+    ownPrograms: await findOwnPrograms(programs, submission, callerEnv ?? process.env),
   };
   const staying = secrets.filter((name) => submission.env[name] === undefined);
   const doubtful = inherited.isLoginUnknown
-    ? Object.keys({ ...env, ...optionalEnv }).filter((name) => !words.has(name))
+    ? Object.keys({ ...env, ...optionalEnv }).filter((name) => !mentions.words.has(name))
     : [];
   return {
     submission: { ...submission, surroundings },

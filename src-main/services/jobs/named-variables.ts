@@ -1,36 +1,35 @@
-/** Finds the words of a command and its scripts, any of which may be the name of a variable that it reads. */
-import { readFile, stat } from 'node:fs/promises';
+/** Finds the words of a command and of the files that it may run, any of which may be the name of a variable that it reads. */
 import { homedir } from 'node:os';
-import { join, parse, resolve } from 'node:path';
+import { dirname, join, parse, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { workdirOf } from '../../../shared/domain/file-modes.ts';
-import { toFsPath } from '../../os/fs-path.ts';
 import { tokenizeCommand, tokenizeScript } from '../common/command-words/command-tokenizer.ts';
+import { collectsFiles } from '../files/paths/wide-folders.ts';
 import { FolderReaders } from './submit/guess/folder-readers.ts';
+import { needsOnlyNamedFiles } from './submit/questions/folder-question.ts';
+import { isRecipeOrPool } from './submit/resolve/side-effects.ts';
+import { projectRootOf } from './submit/select/project-files.ts';
+import type { Mentions } from './variables/inherited-variables.ts';
+import { namesInFiles, textOf } from './variables/names-in-files.ts';
 
-const scriptBytesMax = 1_024 * 1_024;
-
-/** Empty for a compiled program. A script that cannot be read is reported when it is sent. */
-async function textOf(path: string): Promise<string> {
-  try {
-    const found = await stat(toFsPath(path));
-    const text = found.isFile() && found.size <= scriptBytesMax ? await readFile(toFsPath(path), 'utf8') : '';
-    return text.includes('\0') ? '' : text;
-  } catch {
-    return '';
-  }
-}
-
-/** `programInHome` is where the caller's shell finds the program, if that is one of the user's own. */
-export async function wordsOfCommand(
-  submission: Pick<CheckedSubmission, 'argv' | 'cwd' | 'project' | 'setup'>,
-  programInHome: string | undefined,
-): Promise<ReadonlySet<string>> {
+/** `programInHome` is where the caller's shell finds the program, if that is one of the user's own. Throws a FailureError. */
+export async function mentionsOf(submission: CheckedSubmission, programInHome: string | undefined): Promise<Mentions> {
   const { argv, setup = '' } = submission;
   const cwd = resolve(submission.cwd, workdirOf(submission));
-  const words = [...tokenizeCommand(argv), ...tokenizeScript(setup, 'posix')];
-  const scripts = new Set(await new FolderReaders(cwd, parse(cwd).root).scriptsOf(words));
+  const command = [...tokenizeCommand(argv), ...tokenizeScript(setup, 'posix')];
+  const scripts = new Set(await new FolderReaders(cwd, parse(cwd).root).scriptsOf(command));
   if (programInHome !== undefined) scripts.add(join(homedir(), programInHome.slice('~/'.length)));
-  const texts = [...argv, setup, ...(await Promise.all([...scripts].map(textOf)))];
-  return new Set(texts.flatMap((text) => text.match(/\w+/g) ?? []));
+  const texts = [...argv, setup, ...(await Promise.all([...scripts].map((script) => textOf(script))))];
+  const words = new Set(texts.flatMap((text) => text.match(/\w+/g) ?? []));
+  return {
+    words,
+    async inFiles(pattern) {
+      if (scripts.size === 0 && (needsOnlyNamedFiles(submission) || isRecipeOrPool(submission))) return new Set();
+      const whole: string[] = [];
+      for (const folder of new Set([cwd, await projectRootOf(submission)]))
+        if (folder !== dirname(folder) && !(await collectsFiles(folder))) whole.push(folder);
+      const mixed = [...new Set([cwd, ...scripts.values().map(dirname)])];
+      return namesInFiles(pattern, { whole, mixed, words });
+    },
+  };
 }

@@ -101,8 +101,8 @@ export class ProgramRegistry {
     return this.get(argv[0])?.adaptCommand?.(argv, versionOf) ?? argv;
   }
 
-  profileUsedBy(argv: readonly string[], env: Readonly<Record<string, string>>): ProgramProfile | undefined {
-    return this.all.find(({ profile }) => profile?.isUsedBy(argv, env))?.profile;
+  profileNeededWith(env: Readonly<Record<string, string>>): ProgramProfile | undefined {
+    return this.all.find(({ profile }) => profile?.isChosenBy(env) === false)?.profile;
   }
 
   reportsUnreadableInput(errorLine: string): boolean {

@@ -38,12 +38,14 @@ type Variables = Readonly<Record<string, string>>;
 
 /** The folder in which a program keeps a user's settings and state. */
 export interface ProgramProfile {
-  /** It is asked about every task, since a shell may start the program. */
-  isUsedBy(argv: readonly string[], env: Variables): boolean;
+  /** Whether a task's variables name a profile already. */
+  isChosenBy(env: Variables): boolean;
   /** The variables that make `folder` the profile. */
   variables(folder: string): Variables;
-  /** Fills a new profile from that of this machine's user. */
-  copyUserSettings(folder: string, env: Variables): Promise<void>;
+  /** The folder with the settings of this machine's user, if there is one. */
+  userSettings(env: Variables): string | undefined;
+  /** Fills a new profile from that folder. */
+  copySettings(source: string, folder: string): Promise<void>;
 }
 
 export interface ProgramInstallation extends InstallHints {

@@ -46,8 +46,9 @@ describe('variables', () => {
     const script = `SEED=1 skein submit --wait --new-only ${job} >&2; rm seed; skein again --wait last >&2; cat seed
       SEED=1 skein submit --new-only ${job}
       SEED=2 skein submit --wait --new-only ${job} >&2; cat seed
-      plan=$(SEED=3 skein submit --every 1d ${job}); skein plan now $plan >&2; skein wait last >&2; skein plan remove $plan >&2; cat seed`;
-    expect(await sh(script)).toBe('1\n2\n3');
+      plan=$(SEED=3 skein submit --every 1d ${job}); skein plan now $plan >&2; skein wait last >&2; cat seed
+      skein plan show $plan | grep -c 'variables.*SEED'; skein plan remove $plan >&2`;
+    expect(await sh(script)).toBe('1\n2\n3\n1');
   });
 
   it('reach a task that starts while the submitter is away', async () => {

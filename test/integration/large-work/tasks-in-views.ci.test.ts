@@ -172,6 +172,15 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('skein run --on bob -- ~/own-bin/own-tool; rm -r ~/own-bin')).toBe('mine');
   });
 
+  it('never runs a worker’s program in place of the user’s own script of that name', async () => {
+    const { sh } = await folder();
+    await sh(`mkdir ~/own-bin; printf '#!/bin/sh\\necho mine' > ~/own-bin/tac; chmod +x ~/own-bin/tac`);
+    const said = await sh(
+      `! PATH=~/own-bin:$PATH skein run --on bob -- sh -c 'echo theirs | tac' 2>&1; rm -r ~/own-bin`,
+    );
+    expect(said).toContain('tac is another program here than your ~/own-bin/tac');
+  });
+
   it('fails if a result that its command names stays in the private part of /tmp', async () => {
     const { sh, cwd } = await folder({
       'job.sh': 'mkdir -p /tmp/0; (cd /tmp/0; touch $(seq 30)); mkdir -p "${1%/*}"; echo made > "$1"',

@@ -10,6 +10,7 @@ export const run = {
   'run.workingFolderMissing': 'the working folder {cwd} does not exist',
   'run.windowsLineEndings': '{program} has Windows line endings; save it with LF',
   'run.programMissing': 'there is no program {program} on this machine',
+  'run.otherProgram': '{program} is another program here than your {path}. To send yours, type its path',
   'run.programNotExecutable': '{program} may not be executed here ({reason})',
   'run.mayBeBlocked': 'cannot start {program} ({reason}). On Windows, Smart App Control may have blocked it',
   'run.cannotStart': 'cannot start {program}: {reason}',

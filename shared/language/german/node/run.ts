@@ -12,6 +12,8 @@ export const run: Record<keyof typeof english, string> = {
   'run.workingFolderMissing': 'den Arbeitsordner {cwd} gibt es nicht',
   'run.windowsLineEndings': '{program} hat Windows-Zeilenenden; speichere die Datei mit LF',
   'run.programMissing': 'auf diesem Rechner gibt es kein Programm {program}',
+  'run.otherProgram':
+    '{program} ist hier ein anderes Programm als dein {path}. Um deines zu senden, gib seinen Pfad an',
   'run.programNotExecutable': '{program} darf hier nicht ausgeführt werden ({reason})',
   'run.mayBeBlocked':
     '{program} lässt sich nicht starten ({reason}). Unter Windows hat vielleicht die intelligente App-Steuerung es blockiert',

@@ -135,6 +135,8 @@ async function show(context: CliContext, selector: string): Promise<number> {
     ['command', plan.command],
     ['folder', plan.folder],
   ];
+  const variables = Object.keys({ ...submission.surroundings?.env, ...submission.env });
+  if (variables.length > 0) rows.push(['variables', variables.join(', ')]);
   if (plan.step === undefined && plan.when.type !== 'watch')
     rows.push(
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],

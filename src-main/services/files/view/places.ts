@@ -1,9 +1,11 @@
 /** Tells where a path lies in relation to a job and to the user's home. Once built, it only compares paths of the view. */
-import { readdir } from 'node:fs/promises';
+import { access, constants, readdir } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
 import { settingsFolder } from '../../../../shared/domain/view.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
+import { nullIfNotFound, nullIfOutOfReach } from '../../common/file-failure.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { isToolFolder } from '../../common/tool-folders.ts';
 import { gitFoldersOf } from '../inputs/ignore-rules.ts';
 import { statIfPresent } from '../paths/existence.ts';
@@ -200,9 +202,12 @@ export class Places {
     await this.#addSettingsFolders(join(home, settingsFolder));
   }
 
-  /** A task can pass these folders, but not list them. */
+  /** A task can pass these folders, but not list them. Throws a FailureError if programs here may read settings that cannot be listed. */
   async #addSettingsFolders(top: string): Promise<void> {
-    const entries = await readdir(toFsPath(top), { withFileTypes: true }).catch(() => null);
+    const entries = await readdir(toFsPath(top), { withFileTypes: true }).catch(async (error: unknown) => {
+      const mayEnter = await succeeds(access(toFsPath(top), constants.X_OK));
+      return (mayEnter ? nullIfNotFound : nullIfOutOfReach)(top)(error);
+    });
     if (entries === null) return;
     const add = async (local: string): Promise<void> => {
       const stats = await statOrNull(local);
@@ -221,7 +226,7 @@ export class Places {
 
   /** Many people keep their settings in a repository, and link to them. The link's target is what a task opens. */
   async #addLinkedSettings(home: string): Promise<void> {
-    for (const entry of await readdir(toFsPath(home), { withFileTypes: true }).catch(() => [])) {
+    for (const entry of (await readdir(toFsPath(home), { withFileTypes: true }).catch(nullIfOutOfReach(home))) ?? []) {
       const link = join(home, entry.name);
       if (!entry.isSymbolicLink() || !this.#isHiddenEntry(toViewPath(link))) continue;
       if ((await statOrNull(link))?.isFile() !== true) {

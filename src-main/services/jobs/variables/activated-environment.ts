@@ -54,10 +54,10 @@ export async function findProgramOfLocalEnvironment(
   return undefined;
 }
 
-const isPythonEnvironment = (folder: string): boolean =>
+export const isPythonEnvironment = (folder: string): boolean =>
   ['pyvenv.cfg', 'conda-meta'].some((marker) => existsSync(join(folder, marker)));
 
-const isPath = (program: string): boolean => /[\\/]/.test(program);
+export const isPath = (program: string): boolean => /[\\/]/.test(program);
 
 /** The variable with which tasks in a view activate the caller's environment. Conda's need more than that. */
 export function activationOf({ surroundings, with: packages = [], setup }: CheckedSubmission): Variables {
@@ -90,7 +90,7 @@ export async function findProgramInHome(program: string, cwd: string, env: Varia
   return inHome === null || top.startsWith('.') || isToolFolder(top) ? undefined : `~/${inHome}`;
 }
 
-const searchPathOf = (env: Variables): string =>
+export const searchPathOf = (env: NodeJS.ProcessEnv): string =>
   Object.entries(env).find(([name]) => name.toUpperCase() === 'PATH')?.[1] ?? '';
 
 const isFile = (path: string): Promise<boolean> =>
@@ -99,7 +99,7 @@ const isFile = (path: string): Promise<boolean> =>
     () => false,
   );
 
-async function locate(program: string, cwd: string, searched: string): Promise<string | undefined> {
+export async function locate(program: string, cwd: string, searched: string): Promise<string | undefined> {
   const paths = isPath(program) ? [program] : searched.split(delimiter).map((folder) => join(folder, program));
   for (const path of paths)
     for (const extension of extensions)

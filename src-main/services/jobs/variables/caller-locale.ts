@@ -14,7 +14,9 @@ export async function callerLocale(
 ): Promise<Locale | undefined> {
   const locale =
     callerEnv === undefined ? (earlier ?? (await locales.ofSession())) : { ...earlier, ...localeIn(callerEnv) };
-  if (process.platform !== 'win32') return locales.usable(locale);
+  // Terminals on a Mac set this name, which means the encoding and no language.
+  const encoding = locale['LC_CTYPE'] === 'UTF-8' && { LC_CTYPE: 'C.UTF-8' };
+  if (process.platform !== 'win32') return { ...(await locales.usable(locale)), ...encoding };
   return Object.keys(locale).length === 0 ? undefined : locale;
 }
 

@@ -7,6 +7,14 @@ import { describesMachine } from './machine-variables.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
+/** Where a command may name the variables that it reads. */
+export interface Mentions {
+  /** Those of the command, its set-up and its scripts. */
+  readonly words: ReadonlySet<string>;
+  /** The matches of a global pattern in the other files that it may run. */
+  readonly inFiles: (pattern: RegExp) => Promise<ReadonlySet<string>>;
+}
+
 interface Inherited extends Pick<Surroundings, 'env' | 'optionalEnv'> {
   /** Those of the login environment that the command names. */
   readonly ofLogin: Variables;
@@ -19,13 +27,13 @@ interface Inherited extends Pick<Surroundings, 'env' | 'optionalEnv'> {
 }
 
 /**
- * A variable travels if it differs from the login environment or is one of the command's `words`, unless it describes this machine
- * or looks like a secret. One that is no such word, and that the node was started with too, may be the user's or the session's. So it must
- * not keep a job off any machine.
+ * A variable travels if it differs from the login environment or is mentioned, unless it describes this machine
+ * or looks like a secret. One that is no word of the command, and that the node was started with too, may be the user's or the session's. So it must
+ * not keep a job off any machine. The rest of the login environment stays, since any of it may be a secret with a harmless name.
  */
 export async function inheritedVariables(
   caller: Variables,
-  words: ReadonlySet<string>,
+  { words, inFiles }: Mentions,
   node: NodeJS.ProcessEnv,
   login: LoginEnvironment,
 ): Promise<Inherited> {
@@ -34,15 +42,20 @@ export async function inheritedVariables(
     ([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !describesMachine(name, value, isOfSession([name, value])),
   );
   const loginValueOf = portable.length === 0 ? undefined : await login.read();
-  const groups = Object.groupBy(portable, (entry) => {
+  const groupOf = (entry: [string, string], isNamed: boolean) => {
     const [name, value] = entry;
     const isOfLogin = loginValueOf?.(name) === value;
     const isSecret = isSecretVariable(name, value);
-    if (words.has(name)) return isSecret ? 'namedSecrets' : isOfLogin ? 'ofLogin' : 'env';
+    if (isNamed) return isSecret ? 'namedSecrets' : isOfLogin ? 'ofLogin' : 'env';
     if (isOfLogin) return 'staying';
     if (isOfSession(entry)) return isSecret ? 'staying' : 'optionalEnv';
     return isSecret ? 'secrets' : 'env';
-  });
+  };
+  // Most users have none of these, and need not wait for a search.
+  const staying = portable.flatMap((entry) => (groupOf(entry, words.has(entry[0])) === 'staying' ? entry[0] : []));
+  const found = staying.length === 0 ? [] : await inFiles(new RegExp(`\\b(?:${staying.join('|')})\\b`, 'g'));
+  const named = new Set([...words, ...found]);
+  const groups = Object.groupBy(portable, (entry) => groupOf(entry, named.has(entry[0])));
   const { env = [], optionalEnv = [], ofLogin = [], namedSecrets = [], secrets = [] } = groups;
   return {
     env: Object.fromEntries(env),
@@ -54,10 +67,11 @@ export async function inheritedVariables(
   };
 }
 
-/** Stands in for the environment of a caller that has none, such as the window: the login variables among the command's `words`. */
-export async function namedLoginVariables(words: ReadonlySet<string>, login: LoginEnvironment): Promise<Variables> {
-  // Most commands have no word in capitals, and need not wait for a login shell.
-  const names = [...words].filter((word) => /^[A-Z][A-Z\d_]+$/.test(word));
+/** Stands in for the environment of a caller that has none, such as the window: the login variables that are mentioned. */
+export async function namedLoginVariables({ words, inFiles }: Mentions, login: LoginEnvironment): Promise<Variables> {
+  // A command without a word in capitals need not wait for a login shell.
+  const capitals = /\b[A-Z][A-Z\d_]+\b/g;
+  const names = [...([...words].join(' ').match(capitals) ?? []), ...(await inFiles(capitals))];
   const loginValueOf = names.length === 0 ? null : await login.read();
   return definedVariables(Object.fromEntries(names.map((name) => [name, loginValueOf?.(name)])));
 }

@@ -10,23 +10,13 @@ import { pathToFileURL } from 'node:url';
 import type { Program, ProgramProfile } from '../program.ts';
 
 const variable = 'UserInstallation';
-/** The commands that start it, also inside a shell's line. */
-const launcher =
-  /(?:^|[\s/\\;&|('"`])(?:soffice|libreoffice[\d.]*|lo(?:office|writer|calc|impress|draw))(?:\.exe|\.com)?(?:$|[\s'"])/i;
-/** Without one of these it opens a window, in which the user may change settings that must last. */
-const batchOption = /(?:^|\s)--?(?:headless|convert-to|print-to-file|cat)\b/;
 
 const profile: ProgramProfile = {
-  isUsedBy(argv, env) {
-    const command = argv.join(' ');
-    const hasOwn = env[variable] !== undefined || command.includes(`${variable}=`);
-    return !hasOwn && launcher.test(command) && batchOption.test(command);
-  },
+  isChosenBy: (env) => env[variable] !== undefined,
   // LibreOffice expands `$` in this value.
   variables: (folder) => ({ [variable]: pathToFileURL(folder).href.replaceAll('$', '%24') }),
-  async copyUserSettings(folder, env) {
-    const source = userProfile({ ...process.env, ...env });
-    if (source === undefined) return;
+  userSettings: userProfile,
+  async copySettings(source, folder) {
     const skipped = ['backup', 'temp', 'pack'].map((name) => join(source, name));
     await cp(source, join(folder, 'user'), {
       recursive: true,
@@ -45,7 +35,7 @@ export const libreOfficeProgram: Program = { name: 'soffice', profile };
 function userProfile(env: NodeJS.ProcessEnv): string | undefined {
   const home = env['HOME'] ?? homedir();
   const installations = [
-    join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'libreoffice'),
+    join(env['XDG_CONFIG_HOME'] || process.env['XDG_CONFIG_HOME'] || join(home, '.config'), 'libreoffice'),
     join(home, 'Library', 'Application Support', 'LibreOffice'),
     join(env['APPDATA'] ?? join(home, 'AppData', 'Roaming'), 'LibreOffice'),
   ];

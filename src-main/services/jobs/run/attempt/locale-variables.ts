@@ -15,5 +15,7 @@ export async function localeVariablesFor(
     // An empty variable counts as unset.
     ...(LC_ALL !== undefined && { LC_ALL: '' }),
     ...(await locales.usable(localeIn(locale))),
+    // Older versions of macOS lack this locale.
+    ...(locale['LC_CTYPE'] === 'C.UTF-8' && { LC_CTYPE: locales.fallback }),
   };
 }

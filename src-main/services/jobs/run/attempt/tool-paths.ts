@@ -32,7 +32,11 @@ const inHome = {
 };
 const homePaths: ReadonlySet<string> = new Set(Object.values(inHome).flat());
 
-const inTemporary = /^((node|v8)-compile-cache[^/]*|(hsperfdata_|pytest-of-|MSBuildTemp|NuGetScratch)[^/]*|\.dotnet)$/;
+const inTemporary =
+  /^((node|v8)-compile-cache[^/]*|(hsperfdata_|pytest-of-|MSBuildTemp|NuGetScratch)[^/]*|\.dotnet|skein-profile)$/;
+
+/** The name of a task's temporary profile. */
+export const profileInTmp = 'skein-profile';
 
 /** `path` is relative to the home. Only the entry itself counts, not the folders above it. */
 export const isToolPathInHome = (path: string): boolean => homePaths.has(path);

@@ -134,12 +134,18 @@ export async function runProcess(
   const isWhole = filesOf(own).some((file) => file.isWhole);
   const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
   // `runVerified` runs the command through the callback. To check a conversion, it may run further commands.
-  const { programs } = context;
-  return withTemporaryProfile(request, { programs, isOwnTask: work.submitter === context.self }, (ready) =>
+  const { programs, isConfined, logger } = context;
+  const run = (ready: ProcessRequest): Promise<VerifiedExit | AttemptEnd> =>
     runVerified(
       { spec, item, isWhole, probed, request: ready, launcher, programs, signal: stoppedOrLockLost },
       (command) => supervise(work, task, { ...ready, argv: command }, context, { attemptStopped, stoppedOrLockLost }),
-    ),
+    );
+  // A job on every machine may be meant to change the real profile, as by installing an extension.
+  if (spec.eachMachine === true) return run(request);
+  return withTemporaryProfile(
+    request,
+    { programs, isOwnTask: work.submitter === context.self, isConfined, logger },
+    run,
   );
 }
 

@@ -1,8 +1,10 @@
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { JobManifest, JobSpec, StagedEntry } from '../../../../../shared/domain/task.ts';
+import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { executableNameOf } from '../../../../core/tasks/job.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { findReplacedProgram } from '../../variables/own-programs.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { missingRequirement, notStarted } from '../attempt/attempt-outcomes.ts';
 import { namesInstalledExecutable } from '../attempt/executable-name.ts';
@@ -14,7 +16,9 @@ import type { TaskView } from './view/task-view.ts';
 
 type Task = Parameters<typeof taskEnvironment>[1] & { readonly manifest: JobManifest; readonly view: TaskView | null };
 
-/** How the attempt ends if an executable is missing; otherwise null. */
+const jobsWithSamePrograms = new WeakSet<JobSpec>();
+
+/** How the attempt ends if an executable is missing or is the wrong one; otherwise null. */
 export async function checkExecutables(
   work: AttemptWork,
   task: Task,
@@ -23,12 +27,32 @@ export async function checkExecutables(
 ): Promise<AttemptEnd | null> {
   const missing = await findMissingExecutable(work.spec, context.launcher);
   if (missing !== null) return missingRequirement(missing);
+  const refusal = await refuseReplacedProgram(work, task, context);
+  if (refusal !== null) return refusal;
   // In a view or a sandbox, a program that is missing does not keep the process from starting.
   const isWorthChecking = sent.length > 0 || task.view !== null || context.installer.isConfined;
   const mustBeInstalled = isWorthChecking && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
   return mustBeInstalled && (await isExecutableMissing(work, task, context))
     ? notStarted(executableNotFound(work), work, task.item)
     : null;
+}
+
+/** Refuses the job if this machine would run another program in place of one of the submitter's own. */
+async function refuseReplacedProgram(
+  work: AttemptWork,
+  task: Task,
+  context: PrepareContext,
+): Promise<AttemptEnd | null> {
+  const { ownPrograms } = task.manifest;
+  if (ownPrograms === undefined || jobsWithSamePrograms.has(work.spec)) return null;
+  const env = taskEnvironment(work, task, context.self, work.key.token, context.folder);
+  const replaced = await findReplacedProgram(ownPrograms, env, work.submitter === context.self);
+  if (replaced === undefined) {
+    jobsWithSamePrograms.add(work.spec);
+    return null;
+  }
+  const reason = english(msg('run.otherProgram', { program: replaced.name, path: `~/${replaced.path}` }));
+  return { outcome: { type: 'rejected', reason }, outputs: null };
 }
 
 /** Windows searches the task's folder for an executable first, with or without its extension. */

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { JobSources } from '../../../../formats/job-inputs.ts';
+import { describeOwnPrograms } from '../../variables/own-programs.ts';
 import type { InputReader } from '../store/input-reader.ts';
 import type { InputStorage } from '../store/input-storage.ts';
 import { storeSubmission } from '../store/store-submission.ts';
@@ -49,7 +50,10 @@ export async function storeJob(
     ...reading,
     hold,
     storage,
-    surroundings: peer.jobVariables.forManifest(plan.spec, reusable.surroundings),
+    surroundings: {
+      ...peer.jobVariables.forManifest(plan.spec, reusable.surroundings),
+      ownPrograms: await describeOwnPrograms(reusable.surroundings?.ownPrograms),
+    },
     patterns: reusable.each.type === 'files' ? reusable.each.globs.map((glob) => resolve(reusable.cwd, glob)) : [],
     destination,
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isCut }),

@@ -52,7 +52,7 @@ interface StorePlanOptions extends StagingOptions {
   readonly refreshesInputs?: boolean;
   readonly view?: JobManifest['view'];
   readonly storage?: InputStorage;
-  readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone' | 'locale'>;
+  readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone' | 'locale' | 'ownPrograms'>;
   /** The absolute patterns that selected the tasks' own files. */
   readonly patterns?: readonly string[];
   /** Called with the files that are not in the store, if there are any. */

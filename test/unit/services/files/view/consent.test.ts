@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { chmod } from 'node:fs/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { Reply } from '../../../../../shared/contract/questions.ts';
 import { toViewPath } from '../../../../../src-main/services/files/view/view-paths.ts';
@@ -408,3 +409,16 @@ describe('a change', () => {
     ]);
   });
 });
+
+it.skipIf(process.platform === 'win32' || process.getuid?.() === 0)(
+  'settings that programs may read, but that cannot be listed, are not skipped',
+  async () => {
+    const disk = await submitterDisk({ '.config/git/config': '' });
+    onTestFinished(() => chmod(disk.local('.config'), 0o700));
+    await chmod(disk.local('.config'), 0o100);
+    await expect(disk.run()).rejects.toThrow('.config');
+    // A local command has no settings either.
+    await chmod(disk.local('.config'), 0);
+    expect(await (await disk.run()).cat('.config/git/config')).toBeNull();
+  },
+);

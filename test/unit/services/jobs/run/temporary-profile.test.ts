@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ProcessRequest } from '../../../../../src-main/ports/process-runner.ts';
 import { withTemporaryProfile } from '../../../../../src-main/services/jobs/run/execute/temporary-profile.ts';
@@ -20,25 +20,33 @@ beforeAll(async () => {
 });
 afterAll(() => rm(config, { recursive: true }));
 
-function convert<Value>(isOwnTask: boolean, inProfile: (folder: string) => Promise<Value>): Promise<Value> {
+function convert<Value>(isOwnTask: boolean, inProfile: (folder: string) => Promise<Value>, env = {}): Promise<Value> {
   const request: ProcessRequest = {
-    argv: ['soffice', '--convert-to', 'pdf', 'a.odt'],
+    argv: ['sh', 'convert.sh'],
     cwd: config,
-    env: { XDG_CONFIG_HOME: config },
+    env: { XDG_CONFIG_HOME: config, ...env },
     stdoutPath: '',
     stderrPath: '',
     outputBytesMax: 0,
     timeoutMs: null,
   };
-  return withTemporaryProfile(request, { programs, isOwnTask }, ({ env }) =>
-    inProfile(fileURLToPath(env['UserInstallation'] ?? '')),
+  return withTemporaryProfile(
+    request,
+    { programs, isOwnTask, isConfined: false, logger: { warn: () => expect.unreachable() } },
+    (ready) => inProfile(fileURLToPath(ready.env['UserInstallation'] ?? '')),
   );
+}
+
+/** As LibreOffice does when it starts. */
+async function lock(folder: string): Promise<void> {
+  await writeFile(join(folder, '.lock'), '');
 }
 
 it('the user’s own tasks each get a copy of their profile, which ends with the task', async () => {
   const change = async (folder: string): Promise<string> => {
     expect(await readFile(join(folder, 'user/settings'), 'utf8')).toBe('PDF/A');
     await writeFile(join(folder, 'user/settings'), 'changed');
+    await lock(folder);
     return folder;
   };
   const [one, other] = await Promise.all([convert(true, change), convert(true, change)]);
@@ -47,17 +55,19 @@ it('the user’s own tasks each get a copy of their profile, which ends with the
   expect(await readFile(join(config, 'dotfile'), 'utf8')).toBe('PDF/A');
 });
 
-it('another member’s task gets nothing of the owner’s profile', async () => {
-  expect(await convert(false, (folder) => readdir(folder))).toEqual([]);
+it('a copy that was not used serves the next task, until the settings change', async () => {
+  const folderOf = () => convert(true, async (folder) => folder);
+  expect(await folderOf()).toBe(await folderOf());
+  await writeFile(join(config, 'libreoffice/4/user/macros'), 'new');
+  const read = (folder: string) => lock(folder).then(() => readFile(join(folder, 'user/macros'), 'utf8'));
+  expect(await convert(true, read)).toBe('new');
 });
 
-it.each([
-  [['/usr/bin/libreoffice7.4', '--headless', '--cat', 'a.odt'], true],
-  [['sh', '-c', 'cd out&&lowriter --convert-to pdf ../a.odt'], true],
-  [['C:\\Program Files\\LibreOffice\\program\\soffice.com', '--convert-to', 'pdf', 'a.odt'], true],
-  [['soffice', 'a.odt'], false],
-  [['soffice', '-env:UserInstallation=file:///p', '--headless'], false],
-  [['chromium', '--headless', 'libreoffice.html'], false],
-])('%j gets a profile: %s', (argv, expected) => {
-  expect(programs.profileUsedBy(argv, {}) !== undefined).toBe(expected);
+it('another member’s task gets nothing of the owner’s profile, and leaves none behind', async () => {
+  const folder = await convert(false, (path) => mkdir(path).then(() => path));
+  expect(existsSync(folder)).toBe(false);
+});
+
+it('a job keeps the profile that it has chosen', async () => {
+  expect(await convert(true, async (folder) => folder, { UserInstallation: pathToFileURL(config).href })).toBe(config);
 });

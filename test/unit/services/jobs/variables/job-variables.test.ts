@@ -7,6 +7,7 @@ import type { AttemptWork } from '../../../../../src-main/services/common/attemp
 import { identityOf } from '../../../../../src-main/services/files/ledger/runs.ts';
 import { localeVariablesFor } from '../../../../../src-main/services/jobs/run/attempt/locale-variables.ts';
 import { timeZoneVariable } from '../../../../../src-main/services/jobs/run/attempt/time-zone-variable.ts';
+import { callerLocale } from '../../../../../src-main/services/jobs/variables/caller-locale.ts';
 import { inheritedVariables } from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
 import { JobVariables, specForLog } from '../../../../../src-main/services/jobs/variables/job-variables.ts';
 
@@ -92,7 +93,7 @@ it('a job inherits what differs from the login environment, and what the node ha
     ACLOCAL_PATH: '/mingw64/share/aclocal',
   };
   const caller = { ...login, ...node, ...set, ...ofMachine, API_TOKEN: 'abcdefgh' };
-  expect(await inheritedVariables(caller, new Set(), node, { read: async () => (name) => login[name] })).toEqual({
+  expect(await inheritedVariables(caller, mentioning(), node, { read: async () => (name) => login[name] })).toEqual({
     env: set,
     optionalEnv: { SEED: '7' },
     ofLogin: {},
@@ -102,9 +103,19 @@ it('a job inherits what differs from the login environment, and what the node ha
   });
 });
 
+const mentioning = (...words: string[]) => ({ words: new Set(words), inFiles: async () => new Set<string>() });
+
+it('a Mac’s LC_CTYPE=UTF-8 asks for no language', async () => {
+  const mac = { ...systemLocales, usable: async () => ({ LC_CTYPE: 'en_US.UTF-8' }) };
+  if (process.platform !== 'win32')
+    expect(await callerLocale({ LC_CTYPE: 'UTF-8' }, undefined, mac)).toEqual({ LC_CTYPE: 'C.UTF-8' });
+  const onWorker = await localeVariablesFor({ LC_CTYPE: 'C.UTF-8' }, { ...systemLocales, fallback: 'en_US.UTF-8' }, {});
+  expect(onWorker).toEqual({ LC_CTYPE: 'en_US.UTF-8' });
+});
+
 it('a job inherits the variables that its command names wherever they were set, unless they describe the machine', async () => {
   const login: Record<string, string> = { RATE: '19', THEME: 'dark', DISPLAY: ':0', API_TOKEN: 'abcdefgh' };
-  const words = new Set(['RATE', 'SEED', 'DISPLAY', 'API_TOKEN']);
+  const words = mentioning('RATE', 'SEED', 'DISPLAY', 'API_TOKEN');
   const read = async () => (name: string) => login[name];
   const { env, ofLogin, namedSecrets } = await inheritedVariables(
     { ...login, SEED: '7' },

@@ -1,0 +1,93 @@
+/** Keeps a worker from running another program in place of one that the submitter has in a personal folder, such as `~/bin`. */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, dirname, join, sep } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { CheckedSubmission, Surroundings } from '../../../../shared/contract/submission.ts';
+import type { OwnProgram } from '../../../../shared/domain/task.ts';
+import { withReadFailure } from '../../common/file-failure.ts';
+import { isToolFolder } from '../../common/tool-folders.ts';
+import { pathWithin } from '../../files/paths/path-matching.ts';
+import { realFolder } from '../../files/paths/real-path.ts';
+import { isPath, isPythonEnvironment, locate, searchPathOf } from './activated-environment.ts';
+import { textOf } from './names-in-files.ts';
+
+type Variables = Readonly<Record<string, string | undefined>>;
+
+/** The line by which the launchers that pip writes for a package's commands strip their extension. */
+const pipLauncher = /^\s*sys\.argv\[0\] = .*\.exe/m;
+
+/**
+ * The programs that the caller's shell finds in a personal folder, each with its path below the home. A job that brings its own
+ * programs, or is about each machine's, has none.
+ */
+export async function findOwnPrograms(
+  programs: readonly string[],
+  submission: CheckedSubmission,
+  env: Variables,
+): Promise<Surroundings['ownPrograms']> {
+  const { cwd, each, on, uses, setup, with: packages = [] } = submission;
+  const isOnEachMachine = each.type === 'machines' || [on].flat().includes('all');
+  if (isOnEachMachine || packages.length > 0 || (uses ?? setup ?? submission.env['PATH']) !== undefined)
+    return undefined;
+  const found: Record<string, string> = {};
+  for (const name of new Set(programs)) {
+    // Each node has its own launcher.
+    const file = isPath(name) || name === 'skein' ? undefined : await locate(name, cwd, searchPathOf(env));
+    const path = file === undefined ? null : await personalPathOf(file);
+    if (path !== null) found[name] = path;
+  }
+  return Object.keys(found).length === 0 ? undefined : found;
+}
+
+/** Reads the programs as they are now, since a schedule outlives their changes. Throws a FailureError. */
+export async function describeOwnPrograms(paths: Surroundings['ownPrograms']): Promise<OwnProgram[] | undefined> {
+  if (paths === undefined) return undefined;
+  const described = Object.entries(paths).map(async ([name, path]) => {
+    const file = await locate(join(homedir(), path), homedir(), '');
+    return file === undefined ? [] : { name, path, hash: await hashOf(file), isScript: await isScript(file) };
+  });
+  return (await Promise.all(described)).flat();
+}
+
+/**
+ * The first of the submitter's programs for which this machine would run another. An installed program may stand in for a compiled one,
+ * as for another build of FFmpeg, but never for a script. Throws a FailureError.
+ */
+export async function findReplacedProgram(
+  programs: readonly OwnProgram[],
+  env: Variables,
+  isSubmitter: boolean,
+): Promise<OwnProgram | undefined> {
+  for (const program of programs) {
+    const file = isPath(program.name) ? undefined : await locate(program.name, homedir(), searchPathOf(env));
+    if (file === undefined || !(program.isScript || (await personalPathOf(file)) !== null)) continue;
+    // The user may edit it while the job runs.
+    if (isSubmitter && file === join(homedir(), program.path)) continue;
+    if ((await hashOf(file)) !== program.hash) return program;
+  }
+  return undefined;
+}
+
+/** The path below the home, unless an installer has put the program there. Those use deeper or hidden folders, or links. */
+async function personalPathOf(file: string): Promise<string | null> {
+  const path = pathWithin(homedir(), file);
+  const [top = '', ...rest] = path?.split('/') ?? [];
+  const isForTools = (top.startsWith('.') || isToolFolder(top)) && path !== `.local/bin/${basename(file)}`;
+  if (path === null || isForTools) return null;
+  const real = await realFolder(file);
+  const isOfPackage =
+    real.split(sep).includes('node_modules') || [dirname(real), dirname(dirname(real))].some(isPythonEnvironment);
+  if (isOfPackage) return null;
+  const isPersonal = (await isScript(file)) ? !pipLauncher.test(await textOf(file)) : rest.length <= 1;
+  return isPersonal ? path : null;
+}
+
+const isScript = async (file: string): Promise<boolean> => (await textOf(file)) !== '';
+
+async function hashOf(file: string): Promise<string> {
+  const hash = createHash('sha256');
+  await withReadFailure(file, () => pipeline(createReadStream(file), hash));
+  return hash.digest('base64url');
+}

@@ -31,6 +31,7 @@ export function createEnvironmentParts(
     programs,
     programPath: inventory.programPath,
     runTool,
+    glibc: glibcVersion,
     hasSpaceFor: (bytes: number) => disk.canAccept(bytes),
   };
   const downloader = new PackageDownloader({
@@ -63,7 +64,7 @@ export function createEnvironmentParts(
         mayProbeVersion(policy.current.limits, id, program) &&
         sandboxPolicy.mayProbeVersion(id, program),
     }),
-    environments: new Environments({ ...common, downloader, workspaces, glibc: glibcVersion }),
+    environments: new Environments({ ...common, downloader, workspaces }),
     packages: new PackageExchange({
       ...common,
       home,

@@ -31,8 +31,8 @@ import { savePinnedFile, unexpectedAnswer, wrongHash } from './pinned-file.ts';
 import { micromambaFor } from './windows-micromamba.ts';
 
 /** Builds must run on the oldest systems that Skein does, whatever the processor and graphics card of the one that solves. */
-const oldestSystems = (platform: Platform): Record<string, string> => ({
-  CONDA_OVERRIDE_GLIBC: '2.28',
+const oldestSystems = (platform: Platform, glibc = '2.28'): Record<string, string> => ({
+  CONDA_OVERRIDE_GLIBC: glibc,
   CONDA_OVERRIDE_LINUX: '4.18',
   CONDA_OVERRIDE_OSX: '13.0',
   CONDA_OVERRIDE_WIN: '10',
@@ -94,6 +94,11 @@ export interface ChannelOptions {
   readonly runTool: RunTool;
 }
 
+interface SolveSettings {
+  readonly flags?: readonly string[];
+  readonly forGlibc?: string | undefined;
+}
+
 /** Methods throw a FailureError: `bad-input` if packages cannot be solved, `peer-unreachable` without the channel. */
 export class Channel {
   readonly #options: ChannelOptions;
@@ -108,9 +113,18 @@ export class Channel {
     this.#options = options;
   }
 
-  async solve(specs: readonly string[], platform: Platform, signal: AbortSignal, ...flags: string[]): Promise<Build> {
+  /** With `forGlibc`, the build may need that version, and so may not run on other machines. */
+  async solve(
+    specs: readonly string[],
+    platform: Platform,
+    signal: AbortSignal,
+    { flags = [], forGlibc }: SolveSettings = {},
+  ): Promise<Build> {
     const channel = ['--override-channels', '--channel', packageChannel];
-    const { actions } = await this.#create(platform, [...channel, '--dry-run', ...flags, ...specs], { signal });
+    const { actions } = await this.#create(platform, [...channel, '--dry-run', ...flags, ...specs], {
+      signal,
+      glibc: forGlibc,
+    });
     const linked = actions?.LINK ?? [];
     const packages = linked.map(({ fn: file, subdir, sha256, size: bytes, url }) => {
       const pin = pinField.safeParse({ channel: packageChannel, subdir, file, sha256, bytes }).data;
@@ -128,7 +142,8 @@ export class Channel {
   async download(pins: readonly Pin[], platform: Platform, into: string, signal: AbortSignal): Promise<string[]> {
     const unknown = pins.filter(({ sha256 }) => !this.#urls.has(sha256)).map(({ file }) => parsePackageFile(file));
     const specs = unknown.map(({ name, version, build }) => `${name}==${version}=${build}`);
-    const listed = specs.length > 0 ? (await this.solve(specs, platform, signal, '--no-deps')).packages : [];
+    const listed =
+      specs.length > 0 ? (await this.solve(specs, platform, signal, { flags: ['--no-deps'] })).packages : [];
     const unmatched = pins.find(({ sha256 }) => !this.#urls.has(sha256))?.file;
     if (unmatched !== undefined)
       throw new FailureError(
@@ -227,7 +242,11 @@ export class Channel {
   async #create(
     platform: Platform,
     args: readonly string[],
-    { signal, into }: { readonly signal: AbortSignal; readonly into?: string },
+    {
+      signal,
+      glibc,
+      into,
+    }: { readonly glibc?: string | undefined; readonly signal: AbortSignal; readonly into?: string },
   ): Promise<Report> {
     const { folder, runTool } = this.#options;
     const program = await this.#micromamba();
@@ -249,7 +268,7 @@ export class Channel {
       platform,
       ...args,
     ];
-    const env = { ...micromambaHome(home), ...oldestSystems(platform) };
+    const env = { ...micromambaHome(home), ...oldestSystems(platform, glibc) };
     let log = '';
     const ran = await runTool(argv, { cwd: home, env, signal, reportsFailure: true, onLog: (text) => (log = text) });
     signal.throwIfAborted();

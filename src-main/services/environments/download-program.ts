@@ -7,7 +7,6 @@ import { msg } from '../../../shared/language/msg.ts';
 import { removeFile, renameFile } from '../../os/single-files.ts';
 import { installerFiles } from './micromamba-release.ts';
 import { useOwnEnvironment, type OwnEnvironmentOptions } from './own-tools.ts';
-import { ownPlatform } from './package-downloader.ts';
 
 export interface ProgramDownload {
   readonly program: string;
@@ -28,9 +27,8 @@ export async function downloadProgram(
 ): Promise<void> {
   const { packages } = options;
   const specs = [packageName];
-  const [build] =
-    ownPlatform === null ? [] : (await packages.solve(program, specs, [ownPlatform], { again: true, signal })).builds;
-  if (build === undefined) throw failureError('not-found', msg('run.programMissing', { program }));
+  const build = await packages.solveForSelf(specs, signal);
+  if (build === null) throw failureError('not-found', msg('run.programMissing', { program }));
   using environment = await useOwnEnvironment(options, { program, specs, build }, signal, (needsInstaller, hold) => {
     const pins = [...build.packages, ...(needsInstaller ? installerFiles[build.platform] : [])];
     return packages.gather(program, new Map([[build.platform, pins]]), { hold, signal });

@@ -78,6 +78,16 @@ export class PackageDownloader {
     });
   }
 
+  /** Solves for one machine, which may have a newer C library than others. */
+  solveFor(
+    specs: readonly string[],
+    platform: Platform,
+    glibc: string | undefined,
+    signal: AbortSignal,
+  ): Promise<Build> {
+    return this.#run(async () => (await this.#openChannel(signal)).solve(specs, platform, signal, { forGlibc: glibc }));
+  }
+
   /** Brings packages, or files of micromamba, into the cache. */
   download(pins: readonly Pin[], platform: Platform, hold: BlobPin, signal: AbortSignal): Promise<void> {
     const { cache, hasSpaceFor } = this.#options;

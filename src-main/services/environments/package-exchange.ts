@@ -50,6 +50,8 @@ export interface PackageExchangeOptions {
   readonly downloadsFor: (node: NodeId) => boolean;
   /** Whether that member may run any command here with full rights, so that it may also choose what this machine runs. */
   readonly trusts: (node: NodeId) => boolean;
+  /** The version of the C library; null if it is not glibc. */
+  readonly glibc: () => string | null;
   readonly changed: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -168,6 +170,13 @@ export class PackageExchange {
       return !exact.ok && exact.failure.code === 'bad-input' && hasFallback ? solve(fallback) : unwrapResult(exact);
     };
     return this.#lock(specs, platforms, again, () => this.#track({ name, bytes: 0, total: 0 }, solveEither));
+  }
+
+  /** The newest build that runs on this machine; null if the channel has none for such machines. It is not for jobs. */
+  async solveForSelf(specs: readonly string[], signal: AbortSignal): Promise<Build | null> {
+    const { downloader, glibc } = this.#options;
+    await this.#borrowMicromamba(signal);
+    return ownPlatform && downloader.solveFor(specs, ownPlatform, glibc() ?? undefined, signal);
   }
 
   /** The files, if all of them are on this machine. */

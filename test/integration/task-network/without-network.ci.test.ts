@@ -13,8 +13,9 @@ const canRun =
   spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', 'true']).status === 0;
 const micromamba = findSystemTool('micromamba');
 
+/** Like the real package, it needs a newer C library than the packages of jobs may. */
 const channel = await localChannel([
-  { name: 'passt', files: { 'bin/pasta': '#!/bin/sh\necho the downloaded one >&2\n' } },
+  { name: 'passt', depends: ['__glibc >=2.29'], files: { 'bin/pasta': '#!/bin/sh\necho the downloaded one >&2\n' } },
 ]);
 afterAll(() => channel.close());
 

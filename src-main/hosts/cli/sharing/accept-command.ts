@@ -234,8 +234,8 @@ async function warnAboutSandbox(context: CliContext, { accepts, sandboxed }: Pol
   if (sandboxed) {
     if (flaw !== null) context.note(`The sandbox does not work, so other members’ tasks cannot run here. ${flaw}`);
     // An old pasta is no reason to interrupt a yes.
-    const advice = state.networkFlaw === undefined ? null : networkAdvice(await offerPasta(context, state));
-    if (advice !== null) context.note(advice);
+    const advice = state.networkFlaw === undefined ? [] : networkAdvice(await offerPasta(context, state));
+    if (advice.length > 0) context.note(advice.join('\n'));
     return;
   }
   const remedy = flaw === null ? 'To prevent that: skein sandbox on' : `There is no sandbox here. ${flaw}`;

@@ -60,7 +60,7 @@ async function sandbox(context: CliContext, flags: SandboxFlags, setting?: strin
     context.out(`Full rights, outside the sandbox: ${await formatMachines(client, fullRights)}`);
   if (now.flaw !== null)
     context.out(now.on ? `The sandbox does not work, so other members’ tasks cannot run here. ${now.flaw}` : now.flaw);
-  else if (advice !== null) context.out(advice);
+  else if (advice.length > 0) for (const line of advice) context.out(line);
   else if (!now.on) context.note('The sandbox works on this machine. To enable it: skein sandbox on');
   return exitCodes.done;
 }

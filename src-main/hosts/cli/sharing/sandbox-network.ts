@@ -14,13 +14,13 @@ export async function offerPasta(context: CliContext, state: SandboxState): Prom
   return (await context.node()).client.sandbox.set({ download: true });
 }
 
-/** Null if there is nothing to do. */
-export function networkAdvice({ networkFlaw, pastaNeed }: SandboxState): string | null {
+/** The lines that say what to do, if anything. */
+export function networkAdvice({ networkFlaw, pastaNeed }: SandboxState): string[] {
   if (networkFlaw === undefined)
-    return pastaNeed === undefined ? null : `${outdated}\nTo get a newer one ${downloadAdvice}`;
+    return pastaNeed === undefined ? [] : [outdated, `To get a newer one ${downloadAdvice}`];
   return [
     networkFlaw,
     ...(pastaNeed === 'missing' ? [`Or get it ${downloadAdvice}`] : []),
     'Or let them use this machine’s network, with the servers on its localhost: skein sandbox --share-network',
-  ].join('\n');
+  ];
 }

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { ProcessRequest } from '../../../../../src-main/ports/process-runner.ts';
 import { withTemporaryProfile } from '../../../../../src-main/services/jobs/run/execute/temporary-profile.ts';
 import { libreOfficeProgram } from '../../../../../src-main/services/programs/libreoffice/libreoffice.ts';
@@ -14,11 +14,16 @@ let config: string;
 
 beforeAll(async () => {
   config = await mkdtemp(join(tmpdir(), 'skein-config-'));
+  // A copy that no task has used outlives the test.
+  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, config);
   await mkdir(join(config, 'libreoffice/4/user'), { recursive: true });
   await writeFile(join(config, 'dotfile'), 'PDF/A');
   await symlink(join(config, 'dotfile'), join(config, 'libreoffice/4/user/settings'));
 });
-afterAll(() => rm(config, { recursive: true }));
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await rm(config, { recursive: true });
+});
 
 function convert<Value>(isOwnTask: boolean, inProfile: (folder: string) => Promise<Value>, env = {}): Promise<Value> {
   const request: ProcessRequest = {

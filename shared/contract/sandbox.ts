@@ -10,16 +10,13 @@ const settingsSchema = z.object({
 });
 export type SandboxConfig = z.infer<typeof settingsSchema>;
 
-const pastaNeedSchema = z.enum(['missing', 'outdated']);
-export type PastaNeed = z.infer<typeof pastaNeedSchema>;
-
 const sandboxSchema = z.extend(settingsSchema, {
   /** Why the sandbox does not work on this machine, according to a test run just now; null if it works. */
   flaw: z.nullable(z.string()),
   /** Why sandboxed tasks have no outgoing access although they may, and the remedy. */
   networkFlaw: z.optional(z.string()),
   /** Set if the network needs a download of the program `pasta`. With an outdated one, closed ports time out instead of refusing. */
-  pastaNeed: z.optional(pastaNeedSchema),
+  pastaNeed: z.optional(z.enum(['missing', 'outdated'])),
 });
 export type SandboxState = z.infer<typeof sandboxSchema>;
 

@@ -1,4 +1,3 @@
-import type { PastaNeed } from '../../shared/contract/sandbox.ts';
 import type { FixedEntry } from './file-view.ts';
 import type { OtherNetwork } from './local-sockets.ts';
 import type { MissedNetwork, ProcessRequest } from './process-runner.ts';
@@ -39,6 +38,9 @@ export interface SandboxFlaw {
   /** Whether the system has said that it has no sandbox. A test that merely did not pass, as on a busy machine, does not show that. */
   readonly isAbsent: boolean;
 }
+
+/** Why `pasta` should be downloaded. */
+export type PastaNeed = 'missing' | 'outdated';
 
 export interface NetworkRequest {
   /** A network may serve the processes of one user in turn; with null, it is a new one. */

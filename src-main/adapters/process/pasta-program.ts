@@ -1,6 +1,6 @@
 /** Chooses between the system's `pasta` and one that Skein has downloaded. */
 import { execFile } from 'node:child_process';
-import type { PastaNeed } from '../../../shared/contract/sandbox.ts';
+import type { PastaNeed } from '../../ports/sandbox.ts';
 
 /** That of 2023 lets a connection to a closed port time out, and does not tell its version. */
 const goodSinceYear = 2_025;

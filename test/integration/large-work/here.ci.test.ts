@@ -294,7 +294,9 @@ describe('a terminal', () => {
   it.each(['ada', 'bob'])('shows all output of a command on %s that ends at once', async (name) => {
     const { type, screen } = await open(`skein run -t --on ${name} -- seq 200000`);
     await type('', 'ended 0');
-    expect(screen().match(/^\d+\r\n/gm)?.length).toBe(200_000);
+    // On a slow machine, the first line follows the codes that erase a status line.
+    const lines = Array.from({ length: 200_000 }, (_, at) => `${at + 1}\r\n`).join('');
+    expect(screen().includes(lines), JSON.stringify(screen().slice(0, 300))).toBe(true);
   });
 
   it.each(['-t', '-n'])('that is closed still gets the saved files back, with %s', async (flag) => {

@@ -26,8 +26,7 @@ export const question = {
   'question.secretSizes': 'Found: {names}.',
   'question.secretFlags':
     'To leave them here, add {keep}. To send them, add {send}. To answer once for this folder: skein answers',
-  'question.namesSecretVariables':
-    'The command or a file of its folder names variables of yours that look like secrets.',
+  'question.namesSecretVariables': 'The command or its script names variables of yours that look like secrets.',
   'question.secretVariables': 'They are: {names}.',
   'question.variableFlags':
     'To send one to the job’s workers, add --env {name}. To leave it here from now on: skein answers --keep \\${name}',

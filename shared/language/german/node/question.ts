@@ -23,8 +23,7 @@ export const question: Record<keyof typeof english, string> = {
   'question.hasSecrets': 'Aus {folder} würden Dateien an andere Rechner gesendet, die wie Geheimnisse aussehen.',
   'question.secretSizes': 'Gefunden: <t>{names}</t>.',
   'question.secretFlags': 'Wähle, welche davon gesendet werden.',
-  'question.namesSecretVariables':
-    'Der Befehl oder eine Datei in seinem Ordner nennt Variablen von dir, die geheim aussehen.',
+  'question.namesSecretVariables': 'Der Befehl oder sein Skript nennt Variablen von dir, die geheim aussehen.',
   'question.secretVariables': 'Es sind: {names}.',
   'question.variableFlags': 'Wähle, welche davon gesendet werden.',
   'question.onlySecrets': 'Alle passenden Dateien sehen wie Geheimnisse aus und bleiben hier.',

@@ -20,7 +20,7 @@ interface Inherited extends Pick<Surroundings, 'env' | 'optionalEnv'> {
   readonly ofLogin: Variables;
   /** Those that the command names, but that look like secrets. */
   readonly namedSecrets: Variables;
-  /** The names of other variables that were set for this command, but stay here because they look like secrets. */
+  /** The names of other variables that were set for this command or that its files name, but stay here because they look like secrets. */
   readonly secrets: readonly string[];
   /** The login environment is unknown, so its variables are among those that travel. */
   readonly isLoginUnknown: boolean;
@@ -42,20 +42,23 @@ export async function inheritedVariables(
     ([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !describesMachine(name, value, isOfSession([name, value])),
   );
   const loginValueOf = portable.length === 0 ? undefined : await login.read();
-  const groupOf = (entry: [string, string], isNamed: boolean) => {
+  const groupOf = (entry: [string, string]) => {
     const [name, value] = entry;
     const isOfLogin = loginValueOf?.(name) === value;
     const isSecret = isSecretVariable(name, value);
-    if (isNamed) return isSecret ? 'namedSecrets' : isOfLogin ? 'ofLogin' : 'env';
+    if (words.has(name)) return isSecret ? 'namedSecrets' : isOfLogin ? 'ofLogin' : 'env';
     if (isOfLogin) return 'staying';
     if (isOfSession(entry)) return isSecret ? 'staying' : 'optionalEnv';
     return isSecret ? 'secrets' : 'env';
   };
   // Most users have none of these, and need not wait for a search.
-  const staying = portable.flatMap((entry) => (groupOf(entry, words.has(entry[0])) === 'staying' ? entry[0] : []));
-  const found = staying.length === 0 ? [] : await inFiles(new RegExp(`\\b(?:${staying.join('|')})\\b`, 'g'));
-  const named = new Set([...words, ...found]);
-  const groups = Object.groupBy(portable, (entry) => groupOf(entry, named.has(entry[0])));
+  const staying = portable.flatMap((entry) => (groupOf(entry) === 'staying' ? entry[0] : []));
+  const found = staying.length === 0 ? null : await inFiles(new RegExp(`\\b(?:${staying.join('|')})\\b`, 'g'));
+  // The command may never read the file, so a mention there neither stops the job with a question nor keeps it off a machine.
+  const groups = Object.groupBy(portable, (entry) => {
+    if (found?.has(entry[0]) !== true) return groupOf(entry);
+    return isSecretVariable(...entry) ? 'secrets' : 'optionalEnv';
+  });
   const { env = [], optionalEnv = [], ofLogin = [], namedSecrets = [], secrets = [] } = groups;
   return {
     env: Object.fromEntries(env),

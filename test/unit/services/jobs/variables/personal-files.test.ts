@@ -53,10 +53,10 @@ describe('of the variables of a profile', () => {
     expect(await namedLoginVariables(found, login)).toMatchObject({ RATE: '19' });
   });
 
-  it('a secret that a module names needs an answer', async () => {
+  it('a secret that only a module names stays, and is reported', async () => {
     const found = await mentions({ 'work/lib.py': 'API_TOKEN' }, 'work', 'make');
-    const { ofLogin, namedSecrets } = await inheritedVariables(profile, found, {}, login);
-    expect([ofLogin, namedSecrets]).toEqual([{}, { API_TOKEN: 'abcdefgh' }]);
+    const { optionalEnv, namedSecrets, secrets } = await inheritedVariables(profile, found, {}, login);
+    expect([optionalEnv, namedSecrets, secrets]).toEqual([{}, {}, ['API_TOKEN']]);
   });
 
   it('none travels with a program that runs no file of the folder', async () => {

@@ -45,6 +45,8 @@ export type PastaNeed = 'missing' | 'outdated';
 export interface NetworkRequest {
   /** A network may serve the processes of one user in turn; with null, it is a new one. */
   readonly user: string | null;
+  /** The owner allows no network. The process gets one without outgoing access, to show whether it tries. */
+  readonly isClosed: boolean;
   /** The path of a `pasta` for a system that has none, or an old one. */
   readonly downloadedPasta: string | null;
 }
@@ -67,6 +69,8 @@ export interface OwnNetwork extends OtherNetwork, Disposable {
   readonly entry: readonly string[];
   /** The content of its `/etc/resolv.conf`, if it needs one. */
   readonly resolver: string | null;
+  /** As requested. The sandbox must then hide the system's sockets for looking up names, as it does for `none`. */
+  readonly isClosed: boolean;
   readonly pastaNeed: PastaNeed | null;
   use(): NetworkUse;
 }

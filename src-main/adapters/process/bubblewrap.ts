@@ -69,7 +69,7 @@ export const bubblewrap: Sandbox = {
   unusablePrograms: () => programs.unusable,
   freePaths,
   mountPoints,
-  lendNetwork: (user) => networks.lend(user),
+  lendNetwork: (request) => networks.lend(request),
   confine: async (request, place, network) => ({
     ...request,
     ...(await wrapCommand(request, place, network, processIdLimit)),
@@ -102,6 +102,7 @@ async function wrapCommand(
   const { argv, cwd, entersFolder, env, mounts = [], root } = command;
   const { scratchName = '', status = '/dev/null' } = paths;
   const { entry = [], resolver = null } = typeof network === 'string' ? {} : network;
+  const isClosed = typeof network === 'string' ? network === 'none' : network.isClosed;
   const start = mounts.find(({ folder }) => isWithin(cwd, folder));
   // `--die-with-parent` would kill the processes that finish the command's work. The sandbox's first process belongs to the
   // command's tree, and takes all others with it when that is killed.
@@ -109,7 +110,7 @@ async function wrapCommand(
     ...['--unshare-all', '--cap-drop', 'ALL', '--json-status-fd', statusDescriptor],
     ...(network === 'shared' || entry.length > 0 ? ['--share-net'] : []),
     ...(idLimit === null ? [] : setLastId),
-    ...(await mountOptions(command, paths, { network: network !== 'none', resolver: resolverOptions(network) })),
+    ...(await mountOptions(command, paths, { network: !isClosed, resolver: resolverOptions(network) })),
     ...['--chdir', entersFolder ?? (start === undefined ? cwd : join(start.path, relative(start.folder, cwd)))],
   ];
   const contents = new Map<string, string>();

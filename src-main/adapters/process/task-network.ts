@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readKernelFile } from '../../os/kernel-files.ts';
-import type { PastaNeed } from '../../ports/sandbox.ts';
+import type { NetworkRequest, PastaNeed } from '../../ports/sandbox.ts';
 import { networkCountersOf, type NetworkCounters } from './network-counters.ts';
 import { choosePasta } from './pasta-program.ts';
 import { PortConnector } from './port-connector.ts';
@@ -58,9 +58,9 @@ export class TaskNetwork {
   #holder: number | null = null;
 
   /** Never rejects. */
-  static async start(check: EntryCheck, downloadedPasta: string | null): Promise<TaskNetwork> {
+  static async start(check: EntryCheck, request: NetworkRequest): Promise<TaskNetwork> {
     const network = new TaskNetwork();
-    network.problem = await network.#start(check, downloadedPasta).catch((error: unknown) => failed(String(error)));
+    network.problem = await network.#start(check, request).catch((error: unknown) => failed(String(error)));
     return network;
   }
 
@@ -91,9 +91,9 @@ export class TaskNetwork {
     for (const child of this.#processes) child.stdin.destroy();
   }
 
-  async #start(check: EntryCheck, downloadedPasta: string | null): Promise<NetworkProblem | null> {
+  async #start(check: EntryCheck, { isClosed, downloadedPasta }: NetworkRequest): Promise<NetworkProblem | null> {
     const signal = AbortSignal.timeout(startMsMax);
-    const choice = choosePasta(downloadedPasta);
+    const choice = isClosed ? null : choosePasta(downloadedPasta);
     const holder = this.#run(holderCommand);
     const announced = once(holder.stdout, 'data', { signal }).then(([line]) => Number(String(line)));
     const pid = await Promise.race([announced, holder.ended]);
@@ -106,6 +106,7 @@ export class TaskNetwork {
     this.#holder = pid;
     void holder.ended.then(() => (this.isWhole = false));
 
+    if (choice === null) return null;
     const { program, need } = await choice;
     this.pastaNeed = need;
     if (need === 'missing') return { type: 'no-pasta' };

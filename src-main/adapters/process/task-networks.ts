@@ -37,8 +37,9 @@ export class TaskNetworks {
       entry,
       resolver,
       pastaNeed,
+      isClosed: request.isClosed,
       flaw: problem && this.#describe(problem),
-      use: () => useSince(before, network),
+      use: () => useSince(before, network, request),
       connect: (...address) => network.connect(...address),
       [Symbol.dispose]: () => (pool === null ? network.stop() : this.#keep(pool, lent)),
     };
@@ -64,10 +65,10 @@ export class TaskNetworks {
     }, idleMs).unref();
   }
 
-  async #start({ downloadedPasta }: NetworkRequest): Promise<Lendable> {
+  async #start(request: NetworkRequest): Promise<Lendable> {
     return {
       startedAt: performance.now(),
-      network: await TaskNetwork.start((entry) => this.#check(entry), downloadedPasta),
+      network: await TaskNetwork.start((entry) => this.#check(entry), request),
     };
   }
 
@@ -84,11 +85,11 @@ export class TaskNetworks {
   }
 }
 
-function useSince(before: NetworkCounters, network: TaskNetwork): NetworkUse {
+function useSince(before: NetworkCounters, network: TaskNetwork, { isClosed }: NetworkRequest): NetworkUse {
   const now = network.counters();
   const grew = (name: keyof NetworkCounters): boolean => now[name] > before[name];
   // A network that works may still have no route for one of the two versions of IP.
-  const lack = network.problem !== null ? 'from-start' : network.isWhole ? undefined : 'midway';
+  const lack = isClosed || network.problem !== null ? 'from-start' : network.isWhole ? undefined : 'midway';
   return {
     missed: grew('noRoutes') ? lack : undefined,
     // If another machine refuses, the reset is not this namespace's.

@@ -108,6 +108,7 @@ await policy.set({ sharesNetwork: true });
 seen['shared'] = await reached();
 await policy.set({ network: false });
 seen['none'] = await reached();
+seen['closed'] = [await verdictOn(connect('far.test:6379')), await verdictOn('')];
 
 sh('mount -t tmpfs tmpfs /dev/net');
 seen['flaw'] = await flaw();

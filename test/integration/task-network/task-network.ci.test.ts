@@ -29,6 +29,7 @@ it.skipIf(!canRun)(
       },
       shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',
       none: 'task',
+      closed: ['from-start', ''],
       flaw: expect.stringContaining('there is no /dev/net/tun'),
       withoutNetwork: {
         address: 'from-start',

@@ -35,6 +35,7 @@ async function start(): Promise<void> {
       entry: [],
       resolver: null,
       pastaNeed: null,
+      isClosed: false,
       use: () => expect.unreachable('no process starts'),
       connect: () => expect.unreachable('no process listens'),
       [Symbol.dispose]: () => undefined,

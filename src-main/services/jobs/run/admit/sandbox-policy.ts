@@ -119,7 +119,7 @@ export class SandboxPolicy {
 
   async #withNetworkFlaw(state: SandboxState): Promise<SandboxState> {
     if (!state.on || state.flaw !== null || networkAccessOf(state) !== 'own') return state;
-    using network = await this.#lendNetwork(null);
+    using network = await this.#lendNetwork(null, false);
     const { flaw, pastaNeed } = network;
     return { ...state, ...(flaw !== null && { networkFlaw: flaw }), ...(pastaNeed !== null && { pastaNeed }) };
   }
@@ -129,8 +129,12 @@ export class SandboxPolicy {
     return join(dirname(this.#file.path), 'pasta');
   }
 
-  #lendNetwork(user: NodeId | null): Promise<OwnNetwork> {
-    return this.#sandbox.lendNetwork({ user, downloadedPasta: existsSync(this.pastaPath) ? this.pastaPath : null });
+  #lendNetwork(user: NodeId | null, isClosed: boolean): Promise<OwnNetwork> {
+    return this.#sandbox.lendNetwork({
+      user,
+      isClosed,
+      downloadedPasta: existsSync(this.pastaPath) ? this.pastaPath : null,
+    });
   }
 
   async #test(): Promise<SandboxState> {
@@ -210,7 +214,7 @@ export class SandboxPolicy {
     submitter: NodeId,
   ): Pick<ProcessRunner, 'start'> {
     const setting = {
-      lendNetwork: () => this.#lendNetwork(submitter),
+      lendNetwork: (isClosed: boolean) => this.#lendNetwork(submitter, isClosed),
       sandbox: this.#sandbox,
       hidden: dirname(this.#file.path),
       network: networkAccessOf(this.#config),

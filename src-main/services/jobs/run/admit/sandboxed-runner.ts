@@ -16,7 +16,7 @@ import { withSandboxRemarks } from './sandbox-remarks.ts';
 export type NetworkAccess = 'none' | 'own' | 'shared';
 
 interface SandboxSetting {
-  readonly lendNetwork: () => Promise<OwnNetwork>;
+  readonly lendNetwork: (isClosed: boolean) => Promise<OwnNetwork>;
   readonly sandbox: Sandbox;
   /** Skein's home. */
   readonly hidden: string;
@@ -80,8 +80,9 @@ async function networkFor(
   root: string,
   untilEnded: DisposableStack,
 ): Promise<SandboxNetwork> {
-  if (network !== 'own') return network;
-  const own = untilEnded.use(await lendNetwork());
+  if (network === 'shared') return network;
+  const own = untilEnded.use(await lendNetwork(network === 'none'));
+  if (own.isClosed) return own.entry.length === 0 ? 'none' : own;
   networks.set(root, own);
   untilEnded.defer(() => void networks.delete(root));
   return own;

@@ -194,7 +194,7 @@ let lastTools: Promise<SandboxToolMounts> | null = null;
 /** Uses only the node's own PATH. With the job's PATH, the submitter could choose what the sandbox exposes. */
 async function homeTools(): Promise<SandboxToolMounts> {
   const last = lastTools;
-  if (last !== null && (await (await last).isStale()) && lastTools === last) lastTools = null;
+  if (last !== null && (await last).isStale() && lastTools === last) lastTools = null;
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((path) => isAbsolute(path));
   const owner = thisOwner();
   lastTools ??= SandboxToolMounts.find({

@@ -3,7 +3,7 @@
  * parts of installations rather than their whole folders, which also hold credentials, as ~/.cargo and ~/.local/share
  * do.
  */
-import { existsSync, globSync } from 'node:fs';
+import { existsSync, globSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, relative } from 'node:path';
 import { condaEnvironmentParts } from '../../os/installed-tools.ts';
@@ -45,7 +45,9 @@ const executablesMax = 2_000;
 /** Changes that do not modify the PATH folders themselves, such as chmod, are noticed after this time. */
 const freshMs = 60_000;
 
-export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(join(folder, '/'));
+/** Both paths are normalized. */
+export const isWithin = (path: string, folder: string): boolean =>
+  path.startsWith(folder) && (path.length === folder.length || folder.endsWith('/') || path[folder.length] === '/');
 
 export class SandboxToolMounts {
   readonly #environment: ToolEnvironment;
@@ -100,9 +102,9 @@ export class SandboxToolMounts {
   }
 
   /** Whether tools may have been installed or removed since they were found. */
-  async isStale(): Promise<boolean> {
-    const changes = [...this.#modified].map(async ([folder, time]) => (await modifiedMs(folder)) !== time);
-    return (await Promise.all(changes)).includes(true) || Math.abs(Date.now() - this.#foundAtMs) > freshMs;
+  isStale(): boolean {
+    const hasChanged = this.#modified.entries().some(([folder, time]) => modifiedMs(folder) !== time);
+    return hasChanged || Math.abs(Date.now() - this.#foundAtMs) > freshMs;
   }
 
   /**
@@ -111,7 +113,7 @@ export class SandboxToolMounts {
    */
   async #addFolder(path: string): Promise<void> {
     if (this.#modified.has(path)) return;
-    this.#modified.set(path, await modifiedMs(path));
+    this.#modified.set(path, modifiedMs(path));
     const folder = await this.#expose(path);
     if (folder === null || !this.#isNew(folder)) return;
     const isOwn = !this.#environment.isOfSystem(folder);
@@ -200,8 +202,14 @@ function isUnpackedArchive(executable: string): boolean {
   );
 }
 
-const modifiedMs = async (path: string): Promise<number | null> =>
-  (await stat(path).catch(() => null))?.mtimeMs ?? null;
+/** Synchronous, because it runs for each task, which keeps its slot meanwhile. */
+function modifiedMs(path: string): number | null {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? null;
+  } catch {
+    return null;
+  }
+}
 
 /** Like realpath(3), but also returns the symlinks that it followed. Null if the path does not exist. */
 async function resolveLinks(path: string): Promise<{ real: string; links: [string, string][] } | null> {

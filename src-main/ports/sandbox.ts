@@ -57,8 +57,6 @@ export interface NetworkUse {
   readonly missed: MissedNetwork | undefined;
   /** A connection to its own loopback was refused. */
   readonly wasRefusedLocally: boolean;
-  /** A server in it has got a connection. */
-  readonly hasServed: boolean;
 }
 
 /** A network that one process has to itself until it is disposed of. It has outgoing access, and none to this machine's loopback. */

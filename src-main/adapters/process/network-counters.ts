@@ -8,8 +8,6 @@ export interface NetworkCounters {
   readonly failed: number;
   /** TCP resets that this namespace has sent, as it does to refuse a connection. */
   readonly resets: number;
-  /** TCP connections to servers in this namespace. */
-  readonly accepted: number;
 }
 
 /** All are 0 without a process. */
@@ -27,6 +25,5 @@ export function networkCountersOf(pid: number | null): NetworkCounters {
     noRoutes: valueOf('OutNoRoutes') + Number(/^Ip6OutNoRoutes\s+(\d+)/m.exec(read('snmp6'))?.[1] ?? 0),
     failed: valueOf('AttemptFails'),
     resets: valueOf('OutRsts'),
-    accepted: valueOf('PassiveOpens'),
   };
 }

@@ -94,6 +94,5 @@ function useSince(before: NetworkCounters, network: TaskNetwork, { isClosed }: N
     missed: grew('noRoutes') ? lack : undefined,
     // If another machine refuses, the reset is not this namespace's.
     wasRefusedLocally: grew('failed') && grew('resets') && !network.wasEntered,
-    hasServed: grew('accepted'),
   };
 }

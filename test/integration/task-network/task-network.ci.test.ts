@@ -24,7 +24,7 @@ it.skipIf(!canRun)(
       withNetwork: {
         failsOnLocalhost: expect.stringContaining('A task could not connect'),
         skipsLocalhost: expect.stringContaining('may have skipped something'),
-        awaitsOwnServer: '',
+        awaitsOwnServer: expect.stringContaining('waiting for a server of its own'),
         failsOtherwise: '',
       },
       shared: 'task localhost 0.0.0.0 192.168.9.2 far.test display',

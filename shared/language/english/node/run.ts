@@ -25,7 +25,7 @@ export const run = {
     'A task could not connect to a server. If that was on localhost: in a sandbox, localhost is neither your machine nor the one that runs the task.',
   'run.sandboxLacksNetwork': 'A task failed in a sandbox without the network. That machine’s sandbox settings say why.',
   'run.succeededWithoutLocalhost':
-    'A task succeeded, but could not connect to a server on localhost, so it may have skipped something. In a sandbox, localhost is neither your machine nor the one that runs the task.',
+    'A task succeeded, but one of its connections to localhost was refused. Unless it was only waiting for a server of its own, it may have skipped something. In a sandbox, localhost is neither your machine nor the one that runs the task.',
   'run.missedNetwork':
     'the task tried to use the network, but its sandbox has none, so its result does not count. The sandbox settings of that machine show the cause and the remedy',
   'run.noNetworkNamespace':

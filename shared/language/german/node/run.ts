@@ -30,7 +30,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.sandboxLacksNetwork':
     'Eine Aufgabe ist in einer Sandbox ohne Netz fehlgeschlagen. Den Grund nennen die Einstellungen jenes Rechners.',
   'run.succeededWithoutLocalhost':
-    'Eine Aufgabe war erfolgreich, konnte sich aber nicht mit einem Server auf localhost verbinden und hat daher vielleicht etwas ausgelassen. In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
+    'Eine Aufgabe war erfolgreich, aber eine ihrer Verbindungen zu localhost wurde abgelehnt. Falls sie nicht nur auf einen eigenen Server gewartet hat, hat sie vielleicht etwas ausgelassen. In einer Sandbox ist localhost weder dein Rechner noch der, der die Aufgabe ausführt.',
   'run.missedNetwork':
     'die Aufgabe wollte ins Netz, aber ihre Sandbox hat keines, daher zählt ihr Ergebnis nicht. Ursache und Abhilfe nennen die Sandbox-Einstellungen jenes Rechners',
   'run.noNetworkNamespace':

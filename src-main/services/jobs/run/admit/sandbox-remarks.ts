@@ -21,10 +21,8 @@ export async function withSandboxRemarks(
   if (exit.type !== 'exited') return exit;
   if (exit.exitCode !== 0)
     return { ...exit, failureRemarks: await remarksOnFailure(exit.exitCode, request, network, use) };
-  // A test suite may skip what needs its database. But a task that starts a server also tries its port until that is open.
-  return use?.wasRefusedLocally === true && !use.hasServed
-    ? { ...exit, remarks: [msg('run.succeededWithoutLocalhost')] }
-    : exit;
+  // A test suite may skip what needs its database. The kernel's counters do not tell that from waiting for a server of its own.
+  return use?.wasRefusedLocally === true ? { ...exit, remarks: [msg('run.succeededWithoutLocalhost')] } : exit;
 }
 
 async function remarksOnFailure(

@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
-import { folderAnswersSchema, replySchema, taskQuestionSchema } from './questions.ts';
+import { folderAnswersSchema, replySchema, subjectSchema, taskQuestionSchema } from './questions.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 const pathSchema = z.string().check(z.minLength(1), z.maxLength(4_096));
@@ -74,13 +74,13 @@ export const files = {
   answerQuestion: procedure
     .input(z.object({ id: z.string().check(z.maxLength(100)), reply: replySchema }))
     .output(z.object({ isAnswered: z.boolean() })),
-  /** Forgets a folder's answers, or only the one about `path` or `program`, so that Skein asks again. */
+  /** Forgets a folder's answers, or only the one about `path` or `subject`, so that Skein asks again. */
   forgetAnswers: procedure
     .input(
       z.object({
         folder: pathSchema,
         path: z.optional(pathSchema),
-        program: z.optional(z.string().check(z.maxLength(4_096))),
+        subject: z.optional(subjectSchema),
       }),
     )
     .output(z.object({})),

@@ -4,7 +4,7 @@ import { nodeRefSchema, textSchema } from './common-schemas.ts';
 import { text } from './submission-fields.ts';
 
 /** What an answer is about. Paths are relative to the folder of the question. */
-const subjectSchema = z.discriminatedUnion('type', [
+export const subjectSchema = z.discriminatedUnion('type', [
   /**
    * The project. If it stays, only the files that are named travel, and that answer holds only for `program`: an installed
    * one, or a script such as `./build.sh`. Without `program`, it only withdraws the answer that the folder travels.

@@ -59,9 +59,9 @@ export function createFilesService(
         return skipUnchanged(frames, ({ questions }) => questions.map((question) => question.id));
       }),
     answerQuestion: async ({ id, reply }) => ({ isAnswered: requirePeer(holder).taskQuestions.answer(id, reply) }),
-    forgetAnswers: async ({ folder, path, program }) => {
+    forgetAnswers: async ({ folder, path, subject }) => {
       const { answers } = requirePeer(holder);
-      if (program !== undefined) await answers.forgetProgram(absolutePath(folder), program);
+      if (subject !== undefined) await answers.forgetSubject(absolutePath(folder), subject);
       else if (path === undefined) await answers.forget(absolutePath(folder));
       else await answers.forgetPath(absolutePath(folder), absolutePath(path));
       return {};

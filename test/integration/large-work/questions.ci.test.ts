@@ -50,6 +50,12 @@ describe('the questions about which files travel', slow, () => {
     expect(await sh(`skein answers --send .env > /dev/null; ${list}`)).toBe(
       './.env ./.gitignore ./data/a.csv ./list.sh',
     );
+    expect(await sh('skein answers --forget .env')).toMatch(/\.env .*none yet/);
+    expect(await sh('skein answers --forget data')).toMatch(/data\/ .*none yet/);
+    await sh(`skein answers --keep '$TOKEN' --keep .git --send .env`);
+    const forget = `for name in '$TOKEN' .git ./.env '*.log' .; do skein answers --forget "$name" > /dev/null; done`;
+    expect(JSON.parse(await sh(`${forget}; skein answers --json`))).toMatchObject({ answers: [] });
+    await sh('skein answers --send .');
     expect(await sh(`skein answers --forget > /dev/null; ${list} 2> /dev/null || echo $?`)).toBe('2');
   });
 

@@ -62,7 +62,7 @@ export function addAnswersCommand(program: Command, run: ActionFactory): void {
     .option('--on-demand <program>', 'use only machines that fetch on demand; repeatable', collect)
     .option('--only-named <program>', 'send only the files that it names; repeatable', collect)
     .option('--send-secret <file>', 'send this secret, even if it is not listed', collect)
-    .option('--forget [name]', 'forget all answers, or one about a path or program')
+    .option('--forget [name]', 'forget all answers, or the one with this name')
     .action(run(answers));
 }
 
@@ -162,16 +162,24 @@ async function forgetOne(
 ): Promise<void> {
   const { client } = await context.node();
   const { answers: stored, paths = [] } = await storedAnswers(context, folder);
-  const program = await programNamed(folder, cwd, name);
-  if (stored.some(({ subject }) => subject.type === 'folder' && subject.program === program))
-    return void (await client.files.forgetAnswers({ folder, program }));
-
   const given = pathNamed(cwd, name);
   const real = await realpath(given).catch(() => given);
-  const { path } = paths.find((answer) => answer.path === given || answer.path === real) ?? {};
-  if (path === undefined)
-    throw failureError('not-found', `there is no answer about ${given} in ${folder}`, 'List them: skein answers');
-  await client.files.forgetAnswers({ folder, path });
+  const isGiven = (path: string): boolean => path === given || path === real;
+  const program = await programNamed(folder, cwd, name);
+  const subjects = stored.map(({ subject }) => subject);
+  const listed = subjectsNamed(subjects, name);
+  const isAboutFile = (subject: Subject): boolean =>
+    subject.type === 'secret'
+      ? isGiven(resolve(folder, subject.path))
+      : subject.type === 'folder' && subject.program === program;
+  // A file may have several answers, such as one as a secret and one as a pattern.
+  const forgotten = [
+    ...subjects.filter((subject) => listed.includes(subject) || isAboutFile(subject)).map((subject) => ({ subject })),
+    ...paths.filter(({ path }) => isGiven(path)).map(({ path }) => ({ path })),
+  ];
+  if (forgotten.length === 0)
+    throw failureError('not-found', `there is no answer about “${name}” in ${folder}`, 'List them: skein answers');
+  for (const answer of forgotten) await client.files.forgetAnswers({ folder, ...answer });
 }
 
 const kinds: Readonly<Record<Subject['type'], string>> = {
@@ -229,12 +237,12 @@ async function findSubject(context: CliContext, folder: string, name: string): P
   if (isAbsolute(name) && (await lstat(name).catch(() => null)) !== null) return null;
   const { answers: given } = await storedAnswers(context, folder);
   const asked = [...given, ...(await openItems(context, folder))].map(({ subject }) => subject);
-  const subjects = [...asked, ...(await topPatterns(folder))];
+  return subjectsNamed([...asked, ...(await topPatterns(folder))], name)[0] ?? null;
+}
+
+function subjectsNamed(subjects: readonly Subject[], name: string): readonly Subject[] {
+  const exact = subjects.filter((subject) => subjectLabel(subject) === name);
   // The slashes around a pattern are easily left out.
   const bare = (text: string): string => text.replace(/^\/|\/$/g, '');
-  return (
-    subjects.find((subject) => subjectLabel(subject) === name) ??
-    subjects.find((subject) => bare(subjectLabel(subject)) === bare(name)) ??
-    null
-  );
+  return exact.length > 0 ? exact : subjects.filter((subject) => bare(subjectLabel(subject)) === bare(name));
 }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Answer, FolderAnswers, PathAnswer } from '../../../../shared/contract/questions.ts';
+import type { Answer, FolderAnswers, PathAnswer, Subject } from '../../../../shared/contract/questions.ts';
 import { sendsWholeFolder, subjectKey } from '../../../../shared/contract/subjects.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -78,8 +78,8 @@ export class RememberedAnswers {
     }));
   }
 
-  forgetProgram(folder: string, program: string): Promise<void> {
-    const key = subjectKey({ type: 'folder', program });
+  forgetSubject(folder: string, forgotten: Subject): Promise<void> {
+    const key = subjectKey(forgotten);
     return this.#update(folder, ({ answers, paths }) => ({
       answers: answers.filter(({ subject }) => subjectKey(subject) !== key),
       paths,

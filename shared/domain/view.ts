@@ -16,6 +16,8 @@ export interface ViewDetails {
   readonly fonts: readonly string[];
   /** See `services/files/view/name-hashes.ts`. Absent if tasks get the files as they are when they start. */
   readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
+  /** The hidden entries of the submitter's home, apart from caches, hashed like `names`. What a worker has kept in their place is not shown. */
+  readonly hidden?: ViewDetails['names'];
   /** For a project that runs in the background: what else lies in the folders that are sent ahead. See `services/files/view/sent-project.ts`. */
   readonly unsent?: readonly UnsentEntry[] | undefined;
   /** For a project that travels only for the machines without a view: the paths of the shared inputs that the others get too. */
@@ -51,3 +53,9 @@ export type WithheldReason = (typeof withheldReasons)[number];
 
 /** In the home. The files in it and in its direct subfolders are settings, like the hidden files of the home itself. */
 export const settingsFolder = '.config';
+
+/** In the home. Apart from installed tools and keys, what programs keep there is the user's data, at any depth. */
+export const dataFolder = '.local/share';
+
+/** In the home. Like `settingsFolder`, these hold the entries of many programs, so each entry counts by itself. */
+export const localFolders: readonly string[] = ['.local', dataFolder, '.local/state'];

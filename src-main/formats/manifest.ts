@@ -63,6 +63,7 @@ export const manifestSchema = z.object({
       reached: z.array(viewPath),
       fonts: z.array(viewPath),
       names: z.optional(nameHashesSchema),
+      hidden: z.optional(nameHashesSchema),
       unsent: z.optional(unsentEntriesSchema),
       ahead: z.optional(z.array(z.string())),
       copies: z.optional(typedCopiesSchema),

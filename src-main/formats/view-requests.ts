@@ -110,6 +110,8 @@ const taskReadsSchema = z.object({
   listed: paths,
   missed: paths,
   denied: paths,
+  /** The files in the home's hidden entries that the task has written or deleted in vain. */
+  unreturned: z.optional(paths),
 });
 export type TaskReads = z.infer<typeof taskReadsSchema>;
 

@@ -53,6 +53,23 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh('ls -A ~/.local; test ! -e ~/.tool -a ! -e ~/.config/app/runs')).toBe('share');
   });
 
+  it.each(['bob', 'cy'])("never takes an earlier task's copy for the user's hidden file, on %s", async (name) => {
+    const { sh } = await folder({
+      'count.sh': `for f in .local/share/book/n/$1 .n$1 .book$1/n; do
+        mkdir -p "$(dirname ~/$f)"; n=$(cat ~/$f 2> /dev/null || echo 0); echo $((n + 1)) | tee ~/$f; done`,
+    });
+    const run = `skein run --on ${name} -- sh count.sh ${name}`;
+    const files = `~/.local/share/book/n/${name} ~/.n${name} ~/.book${name}/n`;
+    await sh(`${run}; mkdir -p ~/.local/share/book/n ~/.book${name}; echo 41 | tee ${files}`);
+    const said = await sh(`${run} 2>&1`);
+    expect(said).toMatch(/^1\n1\n1$/m);
+    expect(said.match(/Not sent.*/)?.[0].match(/book\/n\/|\/\.n/g)).toHaveLength(2);
+    expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(3);
+    await sh('skein answers --send ~/.local/share/book');
+    expect(await sh(`${run} 2>&1`)).toMatch(/^42\n1\n1$.*not returned: [^\n]*book\/n\//ms);
+    expect(await sh(`cat ${files}; rm -r ~/.local/share/book ~/.n${name} ~/.book${name}`)).toBe('41\n41\n41');
+  });
+
   it.each(['bob', 'cy'])("obeys git's ignore file in ~/.config once that is allowed, on %s", async (name) => {
     const { sh } = await folder({ a: '', 'a.swp': '' });
     await sh(`git init -q .; mkdir -p ~/.config/git; echo '*.swp' > ~/.config/git/ignore`);

@@ -17,7 +17,9 @@ export const fuse = {
   'fuse.withheldExcluded': 'excluded',
   'fuse.withheldDeclined': 'you chose not to send it',
   'fuse.withheldDependencies': 'installed dependencies that do not fit the job or the machine',
-  'fuse.withheldSetting': 'a settings file, and nobody was there to ask',
+  'fuse.withheldSetting': 'settings or a program’s data, and nobody was there to ask',
+  'fuse.unreturnedNotice':
+    'Changed by the command, but not returned: {names}. A hidden file of your home comes back only if the command line names it or its folder.',
   'fuse.turnedOff': 'Fetching files on demand is turned off by SKEIN_VIEW=off.',
   'fuse.turnOn': 'Start Skein without that variable.',
   'fuse.folderNotOwn': 'Fetching files on demand needs the folder {path}, but other users can use it.',

@@ -20,7 +20,9 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.withheldExcluded': 'ausgeschlossen',
   'fuse.withheldDeclined': 'du wolltest das nicht senden',
   'fuse.withheldDependencies': 'installierte Abhängigkeiten, die nicht zum Auftrag oder zum Rechner passen',
-  'fuse.withheldSetting': 'eine Datei mit Einstellungen, und niemand war da, den Skein fragen konnte',
+  'fuse.withheldSetting': 'Einstellungen oder Daten eines Programms, und niemand war da, den Skein fragen konnte',
+  'fuse.unreturnedNotice':
+    'Vom Befehl geändert, aber nicht zurückgeholt: {names}. Eine versteckte Datei deines persönlichen Ordners kommt nur zurück, wenn die Befehlszeile sie oder ihren Ordner nennt.',
   'fuse.turnedOff': 'Das Holen von Dateien bei Bedarf ist durch SKEIN_VIEW=off ausgeschaltet.',
   'fuse.turnOn': 'Starte Skein ohne diese Variable.',
   'fuse.folderNotOwn':

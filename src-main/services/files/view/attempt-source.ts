@@ -295,9 +295,11 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const question = { job: consent.scope.job, machine: worker.node, program: name, access, reason, path: local };
     const isFolderListed = this.served.listed.has(dirname(local));
     const wideFolder = consent.places.wideFolderAround(path);
+    const data = consent.places.dataEntryAround(access === 'list' ? path : parentOf(path));
+    const dataFolder = data && (consent.disk.localPathOf(data) ?? undefined);
     try {
       await consent.questions.settle(
-        { ...question, isFolderListed, wideFolder },
+        { ...question, isFolderListed, wideFolder, dataFolder },
         () => judge().action === 'ask',
         ended,
       );

@@ -33,8 +33,10 @@ export interface ConsentFacts {
   /** It belongs to installed dependencies, and the worker has another system or processor, or the job installs its own. */
   readonly isUnfitDependency?: boolean;
 
-  /** A hidden file directly in the home, a file in `~/.config` or one of its subfolders, or the file to which such a name links. */
+  /** A hidden file directly in the home, a file in `~/.config` or one of its subfolders, or the file to which such a name links. Also all data. */
   readonly isSetting?: boolean;
+  /** A program's file or folder in `~/.local/share`, at any depth. */
+  readonly isData?: boolean;
   /** One of the home's hidden folders and caches, or an entry of one. The job's folder and typed folders do not count. */
   readonly isHiddenInHome?: boolean;
   readonly isFont?: boolean;
@@ -135,6 +137,12 @@ export const consentRules: readonly Rule[] = [
     verdict: absent('workers-own'),
   },
   { when: 'the task runs on the submitter', holds: (facts) => facts.isOnSubmitter, verdict: send },
+  {
+    when: 'it is data, and either a folder that the task looks for, or no secret and in a folder with a yes',
+    holds: (facts) =>
+      facts.isData && ((facts.access === 'exists' && facts.isFolder) || (facts.isInSentFolder && !facts.isSecret)),
+    verdict: send,
+  },
   {
     when: 'it is a settings file, and nobody is there to answer',
     holds: (facts) => facts.isSetting && !facts.isSomebodyThere,

@@ -18,7 +18,7 @@ export interface FileQuestion {
   readonly reason: AskReason;
   /** The real path. */
   readonly path: string;
-  /** What the reply `folder` would send. Null for a secret or a settings file, which only an answer about itself sends. */
+  /** What the reply `folder` would send. Null for a secret or a settings file that is no data, which only an answer about itself sends. */
   readonly folder: string | null;
   /** The task has listed the folder that holds the path, and so may want more of its files. */
   readonly isFolderListed?: boolean;
@@ -36,6 +36,13 @@ export interface Questioner {
    * question when `signal` aborts. If the user has stored an answer that covers the question instead, that is returned.
    */
   ask(question: FileQuestion, signal: AbortSignal): Promise<Reply | PathAnswer>;
+}
+
+/** Real paths, which are offered instead of the path's own folder. */
+interface OfferedFolders {
+  readonly wideFolder?: string | undefined;
+  /** A program's folder in `~/.local/share`. */
+  readonly dataFolder?: string | undefined;
 }
 
 export class FileQuestions {
@@ -69,11 +76,11 @@ export class FileQuestions {
 
   /**
    * The job has one question at a time, and each is asked only if `isOpen` still holds at its turn. So equal questions of several
-   * tasks are asked once, and an answer for a folder settles those that wait. `wideFolder` is offered instead of the path's own folder.
+   * tasks are asked once, and an answer for a folder settles those that wait.
    * Throws as `Questioner.ask` does.
    */
   settle(
-    { wideFolder, ...asked }: Omit<FileQuestion, 'folder'> & { readonly wideFolder?: string | undefined },
+    { wideFolder, dataFolder, ...asked }: Omit<FileQuestion, 'folder'> & OfferedFolders,
     isOpen: () => boolean,
     signal: AbortSignal,
   ): Promise<void> {
@@ -81,8 +88,8 @@ export class FileQuestions {
       signal.throwIfAborted();
       if (!isOpen()) return;
       const { path, access, reason } = asked;
-      const isAboutItself = reason === 'secret' || reason === 'setting';
-      const folder = isAboutItself ? null : (wideFolder ?? (access === 'list' ? path : dirname(path)));
+      const isAboutItself = reason === 'secret' || (reason === 'setting' && dataFolder === undefined);
+      const folder = isAboutItself ? null : (dataFolder ?? wideFolder ?? (access === 'list' ? path : dirname(path)));
       const reply = await this.#questioner.ask({ ...asked, folder }, signal);
       if (typeof reply === 'object') await this.#adopt(reply, path);
       else if (reply === 'folder' && folder !== null) await this.#sendFolder(folder);

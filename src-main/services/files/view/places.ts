@@ -1,19 +1,19 @@
 /** Tells where a path lies in relation to a job and to the user's home. Once built, it only compares paths of the view. */
 import { access, constants, readdir } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';
-import { settingsFolder } from '../../../../shared/domain/view.ts';
+import { dataFolder, localFolders, settingsFolder } from '../../../../shared/domain/view.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import { nullIfNotFound, nullIfOutOfReach } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import { isToolFolder } from '../../common/tool-folders.ts';
+import { isDataName, isToolFolder } from '../../common/tool-folders.ts';
 import { gitFoldersOf } from '../inputs/ignore-rules.ts';
 import { statIfPresent } from '../paths/existence.ts';
 import { realFolder, resolveExisting } from '../paths/real-path.ts';
 import { isWideFolder } from '../paths/wide-folders.ts';
 import type { ConsentFacts } from './consent-rules.ts';
 import type { JobScope, MachineFolders } from './job-scope.ts';
-import { lineageOf, nameOf, parentOf, toViewPath } from './view-paths.ts';
+import { childOf, lineageOf, nameOf, parentOf, toViewPath } from './view-paths.ts';
 
 const fontFolders = ['.fonts', '.local/share/fonts', 'Library/Fonts', 'AppData/Local/Microsoft/Windows/Fonts'];
 /** A Mac keeps the documents of cloud drives among its settings and caches. */
@@ -44,6 +44,7 @@ export class Places {
   /** The home's hidden entries that are links, and lead to no file. They count as hidden folders. */
   readonly #linkedFolders = new Set<string>();
   #home = '';
+  #data: string | null = null;
   #nodeHome: string | null = null;
   #temporary: string | null = null;
 
@@ -79,6 +80,21 @@ export class Places {
     return folder === undefined || lineageOf(this.#home).includes(folder) ? undefined : this.#wideFolders.get(folder);
   }
 
+  /** The entry of `~/.local/share` that is or holds the path, if that is the user's data. */
+  dataEntryAround(path: string): string | undefined {
+    return lineageOf(path).find((entry) => parentOf(entry) === this.#data && isDataName(nameOf(entry)));
+  }
+
+  /** The real place of `~/.local/share`, if it exists. */
+  get data(): string | null {
+    return this.#data;
+  }
+
+  /** The home, and those of its hidden folders whose entries count one by one. */
+  foldersWithHiddenEntries(): string[] {
+    return [this.#home, ...localFolders.map((name) => childOf(this.#home, name)), ...this.#settingsFolders];
+  }
+
   /** The folders of the user's fonts. */
   get fonts(): string[] {
     return [...this.#fonts];
@@ -109,7 +125,9 @@ export class Places {
     const unnamed = within === undefined ? lineage : lineage.slice(0, widths.findIndex(Boolean));
     const isFile = !isFolder && !this.#linkedFolders.has(path);
     const isHiddenFile = isFile && parentOf(path) === this.#home && nameOf(path).startsWith('.');
-    const isOtherSetting = this.#linkedSettings.has(path) || (isFile && this.#settingsFolders.has(parentOf(path)));
+    const isData = within !== 'narrow' && this.dataEntryAround(path) !== undefined;
+    const isOtherSetting =
+      isData || this.#linkedSettings.has(path) || (isFile && this.#settingsFolders.has(parentOf(path)));
     return {
       isFolder,
       isTyped: this.#typed.has(path),
@@ -119,6 +137,7 @@ export class Places {
       isKernelFile: kernelFiles.test(path),
       isNodeState: this.#nodeHome !== null && lineage.includes(this.#nodeHome),
       isSetting: isHiddenFile || (isOtherSetting && within !== 'narrow'),
+      isData,
       isHiddenInHome: !isOtherSetting && this.#isInHiddenFolder(unnamed, isFile ? path : null),
       isFont: lineage.some((folder) => this.#fonts.has(folder)),
       isPrivateTemporary: this.#isPrivateTemporary(unnamed),
@@ -191,13 +210,19 @@ export class Places {
     const isShared = this.#jobLineage.has(nodeFolder) || lineageOf(this.#home).includes(nodeFolder);
     this.#nodeHome = isShared ? null : nodeFolder;
 
-    const data = env['XDG_DATA_HOME'] ?? '';
-    const fonts = [...fontFolders.map((name) => join(home, name)), ...(isAbsolute(data) ? [join(data, 'fonts')] : [])];
+    const xdgData = env['XDG_DATA_HOME'] ?? '';
+    const fonts = [
+      ...fontFolders.map((name) => join(home, name)),
+      ...(isAbsolute(xdgData) ? [join(xdgData, 'fonts')] : []),
+    ];
     for (const folder of fonts)
       if ((await statOrNull(folder)) !== null && !(await this.#isWide(folder)))
         this.#fonts.add(toViewPath(await this.#leadTo(folder)));
     for (const folder of cloudFolders.map((name) => join(home, name)))
       if ((await statOrNull(folder)) !== null) this.#cloudDrives.add(toViewPath(await this.#leadTo(folder)));
+    const data = join(home, dataFolder);
+    if ((await statOrNull(data)) !== null && !(await this.#isWide(data)))
+      this.#data = toViewPath(await this.#leadTo(data));
     await this.#addLinkedSettings(home);
     await this.#addSettingsFolders(join(home, settingsFolder));
   }

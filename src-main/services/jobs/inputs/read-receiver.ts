@@ -20,7 +20,7 @@ export interface ReadReceiverOptions {
   readonly rpc: Pick<PeerRpc, 'serve'>;
   readonly logger: Pick<Logger, 'warn'>;
   readonly jobViews: Pick<JobViews, 'rulesOf'>;
-  readonly served: Pick<ServedRecords, 'addAttempt' | 'addWithheld'>;
+  readonly served: Pick<ServedRecords, 'addAttempt' | 'addWithheld' | 'addUnreturned'>;
   /** A report may arrive after its job has been copied to the ledger. */
   readonly received: (job: JobId) => void;
 }
@@ -82,6 +82,12 @@ export class ReadReceiver {
       if (reason === undefined) observations.push({ type: 'missed', path: location.local });
       else if (isWorthTelling(reason) && (await describeEntry(location, location.local).catch(() => null)) !== null)
         await this.#options.served.addWithheld(job.manifest, location.local, reason);
+    }
+    // A new file among the user's data is a result, and elsewhere a program's own state.
+    for (const location of reads.unreturned?.flatMap(locate) ?? []) {
+      const isData = consent.places.dataEntryAround(location.path) !== undefined;
+      if (isData || (await describeEntry(location, location.local).catch(() => null)) !== null)
+        await this.#options.served.addUnreturned(job.manifest, location.local);
     }
     if (served !== null) await this.#addWithheld(job, reads, served);
 

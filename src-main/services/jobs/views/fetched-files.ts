@@ -24,7 +24,7 @@ export async function fetchedFilesOf(
 ): Promise<Pick<Unrendered<JobDetail>, 'fetched' | 'withheld'> & { readonly notices?: readonly Text[] }> {
   const view = (await submissions.read(manifest))?.view;
   if (view === undefined) return {};
-  const { fetched, withheld, withheldFor } = await submissions.served.summaryOf(manifest);
+  const { fetched, withheld, withheldFor, unreturned } = await submissions.served.summaryOf(manifest);
   const shown = (path: string): string => readableName(pathWithin(view.folder, path) ?? path);
   // The user knows what they have excluded, declined, or replaced by a set-up.
   const unchosen = ['key', 'setting', ...(view.hasOwnDependencies === true ? [] : ['dependencies' as const])] as const;
@@ -33,6 +33,10 @@ export async function fetchedFilesOf(
     const names = formatNameList(paths.slice(0, noticeNamesMax).map(shown), count);
     return count === 0 ? [] : [msg('fuse.withheldNotice', { names, reason: reasonTexts[reason] })];
   });
+  if (unreturned.count > 0) {
+    const names = formatNameList(unreturned.paths.slice(0, noticeNamesMax).map(shown), unreturned.count);
+    notices.push(msg('fuse.unreturnedNotice', { names }));
+  }
   const hidden = withheld.files.map(({ path, reason }) => ({ path: shown(path), reason: reasonTexts[reason] }));
   return {
     notices,

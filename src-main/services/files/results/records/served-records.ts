@@ -19,6 +19,8 @@ export interface ServedSummary {
   readonly withheld: { files: Withheld[]; count: number };
   /** The same by reason, so that many excluded files do not crowd out a key. */
   readonly withheldFor: Map<WithheldReason, { paths: string[]; count: number }>;
+  /** The user's files in the home's hidden entries whose changes were dropped. */
+  readonly unreturned: { paths: string[]; count: number };
   /** How many attempts have their observations on record. */
   attempts: number;
 }
@@ -46,6 +48,7 @@ const keys = {
   listing: (path: string): string => `l${shortHash(path)}`,
   fetched: (path: string): string => `f${shortHash(path)}`,
   link: (target: string): string => `k${shortHash(target)}`,
+  unreturned: (path: string): string => `u${shortHash(path)}`,
   withheld: (path: string): string => `w${shortHash(path)}`,
 };
 
@@ -75,6 +78,12 @@ export class ServedRecords {
   addWithheld(manifest: ContentHash, path: string, reason: WithheldReason): Promise<void> {
     return this.#use(manifest, async ({ table, summary }) => {
       if (await putIfNew(table, keys.withheld(path), { path, reason })) countWithheld(summary, { path, reason });
+    });
+  }
+
+  addUnreturned(manifest: ContentHash, path: string): Promise<void> {
+    return this.#use(manifest, async ({ table, summary }) => {
+      if (await putIfNew(table, keys.unreturned(path), path)) countUnreturned(summary, path);
     });
   }
 
@@ -148,6 +157,7 @@ export class ServedRecords {
       fetched: { files: [], count: 0, bytes: 0 },
       withheld: { files: [], count: 0 },
       withheldFor: new Map(),
+      unreturned: { paths: [], count: 0 },
       attempts: 0,
     };
     for (const batch of table.keys('a')) summary.attempts += batch.length;
@@ -155,6 +165,8 @@ export class ServedRecords {
       for (const file of (await table.get(batch, fetchedSchema)).values()) countFetched(summary, file);
     for (const batch of table.keys('w'))
       for (const file of (await table.get(batch, withheldSchema)).values()) countWithheld(summary, file);
+    for (const batch of table.keys('u'))
+      for (const path of (await table.get(batch, z.string())).values()) countUnreturned(summary, path);
     return { table, summary, idleTimer: setTimeout(() => this.#open.delete(manifest), idleMs).unref() };
   }
 
@@ -172,6 +184,10 @@ function countWithheld({ withheld, withheldFor }: ServedSummary, file: Withheld)
   const alike = withheldFor.getOrInsert(file.reason, { paths: [], count: 0 });
   if (alike.count++ < shownFilesMax) alike.paths.push(file.path);
   if (withheld.count++ < shownFilesMax) withheld.files.push(file);
+}
+
+function countUnreturned({ unreturned }: ServedSummary, path: string): void {
+  if (unreturned.count++ < shownFilesMax) unreturned.paths.push(path);
 }
 
 async function putIfNew(table: KeyedLog, key: string, value: unknown): Promise<boolean> {

@@ -7,6 +7,8 @@ import type { ClosedView } from '../prepare/folder/closed-view.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import type { FinishContext } from './finish-context.ts';
 
+const unreturnedMax = 1_000;
+
 /** Tells the submitter which of its files a task in a view has used. */
 export async function reportReads(
   work: AttemptWork,
@@ -19,7 +21,7 @@ export async function reportReads(
 }
 
 /** What a task's result depends on, apart from the files that were sent ahead, which the submitter compares by their content. */
-function readsOf({ journal, details }: ClosedView, manifest: JobManifest, item: TaskItem): TaskReads {
+function readsOf({ journal, details, unreturned }: ClosedView, manifest: JobManifest, item: TaskItem): TaskReads {
   const inFolder = (path: string): string => posix.relative(`/${details.folder}`, `/${path}`);
   const shared = sharedByPath(manifest);
   const own = new Set(inputPathsOf(item));
@@ -41,5 +43,6 @@ function readsOf({ journal, details }: ClosedView, manifest: JobManifest, item: 
     // A file that the task has used up is news to it only when it is back.
     missed: [...journal.missed.filter((path) => !created.has(path)), ...fetched.map(({ path }) => path).filter(isGone)],
     denied: [...journal.denied],
+    ...(unreturned.length > 0 && { unreturned: unreturned.slice(0, unreturnedMax) }),
   };
 }

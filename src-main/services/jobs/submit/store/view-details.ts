@@ -11,12 +11,13 @@ import type { RememberedAnswers } from '../../../files/projects/remembered-answe
 import type { Questioner } from '../../../files/view/file-questions.ts';
 import { JobConsent } from '../../../files/view/job-consent.ts';
 import { jobScopeOf, machineFoldersOf } from '../../../files/view/job-scope.ts';
-import { hashNames } from '../../../files/view/name-hashes.ts';
+import { hashNames, hashPaths } from '../../../files/view/name-hashes.ts';
 import type { Places } from '../../../files/view/places.ts';
 import { findUnsentEntries } from '../../../files/view/sent-project.ts';
 import { isInSystemFolder, isSystemsOwn } from '../../../files/view/system-paths.ts';
 import { childOf, lineageOf, parentOf, toViewPath } from '../../../files/view/view-paths.ts';
 import type { ViewPlan } from '../plan/submission-plan.ts';
+import { hiddenEntriesOf } from './hidden-entries.ts';
 
 export interface ViewDetailsDependencies {
   readonly runTool: RunTool;
@@ -63,6 +64,7 @@ export async function viewDetailsOf(
     typed,
     reached: reachedIn(places, toViewPath(scope.root)),
     fonts: places.fonts,
+    hidden: hashPaths(await hiddenEntriesOf(consent, scope.hasOwnDependencies === true)),
     ...(scope.isCurrent !== true && {
       names: await hashNames(consent),
       unsent: project && (await unsentBeside(project, toViewPath(folder), consent, scope)),

@@ -46,6 +46,8 @@ const cases: readonly (readonly [string, ConsentFacts, string])[] = [
   ['another task’s', { ...change, isAtTopOfTemporary: true, isPrivateTemporary: true }, 'absent workers-own'],
   ['a file in /tmp', { ...exists, isPrivateTemporary: true }, 'absent workers-own'],
   ['a cache in the job’s home', { ...open, isHiddenInHome: true, within: 'wide' }, 'absent workers-own'],
+  ['data in a sent folder', { ...open, isSetting: true, isData: true, isInSentFolder: true }, 'send'],
+  ['a secret among it', { ...open, ...setting, isData: true, isInSentFolder: true, isSecret: true }, 'ask secret'],
   ['a secret on the submitter', { ...open, isSecret: true, isOnSubmitter: true }, 'send'],
   ['a settings file on the submitter', { ...open, isSetting: true, isOnSubmitter: true }, 'send'],
   ['a settings file without anybody there', { ...exists, isSetting: true }, 'absent setting'],

@@ -33,7 +33,7 @@ describe('without a question, a task gets', () => {
   it('the fonts, and none of the other hidden folders and caches', async () => {
     const disk = await submitterDisk({
       '.local/share/fonts/office.ttf': 'font',
-      '.local/share/mail/inbox': '',
+      '.local/share/keyrings/login': '',
       '.config/app/profile/cookies': '',
       '.cache': { link: 'Library/Cookies' },
       'Library/Cookies/all': '',
@@ -46,7 +46,7 @@ describe('without a question, a task gets', () => {
     ]);
     const names = [
       '.local/share',
-      '.local/share/mail',
+      '.local/share/keyrings',
       '.config/app/profile',
       '.cache',
       'Library/Cookies',
@@ -320,6 +320,18 @@ describe('a question', () => {
     disk.user.isThere = true;
     expect([await readAll(), await (await disk.run()).ls('.config/git')]).toEqual([['a', 'b', 'c', null], 'denied']);
     expect(disk.questions()).toEqual(names.slice(0, 3).map((name) => `open setting ${name}`));
+  });
+
+  it('is asked once about a program’s data in ~/.local/share, at any depth', async () => {
+    const names = ['.local/share/pandoc/templates/a.html', '.local/share/pandoc/filters/b.lua'];
+    const disk = await submitterDisk(Object.fromEntries(names.map((name) => [name, 'x'])));
+    const readAll = async () => Array.fromAsync(names.values().map((await disk.run()).cat));
+    disk.user.reply = () => 'folder';
+    disk.user.isThere = false;
+    expect(await readAll()).toEqual([null, null]);
+    disk.user.isThere = true;
+    expect(await readAll()).toEqual(['x', 'x']);
+    expect(disk.questions()).toEqual([`open setting ${names[0]}`]);
   });
 
   it('that nobody can answer fails the task, unless it is about a settings file', async () => {

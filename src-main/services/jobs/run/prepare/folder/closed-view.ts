@@ -7,6 +7,8 @@ export interface ClosedView {
   readonly details: ViewDetails;
   /** Without the changes in the worker's own places: system folders, caches and the private part of `/tmp`. */
   readonly journal: ViewJournal;
+  /** The files that it has changed in hidden entries of the home which the submitter has too. These changes are dropped. */
+  readonly unreturned: readonly string[];
   /** What the task's absolute paths into the view began with. Empty if the view was its root. */
   readonly prefix: string;
   /** The submitter, which judges the changes. */

@@ -1,7 +1,7 @@
 /**
  * In a view, `~` is the submitter's home, with links to the caches that this machine keeps for that member, or on the submitter
  * itself to the real ones. A cache that holds one of the submitter's paths or a mount point, as `.local` holds the fonts, is a
- * folder of links instead.
+ * folder of links instead. What the submitter has too, and is no cache there, is neither linked nor kept.
  */
 import { join } from 'node:path';
 import { ok, type Result } from '../../../../../../shared/domain/failure.ts';
@@ -56,11 +56,29 @@ export class HomeInView {
 
     // They must not count as results of a job that runs in the home.
     for (const { local } of inCaches.created) await succeeds(removeTree(local));
+    const users = changes.flatMap((change) => ('path' in change ? (this.#usersEntryAround(change.path) ?? []) : []));
+    for (const path of new Set(users)) await succeeds(removeTree(localPathOf(path)));
     const parents = changes.flatMap((change) => ('path' in change ? lineageOf(parentOf(change.path)) : []));
     const folders = [...this.entries].filter(([, { type }]) => type === 'folder').map(([path]) => path);
     const emptied = new Set([...folders, ...parents.filter((path) => this.#places.placeOf(path) === 'cache')]);
     for (const path of [...emptied].sort().reverse()) await succeeds(removeEmptyFolder(toFsPath(localPathOf(path))));
     return result;
+  }
+
+  /** The files among the submitter's hidden entries that the task has changed. */
+  unreturnedOf(changes: readonly ViewChange[]): string[] {
+    const paths = changes.flatMap((change) => {
+      if (change.type === 'created') return change.kind === 'file' || change.kind === 'link' ? change.path : [];
+      if (change.type === 'linked') return change.path;
+      if (change.type === 'attributes') return [];
+      return change.given.path;
+    });
+    return [...new Set(paths)].filter((path) => this.#usersEntryAround(path) !== undefined);
+  }
+
+  /** The real home has these entries themselves. */
+  #usersEntryAround(path: string): string | undefined {
+    return this.#use.path === undefined ? undefined : this.#places.usersEntryAround(path);
   }
 
   #sort(changes: readonly ViewChange[], localPathOf: (path: string) => string): CacheChanges {
@@ -76,6 +94,7 @@ export class HomeInView {
     const newPaths = new Set(changes.filter((change) => change.type === 'created').map(({ path }) => path));
     const created = [...newPaths]
       .filter((path) => this.#isLinkedFolder(parentOf(path)) && !newPaths.has(parentOf(path)))
+      .filter((path) => this.#usersEntryAround(path) === undefined)
       .map((path) => ({ path: this.#inHome(path), local: localPathOf(path) }));
     return { removed, created };
   }
@@ -85,6 +104,7 @@ export class HomeInView {
     for (const { name, isFolder } of entriesOfSharedFolder(this.#use.caches, inCaches)) {
       const path = childOf(folder, name);
       if (this.#mountPoints.has(path)) continue;
+      if (!this.#aboveMounts.has(path) && this.#usersEntryAround(path) !== undefined) continue;
       const isOwn = this.#places.placeOf(path) === 'cache';
       const holdsMore = this.#aboveMounts.has(path) || (isOwn && isFolder && this.#getsSettings(path));
       if (isOwn && !holdsMore) {
@@ -98,7 +118,7 @@ export class HomeInView {
 
   /** The real home has its settings already. */
   #getsSettings(folder: string): boolean {
-    return this.#use.path !== undefined && this.#places.holdsSettings(folder);
+    return this.#use.path !== undefined && this.#places.isMixed(folder);
   }
 
   /** Whether what is created directly in this folder of the view is a new cache. */

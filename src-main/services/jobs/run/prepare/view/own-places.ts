@@ -1,6 +1,13 @@
 /** Tells the parts of a view that are the worker's own from those that show the submitter's files. */
-import { settingsFolder, systemFolderNames, type ViewDetails } from '../../../../../../shared/domain/view.ts';
-import { isToolFolder } from '../../../../common/tool-folders.ts';
+import {
+  dataFolder,
+  localFolders,
+  settingsFolder,
+  systemFolderNames,
+  type ViewDetails,
+} from '../../../../../../shared/domain/view.ts';
+import { isDataName, isToolFolder } from '../../../../common/tool-folders.ts';
+import { NameHashes } from '../../../../files/view/name-hashes.ts';
 import { childOf, lineageOf, nameOf, parentOf } from '../../../../files/view/view-paths.ts';
 
 /** `cache` is a hidden entry of the home, or the folder of a tool there. */
@@ -14,10 +21,12 @@ export class OwnPlaces {
   readonly #details: ViewDetails;
   readonly #reached: ReadonlySet<string>;
   readonly #jobLineage: ReadonlySet<string>;
+  readonly #hidden: NameHashes | undefined;
 
   constructor(details: ViewDetails) {
     const { folder, home, reached, fonts } = details;
     this.#details = details;
+    this.#hidden = details.hidden && new NameHashes(details.hidden);
     this.#reached = new Set([...reached, ...fonts]);
     this.#jobLineage = new Set(lineageOf(folder));
     this.onTheWay = new Set([folder, home, ...this.#reached].flatMap(lineageOf));
@@ -44,19 +53,34 @@ export class OwnPlaces {
     return this.onTheWay.has(path) && !this.#reached.has(path) && path !== this.#details.folder;
   }
 
-  /** Whether a path is `~/.config` or directly in it. Such a folder has the submitter's settings beside this machine's caches. */
-  holdsSettings(path: string): boolean {
+  /** Whether a folder has the submitter's settings or data beside this machine's caches. */
+  isMixed(path: string): boolean {
+    return this.#holdsSettings(path) || localFolders.some((name) => path === childOf(this.#details.home, name));
+  }
+
+  /** The hidden entry of the home that is or holds the path, if the submitter has it too and it is no cache there. */
+  usersEntryAround(path: string): string | undefined {
+    if (this.placeOf(path) !== 'cache') return undefined;
+    return lineageOf(path).find((entry) => this.#hidden?.has(entry));
+  }
+
+  /** Whether the submitter need not be asked about a name. It may offer settings, data, and what is in a tool's folder. */
+  hides(path: string): boolean {
+    const place = this.placeOf(path);
+    if (place !== 'cache') return place !== null;
+    if (this.#holdsSettings(parentOf(path)) || this.#mayBeData(path)) return false;
+    const [entry = '', ...rest] = path.slice(this.#details.home.length).replace(/^\//, '').split('/');
+    return entry.startsWith('.') && rest.length > 0;
+  }
+
+  #holdsSettings(path: string): boolean {
     const settings = childOf(this.#details.home, settingsFolder);
     return path === settings || parentOf(path) === settings;
   }
 
-  /** Whether the submitter need not be asked about a name. It may offer a settings file, and what is in a tool's folder. */
-  hides(path: string): boolean {
-    const place = this.placeOf(path);
-    if (place !== 'cache') return place !== null;
-    if (this.holdsSettings(parentOf(path))) return false;
-    const [entry = '', ...rest] = path.slice(this.#details.home.length).replace(/^\//, '').split('/');
-    return entry.startsWith('.') && rest.length > 0;
+  #mayBeData(path: string): boolean {
+    const data = childOf(this.#details.home, dataFolder);
+    return path === data || lineageOf(path).some((entry) => parentOf(entry) === data && isDataName(nameOf(entry)));
   }
 }
 

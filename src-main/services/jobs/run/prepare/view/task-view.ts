@@ -226,7 +226,8 @@ export class TaskView implements AsyncDisposable {
     const kept = await home?.keep(inCaches, localPathOf);
     if (kept?.ok === false) return this.#fail(exit, kept.failure);
     const journal = { ...closed.value, changes: returned };
-    this.closed = { details, journal, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
+    const unreturned = home?.unreturnedOf(inCaches) ?? [];
+    this.closed = { details, journal, unreturned, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
     if (strays.length === 0) return exit;
     const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
     const leftInTemporary = [...strays.slice(0, straysMax), ...(exit.leftInTemporary ?? [])];

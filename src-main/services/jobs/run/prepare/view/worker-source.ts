@@ -25,7 +25,7 @@ export function withoutOwnPlaces(source: ViewSource, places: OwnPlaces, isConnec
 
   /** The submitter lists no such folder, although it may offer files in it. */
   function isAmongSettings(path: string): boolean {
-    return places.holdsSettings(path) && places.placeOf(path) === 'cache';
+    return places.isMixed(path) && places.placeOf(path) === 'cache';
   }
 
   function withoutHidden<Other extends string | null>(folder: string, listing: readonly ListedEntry[] | Other) {

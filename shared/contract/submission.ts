@@ -36,8 +36,18 @@ const surroundingsSchema = z.object({
   env: z.record(z.string(), z.string()),
   /** Variables that may be the session's and not the command's. A machine whose owner allows no variables leaves them out. */
   optionalEnv: z.record(z.string(), z.string()),
-  /** The command's program comes from the Python environment `folder`, which is activated, or which the command names by its path. */
-  activated: z.optional(z.object({ program: z.string(), folder: z.string(), isByPath: z.optional(z.boolean()) })),
+  /**
+   * The command's program comes from the Python environment `folder`, which is activated, or which the command names by its path.
+   * With `isIndirect` it comes from elsewhere, but may start those of the activated environment.
+   */
+  activated: z.optional(
+    z.object({
+      program: z.string(),
+      folder: z.string(),
+      isByPath: z.optional(z.boolean()),
+      isIndirect: z.optional(z.boolean()),
+    }),
+  ),
   /** Where the caller's shell finds the command's program, if that is a folder of the user's own, such as `~/bin/tool`. */
   programInHome: z.optional(z.string()),
   /** By name, the paths below the home of the command's programs for which no worker may run another. */

@@ -20,7 +20,7 @@ import {
 import { callerLocale } from './variables/caller-locale.ts';
 import { inheritedVariables, namedLoginVariables } from './variables/inherited-variables.ts';
 import { findOwnPrograms } from './variables/own-programs.ts';
-import { mentionsOf } from './named-variables.ts';
+import { mentionsOf, startsOtherPrograms } from './named-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
 
@@ -94,7 +94,7 @@ async function resolveSurroundings(
     },
     activated:
       (await findProgramOfLocalEnvironment(programs, submission)) ??
-      (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {})),
+      (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {}, startsOtherPrograms(submission))),
     programInHome,
     ownPrograms: await findOwnPrograms(programs, submission, callerEnv ?? process.env),
   };

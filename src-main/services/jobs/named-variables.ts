@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join, parse, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { workdirOf } from '../../../shared/domain/file-modes.ts';
+import { projectProgramOf } from '../../../shared/domain/program-use.ts';
 import { tokenizeCommand, tokenizeScript } from '../common/command-words/command-tokenizer.ts';
 import { collectsFiles } from '../files/paths/wide-folders.ts';
 import { FolderReaders } from './submit/guess/folder-readers.ts';
@@ -11,6 +12,19 @@ import { isRecipeOrPool } from './submit/resolve/side-effects.ts';
 import { projectRootOf } from './submit/select/project-files.ts';
 import type { Mentions } from './variables/inherited-variables.ts';
 import { namesInFiles, textOf } from './variables/names-in-files.ts';
+
+/** Whether the command may start programs that it does not name, and these should be the user's own. */
+export function startsOtherPrograms(submission: CheckedSubmission): boolean {
+  const { each, on, env } = submission;
+  const isOnEachMachine = each.type === 'machines' || [on].flat().includes('all');
+  return !(isOnEachMachine || 'PATH' in env || isBuiltIn(submission) || needsOnlyNamedFiles(submission));
+}
+
+/** Whether Skein has written the command. A saved job has a `recipe` too, but may be any command. */
+export const isBuiltIn = (submission: CheckedSubmission): boolean =>
+  isRecipeOrPool(submission) ||
+  (submission.recipe !== undefined && submission.uses !== undefined) ||
+  projectProgramOf(submission) !== undefined;
 
 /** `programInHome` is where the caller's shell finds the program, if that is one of the user's own. Throws a FailureError. */
 export async function mentionsOf(submission: CheckedSubmission, programInHome: string | undefined): Promise<Mentions> {

@@ -70,6 +70,18 @@ describe('variables', () => {
     expect(await sh(script)).toBe('1\n1\nunaffected');
   });
 
+  it.each([
+    ['pyvenv.cfg', 'VIRTUAL_ENV'],
+    ['conda-meta/history', 'CONDA_PREFIX'],
+  ])('of an environment with %s hold for what a script starts, on the machine that has it', async (marker, name) => {
+    const { sh } = await folder({ 'env/bin/uname': '#!/bin/sh\necho mine', [`env/${marker}`]: '', 'a.sh': 'uname' });
+    const script = `chmod +x env/bin/uname; export ${name}=$PWD/env PATH=$PWD/env/bin:$PATH
+      skein run --project -- sh a.sh 2>&1 | grep -o -e 'left out' -e mine
+      skein run --on bob --only-named -- sh a.sh 2>&1 | grep -o 'may start programs' || true
+      skein run --on bob -- cat a.sh`;
+    expect(await sh(script)).toBe('left out\nmine\nmay start programs\nuname');
+  });
+
   it('of a Python environment in the folder need --setup if the command has a path into it', async () => {
     const { sh } = await folder({ 'env/bin/tool': '#!/bin/sh\n', 'env/pyvenv.cfg': '' });
     for (const words of ['-- env/bin/tool', '--input env/bin/tool -- $PWD/env/bin/tool', `-- sh -c 'env/bin/tool'`])

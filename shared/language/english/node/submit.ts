@@ -72,6 +72,10 @@ export const submit = {
     'Your login shell did not list its variables, so these travel even if only its start-up files set them: {names}. Unset those that should stay, and name each that the job needs with --env NAME.',
   'submit.activatedEnvironment':
     '{program} uses the activated Python environment {folder}, which the other machines do not have.',
+  'submit.mayUseEnvironment':
+    '{program} may start programs of the activated Python environment {folder}, which the other machines do not have.',
+  'submit.leftOutWithoutEnvironment':
+    'These machines cannot have the Python environment {folder}, and are left out: {names}. If the command does not need it, deactivate it.',
   'submit.localEnvironment': '{program} belongs to the Python environment {folder}, which stays on this machine.',
   'submit.installEnvironment':
     'Give the command that creates it with --setup (such as --setup "uv sync"). Or name its packages with --with (such as --with requirements.txt), and run the program without its path.',

@@ -82,6 +82,10 @@ export const submit: Record<keyof typeof english, string> = {
     'Deine Login-Shell hat ihre Variablen nicht genannt. Daher werden diese auch gesendet, wenn nur ihre Startdateien sie setzen: {names}. Entferne die, die hierbleiben sollen, und nenne jede nötige mit --env NAME.',
   'submit.activatedEnvironment':
     '{program} nutzt die aktivierte Python-Umgebung {folder}, die den anderen Rechnern fehlt.',
+  'submit.mayUseEnvironment':
+    '{program} startet womöglich Programme der aktivierten Python-Umgebung {folder}, die den anderen Rechnern fehlt.',
+  'submit.leftOutWithoutEnvironment':
+    'Diese Rechner können die Python-Umgebung {folder} nicht nutzen und bleiben außen vor: {names}. Braucht der Befehl sie nicht, deaktiviere sie.',
   'submit.localEnvironment': '{program} gehört zur Python-Umgebung {folder}, die auf diesem Rechner bleibt.',
   'submit.installEnvironment':
     'Nenne mit --setup den Befehl, der sie anlegt (etwa --setup "uv sync"). Oder nenne ihre Pakete mit --with (etwa --with requirements.txt), und rufe das Programm ohne seinen Pfad auf.',

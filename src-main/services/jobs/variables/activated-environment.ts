@@ -4,8 +4,6 @@ import { open, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { CheckedSubmission, Surroundings } from '../../../../shared/contract/submission.ts';
-import { usageError } from '../../../../shared/domain/failure.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import { isToolFolder } from '../../common/tool-folders.ts';
 import { containsHome } from '../../files/paths/contains-home.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
@@ -15,11 +13,15 @@ type Variables = Readonly<Record<string, string>>;
 const extensions = process.platform === 'win32' ? ['.exe', '.bat', '.cmd', ''] : [''];
 const firstLineBytesMax = 256;
 
-/** The first of the programs that the caller's shell would take from an activated environment. Conda's `base` is always active, so it does not count. */
+/**
+ * The first of the programs that the caller's shell would take from an activated environment, or else the first of all if it
+ * `startsOthers`. Conda's `base` is always active, so it does not count.
+ */
 export async function findActivatedProgram(
   programs: readonly string[],
   cwd: string,
   env: Variables,
+  startsOthers: boolean,
 ): Promise<Surroundings['activated']> {
   const { VIRTUAL_ENV, CONDA_PREFIX, CONDA_DEFAULT_ENV } = env;
   const folders = [VIRTUAL_ENV, CONDA_DEFAULT_ENV === 'base' ? undefined : CONDA_PREFIX].flatMap((folder) =>
@@ -34,7 +36,10 @@ export async function findActivatedProgram(
     const folder = folders.find((each) => files.some((path) => path?.startsWith(each + sep)));
     if (folder !== undefined) return { program, folder };
   }
-  return undefined;
+  const isSearched = (folder: string): boolean =>
+    searched.split(delimiter).some((entry) => isAbsolute(entry) && pathWithin(folder, entry) !== null);
+  const folder = startsOthers ? folders.find((each) => isSearched(each) && isPythonEnvironment(each)) : undefined;
+  return folder === undefined ? undefined : { program: programs[0] ?? '', folder, isIndirect: true };
 }
 
 /** The first of the programs whose path leads into a Python environment of the folder, as `.venv/bin/python` does. */
@@ -59,26 +64,12 @@ export const isPythonEnvironment = (folder: string): boolean =>
 
 export const isPath = (program: string): boolean => /[\\/]/.test(program);
 
-/** The variable with which tasks in a view activate the caller's environment. Conda's need more than that. */
+/** The variable with which tasks activate the caller's environment. */
 export function activationOf({ surroundings, with: packages = [], setup }: CheckedSubmission): Variables {
   const { folder, isByPath } = surroundings?.activated ?? {};
   if (folder === undefined || isByPath === true || setup !== undefined || packages.length > 0) return {};
-  return existsSync(join(folder, 'pyvenv.cfg')) ? { VIRTUAL_ENV: folder } : {};
-}
-
-/** Whether the command's program is in an environment that its tasks must fetch. Throws `bad-input` if they cannot. */
-export function needsLocalEnvironment(submission: CheckedSubmission, canFetch: boolean): boolean {
-  const { surroundings, with: packages = [], setup } = submission;
-  if (surroundings?.activated === undefined || setup !== undefined) return false;
-  const { isByPath, ...names } = surroundings.activated;
-  if (isByPath === true) {
-    // `--with` puts no program at that path.
-    if (canFetch && packages.length === 0) return true;
-    throw usageError(msg('submit.localEnvironment', names), msg('submit.installEnvironment'));
-  }
-  if (packages.length > 0) return false;
-  if (canFetch && 'VIRTUAL_ENV' in activationOf(submission)) return true;
-  throw usageError(msg('submit.activatedEnvironment', names), msg('submit.namePackages'));
+  if (existsSync(join(folder, 'pyvenv.cfg'))) return { VIRTUAL_ENV: folder };
+  return isPythonEnvironment(folder) ? { CONDA_PREFIX: folder } : {};
 }
 
 /** The path, such as `~/bin/tool`, that would send a program which the caller's shell finds in a folder of the home. */

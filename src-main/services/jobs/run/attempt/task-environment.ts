@@ -1,4 +1,5 @@
 /** Builds the environment variables of a task's process. */
+import { delimiter, join } from 'node:path';
 import type { FencingToken, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
@@ -73,10 +74,39 @@ export function jobEnvironment(
   return { ...optionalEnv, ...Object.fromEntries(expanded) };
 }
 
-/** Activates the submitter's Python environment, which a task in a view fetches like any other folder. */
-export function withActivatedEnvironment(jobEnv: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
-  const { VIRTUAL_ENV, PATH = process.env['PATH'] ?? '' } = jobEnv;
-  return VIRTUAL_ENV ? { ...jobEnv, PATH: `${VIRTUAL_ENV}/bin:${PATH}` } : jobEnv;
+type Variables = Readonly<Record<string, string>>;
+
+export interface TaskVariables {
+  /** The job's. Paths into the submitter's folder are made to lead to the task's. */
+  readonly jobEnv: Variables;
+  /** What this machine adds as it stands, unless the job sets it. */
+  readonly machineEnv: Variables;
+}
+
+/** Where virtual and conda environments have their programs. */
+const programFolders = process.platform === 'win32' ? ['.', 'Library/bin', 'Scripts'] : ['bin'];
+
+/** Update checks of package managers, which a sandbox without a network would count as the command's own use of it. */
+export const withoutUpdateChecks: Variables = {
+  npm_config_update_notifier: 'false',
+  PIP_DISABLE_PIP_VERSION_CHECK: '1',
+};
+
+/** Activates the submitter's Python environment. A task in a view fetches it like any other folder, and the submitter has it. */
+export function withActivatedEnvironment(
+  { jobEnv, machineEnv }: TaskVariables,
+  { hasView, isSubmitter }: { readonly hasView: boolean; readonly isSubmitter: boolean },
+): TaskVariables {
+  const name = 'VIRTUAL_ENV' in jobEnv || hasView ? 'VIRTUAL_ENV' : 'CONDA_PREFIX';
+  const { [name]: folder, ...others } = jobEnv;
+  if (!folder || !(hasView || isSubmitter)) return { jobEnv, machineEnv };
+  const { PATH: searched = process.env['PATH'] ?? '', ...rest } = others;
+  const PATH = [...programFolders.map((path) => join(folder, path)), searched].join(delimiter);
+  const activated = { [name]: folder, PATH };
+  // The task's copy of the folder lacks the environment.
+  return hasView
+    ? { jobEnv: { ...rest, ...activated }, machineEnv }
+    : { jobEnv: rest, machineEnv: { ...machineEnv, ...activated } };
 }
 
 /**
@@ -85,7 +115,7 @@ export function withActivatedEnvironment(jobEnv: Readonly<Record<string, string>
  */
 export function taskEnvironment(
   work: AttemptWork,
-  { item, jobEnv }: { readonly item: TaskItem; readonly jobEnv: Readonly<Record<string, string>> },
+  { item, jobEnv, machineEnv }: TaskVariables & { readonly item: TaskItem },
   self: NodeId,
   token: FencingToken,
   folder: Pick<AttemptFolder, 'progress'>,
@@ -93,6 +123,10 @@ export function taskEnvironment(
   const env: Record<string, string> = { ...baseEnvironment };
   // PATH is read afresh: it grows when Skein finds a program in its usual folder, or an installer on Windows extends it.
   if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
+  const isSetByJob = (name: string): boolean => Object.keys(jobEnv).some((other) => other.toLowerCase() === name);
+  // npm reads its variables in either case.
+  for (const [name, value] of Object.entries(machineEnv))
+    if (!isSetByJob(name)) env[existingSpelling(env, name)] = value;
   const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);
   for (const [name, value] of Object.entries(jobEnv)) env[existingSpelling(env, name)] = value;

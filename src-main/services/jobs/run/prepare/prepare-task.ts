@@ -8,7 +8,7 @@ import { manifestInView } from '../../../files/manifests/manifest-in-view.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
-import { jobEnvironment, withActivatedEnvironment } from '../attempt/task-environment.ts';
+import { jobEnvironment, withActivatedEnvironment, withoutUpdateChecks } from '../attempt/task-environment.ts';
 import { localeVariablesFor } from '../attempt/locale-variables.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
 import { openTaskFolder } from './folder/open-task-folder.ts';
@@ -26,6 +26,7 @@ export interface PreparedTask {
   readonly item: TaskItem;
   /** The job's variables and time zone. */
   readonly jobEnv: Variables;
+  readonly machineEnv: Variables;
   /** The inputs of this task alone. */
   readonly own: readonly StagedEntry[];
   readonly view: TaskView | null;
@@ -97,10 +98,12 @@ async function prepareWith(
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
     ...(await localeVariablesFor(manifest.locale, context.locales)),
-    ...(view === null ? variables : withActivatedEnvironment(variables)),
+    ...variables,
   };
+  const machineEnv = context.installer.isConfined ? withoutUpdateChecks : {};
+  const place = { hasView: view !== null, isSubmitter: work.submitter === context.self };
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const task = { item, jobEnv, manifest, view };
+  const task = { item, manifest, view, ...withActivatedEnvironment({ jobEnv, machineEnv }, place) };
   const missingOnMachine = environment === null ? await checkExecutables(work, task, allInputs, context) : null;
   if (missingOnMachine !== null) return missingOnMachine;
 

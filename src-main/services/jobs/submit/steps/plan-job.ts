@@ -1,19 +1,12 @@
 /** The first step of a submission, which previews and dry runs share. `plan/submission-plan.ts` describes its stages. */
 import type { ResolvedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError } from '../../../../../shared/domain/failure.ts';
-import { needsLocalEnvironment } from '../../variables/activated-environment.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { withCopies, type CopyPlanDependencies } from '../plan/copy-plan.ts';
+import { environmentWorkers, onlyWithEnvironment } from '../plan/environment-workers.ts';
 import { possibleWorkersFor, type PossibleWorker } from '../plan/possible-workers.ts';
 import { keepsWholeFolder, viewChoiceFor, type ViewChoice } from '../plan/view-choice.ts';
-import {
-  hasOtherSystem,
-  onlyInViews,
-  planView,
-  preferringViews,
-  typedPathsOf,
-  withProjectOnDemand,
-} from '../plan/view-plan.ts';
+import { onlyInViews, planView, preferringViews, typedPathsOf, withProjectOnDemand } from '../plan/view-plan.ts';
 import { finishPlan } from '../stages/finish-plan.ts';
 import { selectInputSet, type InputSetDependencies } from '../stages/select-input-set.ts';
 import type { Submitting } from '../plan/program-planning.ts';
@@ -53,8 +46,13 @@ async function planFor(
   submitting: Submitting | undefined,
 ): Promise<SubmissionPlan> {
   const choice = job.rules.mapsPaths ? viewChoiceFor(peer, job.submission, workers) : null;
-  if (needsLocalEnvironment(job.submission, choice !== null && !hasOtherSystem(workers)))
-    return planOnDemand(peer, job, workers, submitting);
+  const chosen = environmentWorkers(job.submission, workers, { self: peer.self, mayUseViews: choice !== null });
+  if (chosen !== null) {
+    const planned = chosen.isFetched
+      ? planOnDemand(peer, job, chosen.able, submitting)
+      : runStages(peer, job, submitting);
+    return onlyWithEnvironment(await planned, chosen, workers);
+  }
   if (choice === null) return runStages(peer, job, submitting);
   const forAll = choice.isRequired ? null : await planForEveryMachine(peer, job, choice, submitting);
   return forAll === null ? planOnDemand(peer, job, workers, submitting) : preferringViews(forAll, workers);

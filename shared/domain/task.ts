@@ -198,6 +198,8 @@ export interface StagedFile {
   readonly isWhole?: true | undefined;
   /** For a result of one of several tasks: its view has seen the task do nothing to the file but append. */
   readonly isAppended?: true | undefined;
+  /** For a result: it has only the bytes that the task has appended to a file in its view. */
+  readonly isTail?: true | undefined;
 }
 
 export interface StagedLink {
@@ -226,6 +228,8 @@ export interface AbsentEntry {
   readonly path: string;
   /** A folder that marks itself as a cache, which nobody wants back. */
   readonly isCache?: boolean;
+  /** The submitter has left it out, because its ignore pattern stays. */
+  readonly isIgnored?: boolean;
   /** `path` is not in the task's folder, but in this one on the worker, such as `/tmp` or `~`. */
   readonly place?: string;
 }

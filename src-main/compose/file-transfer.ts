@@ -155,6 +155,7 @@ export async function openFileParts(
     undo: machine.undo,
     ledger,
     projectLogs,
+    runTool,
     pieces,
     ...common,
     isRemoved,

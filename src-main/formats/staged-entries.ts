@@ -35,6 +35,7 @@ export function serializeEntries(entries: readonly ResultEntry[]): readonly obje
       lackedEarlier,
       isWhole,
       isAppended: entry.isAppended,
+      isTail: entry.isTail,
       executable: isExecutable(entry),
       at: at === 0 ? undefined : at,
     };
@@ -151,6 +152,7 @@ function parseFile(
     lackedEarlier,
     isWhole,
     isAppended,
+    isTail,
   }: Readonly<Record<string, unknown>>,
   modifiedMs: number | null,
 ): StagedFile | null {
@@ -170,6 +172,7 @@ function parseFile(
     ...(lackedEarlier === true && { lackedEarlier }),
     ...(isWhole === true && { isWhole }),
     ...(isAppended === true && { isAppended }),
+    ...(isTail === true && { isTail }),
   };
 }
 

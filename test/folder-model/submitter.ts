@@ -93,6 +93,7 @@ export class Submitter {
     };
     const placer = new ResultPlacer({
       projectLogs: { recordArriving: async () => undefined },
+      runTool: () => Promise.reject(new Error('no job has a view')),
       store,
       records,
       ledger,

@@ -87,6 +87,7 @@ beforeAll(async () => {
   });
   delivery = new ResultDelivery({
     projectLogs: { recordArriving: async () => undefined },
+    runTool: () => Promise.reject(new Error('no job has a view')),
     requestDeferred: async () => true,
     undo: undoStoreIn(root, here.store),
     pieces: {

@@ -80,6 +80,24 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(said).toBe('?? a\n?? a');
   });
 
+  it('leaves each side its own ignored files once they stay, and returns those that are named', async () => {
+    const { sh } = await folder({
+      '.gitignore': 'calc\nout/\n',
+      calc: 'mine',
+      'make.sh': 'echo theirs > calc; mkdir -p out/a; echo o > out/a/o; echo done > report',
+    });
+    await sh('git init -q .; skein answers --keep calc --keep out');
+    expect(await sh('skein run --on bob -- sh make.sh 2>&1')).toMatch(/Ignored files changed.*calc, out\/a\/o/);
+    expect(await sh('ls; cat calc')).toBe('calc\nmake.sh\nreport\nmine');
+    expect(await sh('skein run --on bob -- sh make.sh calc out; cat calc out/a/o')).toBe('theirs\no');
+  });
+
+  it('does not give the lines that a failed task has appended the name of the whole file', async () => {
+    const { sh } = await folder({ 'book.log': 'old\n', 'job.sh': 'echo new >> book.log; exit 1' });
+    await sh('! skein run --on bob -- sh job.sh');
+    expect(await sh('cat book.log; cd *failed*; ls; cat *')).toBe('old\nbook (appended part).log\nnew');
+  });
+
   it("returns new files that were typed in a tool's folder and a hidden one", async () => {
     const { sh } = await folder({ 'job.sh': 'echo a > "$1"; echo b > "$2"' });
     await sh('mkdir -p ~/R ~/.notes; skein run --on bob -- sh job.sh ~/R/plot.pdf ~/.notes/today');

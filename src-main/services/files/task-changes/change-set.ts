@@ -50,7 +50,7 @@ export interface ChangeSet extends Difference {
   /** What the task has written where each side has its own files. */
   readonly staying: readonly AbsentEntry[];
   /** What the submitter must know about a result besides its content. */
-  readonly detailsOf?: (file: SelectedFile) => Pick<StagedFile, 'modifiedMs' | 'leftover' | 'isAppended'>;
+  readonly detailsOf?: (file: SelectedFile) => Pick<StagedFile, 'modifiedMs' | 'leftover' | 'isAppended' | 'isTail'>;
   readonly relocation?: Relocation | undefined;
   readonly remarks: readonly Text[];
 }

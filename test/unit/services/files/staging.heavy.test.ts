@@ -237,6 +237,7 @@ describe('files between submitter and worker', () => {
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
         projectLogs: { recordArriving: async () => undefined },
+        runTool: () => Promise.reject(new Error('no job has a view')),
         requestDeferred: async () => true,
         undo: undoStoreIn(root, own),
         pieces: {

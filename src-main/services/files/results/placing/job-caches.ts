@@ -1,6 +1,7 @@
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { UndoStore } from '../../history/undo-store.ts';
 import { realFolder } from '../../paths/real-path.ts';
 import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
@@ -9,6 +10,7 @@ import type { SubmissionHistory } from '../records/submission-history.ts';
 import { JobChangeLog } from './job-change-log.ts';
 import { NewIgnoredResults } from './new-ignored-results.ts';
 import type { ResultsJob } from './results-job.ts';
+import { stayingResultsOf, type IsStaying } from './staying-results.ts';
 import { UnseenEdits } from './unseen-edits.ts';
 
 type Workspace = ConstructorParameters<typeof NewIgnoredResults>[1];
@@ -21,6 +23,7 @@ export class JobCaches {
   readonly #earlierPolicies = new WeakMap<SubmissionHistory, Promise<DeliveryPolicy>>();
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
   readonly #newIgnored = new WeakMap<SubmissionHistory, NewIgnoredResults>();
+  readonly #staying = new WeakMap<SubmissionHistory, IsStaying | null>();
   readonly #unseenEdits = new WeakMap<SubmissionHistory, UnseenEdits>();
 
   constructor(store: ContentStore, undo: UndoStore, clock: Clock) {
@@ -58,6 +61,12 @@ export class JobCaches {
     return newIgnored;
   }
 
+  async stayingOf({ record }: ResultsJob, folder: string, runTool: RunTool): Promise<IsStaying | null> {
+    if (record.view === undefined) return null;
+    if (!this.#staying.has(record)) this.#staying.set(record, await stayingResultsOf(record.view, folder, runTool));
+    return this.#staying.get(record) ?? null;
+  }
+
   unseenEditsOf({ record }: ResultsJob): UnseenEdits {
     const unseenEdits = this.#unseenEdits.get(record) ?? new UnseenEdits(this.#store.statReader, this.#clock);
     this.#unseenEdits.set(record, unseenEdits);
@@ -68,6 +77,7 @@ export class JobCaches {
   forget(record: SubmissionHistory): void {
     this.#changeLogs.delete(record);
     this.#newIgnored.delete(record);
+    this.#staying.delete(record);
     this.#unseenEdits.delete(record);
   }
 }

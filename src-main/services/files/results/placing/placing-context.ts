@@ -1,5 +1,6 @@
 import type { Clock } from '../../../../ports/clock.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { Logger } from '../../../../ports/logger.ts';
 import type { KeyedMutex } from '../../../common/concurrency.ts';
 import type { UndoStore } from '../../history/undo-store.ts';
@@ -18,6 +19,7 @@ export interface ResultPlacerOptions {
   readonly ledger: Ledger;
   readonly projectLogs: Pick<ProjectLogs, 'recordArriving'>;
   readonly undo: UndoStore;
+  readonly runTool: RunTool;
   readonly clock: Clock;
   readonly logger: Logger;
 }

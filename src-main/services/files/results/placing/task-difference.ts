@@ -203,10 +203,12 @@ export class TaskDifference {
 
     const inFolder = absent.filter(({ type, place }) => type === 'withheld' && place === undefined);
     const outputs = inFolder.flatMap(({ path, isCache }) => (isCache === true ? [] : path));
-    // The summary mentions withheld files other than caches. Outside a project, it mentions only withheld inputs.
-    const mentioned = policy.followsGit ? outputs : outputs.filter((path) => given.get(path) !== undefined);
-    const lines: LineOf<'deleted' | 'withheld'>[] =
-      mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: policy.followsGit }];
+    // The summary mentions withheld files other than caches. Outside a project, it mentions only inputs and ignored files.
+    const ignored = policy.followsGit ? outputs : inFolder.flatMap(({ path, isIgnored }) => (isIgnored ? path : []));
+    const inputs = policy.followsGit ? [] : outputs.filter((path) => given.get(path) !== undefined);
+    const lines: LineOf<'deleted' | 'withheld'>[] = [];
+    if (ignored.length > 0) lines.push({ kind: 'withheld', paths: ignored, isIgnored: true });
+    if (inputs.length > 0) lines.push({ kind: 'withheld', paths: inputs, isIgnored: false });
 
     const moves: Move[] = this.#renames.moves
       .filter(({ to }) => postponed.has(to))

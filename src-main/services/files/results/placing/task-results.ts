@@ -1,4 +1,5 @@
 /** The first step of placing: reads what a task was given and what it returned. No result is written yet. */
+import { posix } from 'node:path';
 import { outputPatterns } from '../../../../../shared/domain/created-files.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { AbsentEntry, JobManifest, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
@@ -10,10 +11,11 @@ import { placedResults, runOf, type PlacedResult } from '../../ledger/runs.ts';
 import { manifestInView } from '../../manifests/manifest-in-view.ts';
 import { readDifference } from '../../manifests/manifest-codec.ts';
 import { withPosixModes } from '../../manifests/windows-modes.ts';
+import { withNameSuffix } from '../../paths/name-suffix.ts';
 import { isInGitFolder } from '../../paths/relative-paths.ts';
 import type { DeliveryPolicy } from '../../../../formats/delivery-policy.ts';
 import { editedInputsOf, partitionRequestedOutputs } from '../transport/requested-outputs.ts';
-import { nothingAccepted, ViewResults } from './accepted-changes.ts';
+import { leadsOutside, nothingAccepted, ViewResults } from './accepted-changes.ts';
 import { GivenFiles } from './given-files.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 import type { PlacingContext } from './placing-context.ts';
@@ -101,7 +103,20 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
 
   // Where its results go, and with which permissions and times.
   const changeLog = await caches.changeLogOf(job, run.folder);
-  const present = presentEntries(returned).filter(({ path }) => !(policy.followsGit && isInGitFolder(path)));
+  const namedOutputs = new Set(named.map(({ path }) => path));
+  const mayStay = spec.workdir === undefined && subfolder === null;
+  const isStaying = mayStay ? await caches.stayingOf(job, run.folder, context.runTool) : null;
+  const isUnasked = ({ path }: StagedEntry): boolean =>
+    given.get(path) === undefined && !view.appended.has(path) && !namedOutputs.has(path) && !leadsOutside(path);
+  const staying = new Set(
+    isStaying && presentEntries(returned).filter((entry) => isUnasked(entry) && isStaying(entry)),
+  );
+  const ignored = [...staying].flatMap(({ type, path }): AbsentEntry[] =>
+    type === 'folder' ? [] : [{ type: 'withheld', path, isIgnored: true }],
+  );
+  const present = presentEntries(returned)
+    .filter((entry) => !staying.has(entry) && !(policy.followsGit && isInGitFolder(entry.path)))
+    .map((entry) => (task.failed && subfolder !== null ? namedAsTail(entry) : entry));
   const withModes = task.isFromWindows ? await withPosixModes(present, store) : present;
   const sources = {
     shared: manifest.shared,
@@ -131,13 +146,20 @@ export async function readTaskResults(context: PlacingContext, job: ResultsJob, 
     givenAt,
     isRefreshed: refreshed !== undefined,
     entries,
-    absent: returned.filter(isAbsent),
+    absent: [...returned.filter(isAbsent), ...ignored],
     view,
     kept,
-    namedOutputs: new Set(named.map(({ path }) => path)),
+    namedOutputs,
     ledgerFiles: [
       ...(await withOwnHashes(store, ledgerFiles.slice(0, writtenCount))),
       ...ledgerFiles.slice(writtenCount),
     ],
   };
+}
+
+/** Under the original's name, somebody would copy it over the original. */
+function namedAsTail(entry: StagedEntry): StagedEntry {
+  if (entry.type !== 'file' || entry.isTail !== true) return entry;
+  const name = withNameSuffix(posix.basename(entry.path), ' (appended part)');
+  return { ...entry, path: posix.join(posix.dirname(entry.path), name) };
 }

@@ -122,7 +122,7 @@ export class ViewChanges {
 
   /** Throws on disk errors. */
   async addTo(scanned: ChangeSet): Promise<ChangeSet> {
-    const { originals, created, onlyAppended, pipes } = this.#journal;
+    const { originals, created, onlyAppended, tails, pipes } = this.#journal;
     const unsent = originals.filter(({ isSent }) => !isSent);
     // The scan takes these for new files, and leaves out those that are ignored.
     const editedNames = new Set(
@@ -153,6 +153,7 @@ export class ViewChanges {
         modifiedMs: file.modifiedMs,
         ...scanned.detailsOf?.(file),
         ...(isAppend(file.path) && { isAppended: true }),
+        ...(tails.has(file.path) && { isTail: true }),
       }),
       unreturnable: [
         ...scanned.unreturnable,

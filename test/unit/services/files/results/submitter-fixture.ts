@@ -57,6 +57,7 @@ export function useSubmitter(): void {
 const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
   new ResultDelivery({
     projectLogs: { recordArriving: async () => undefined },
+    runTool: () => Promise.reject(new Error('no job has a view')),
     undo: undoStoreIn(root, store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

@@ -45,6 +45,7 @@ beforeEach(async () => {
   ledger = openLedger({ clock: systemClock, home, store, logger: silentLogger });
   delivery = new ResultDelivery({
     projectLogs: { recordArriving: async () => undefined },
+    runTool: () => Promise.reject(new Error('no job has a view')),
     requestDeferred: async () => true,
     undo: undoStoreIn(home, store),
     ledger,

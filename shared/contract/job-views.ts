@@ -238,6 +238,8 @@ export const jobDetailSchema = z.object({
   env: z.record(z.string(), z.string()),
   /** The names of further variables, whose values only the submitter shows. */
   hiddenVariables: z.optional(z.array(z.string())),
+  /** The names of the submitter's variables that only the tasks on its own machine get. */
+  stayedVariables: z.optional(z.array(z.string())),
   outputs: z.array(z.string()),
   createdFiles: z.optional(z.boolean()),
   retries: z.number(),

@@ -18,6 +18,8 @@ export const subjectSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('secret'), path: text(4_096) }),
   /** A variable that a command names, and that looks like a secret. */
   z.object({ type: z.literal('variable'), name: text(4_096) }),
+  /** Any other variable of the login environment. The answer holds for every folder. */
+  z.object({ type: z.literal('profile'), name: text(4_096) }),
 ]);
 export type Subject = z.infer<typeof subjectSchema>;
 
@@ -54,7 +56,7 @@ export type QuestionItem = z.infer<typeof itemSchema>;
 
 /** A question is answered by one answer for each item, except that `.git` needs none. */
 export const questionSchema = z.object({
-  kind: z.enum(['folder', 'ignored', 'secrets', 'variables']),
+  kind: z.enum(['folder', 'ignored', 'secrets', 'variables', 'profile']),
   /** The real path of the folder for which the answers are remembered. */
   folder: z.string(),
   /** Why Skein asks, in a sentence that names no flags. */

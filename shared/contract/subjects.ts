@@ -6,7 +6,7 @@ import type { Submission } from './submission.ts';
 export function subjectKey(subject: Subject): string {
   if (subject.type === 'pattern') return `pattern\0${subject.folder}\0${subject.line}`;
   if (subject.type === 'folder' && subject.program !== undefined) return `folder\0${subject.program}`;
-  if (subject.type === 'variable') return `variable\0${subject.name}`;
+  if ('name' in subject) return `${subject.type}\0${subject.name}`;
   return subject.type === 'secret' ? `secret\0${subject.path}` : subject.type;
 }
 
@@ -14,7 +14,7 @@ export function subjectKey(subject: Subject): string {
 export function subjectLabel(subject: Subject): string {
   if (subject.type === 'pattern') return subject.folder === '.' ? subject.line : `${subject.folder}/: ${subject.line}`;
   if (subject.type === 'secret') return subject.path;
-  if (subject.type === 'variable') return `$${subject.name}`;
+  if ('name' in subject) return `$${subject.name}`;
   return subject.type === 'git' ? '.git' : (subject.program ?? '.');
 }
 

@@ -48,6 +48,10 @@ const surroundingsSchema = z.object({
       isIndirect: z.optional(z.boolean()),
     }),
   ),
+  /** The names of the login environment's variables that the caller had. Tasks on this machine get them. */
+  loginNames: z.optional(z.array(z.string())),
+  /** Those of them that the command may read, but that other machines do not get. */
+  stayedVariables: z.optional(z.array(z.string())),
   /** Where the caller's shell finds the command's program, if that is a folder of the user's own, such as `~/bin/tool`. */
   programInHome: z.optional(z.string()),
   /** By name, the paths below the home of the command's programs for which no worker may run another. */

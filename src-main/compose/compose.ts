@@ -34,7 +34,6 @@ import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import { findSwarmHome, reserveFolders, restrictHomePermissions } from '../services/swarm/swarm-home.ts';
 import { openMachine, type MachineContext, type SkeinOptions } from './machine.ts';
 import { createMembershipParts, type MembershipParts } from './membership.ts';
-import { systemLoginEnvironment } from '../adapters/process/login-environment.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './machine.ts';
@@ -150,7 +149,7 @@ async function openServices(
   const recentFolders = await RecentFolders.open(home.root, logger);
   const startedAt = systemClock.wall();
   return createServices({
-    loginEnvironment: systemLoginEnvironment(systemClock),
+    loginEnvironment: machine.loginEnvironment,
     locales: systemLocales,
     stopping,
     invitations,

@@ -235,7 +235,7 @@ export async function openFileParts(
     store,
     disk,
     taskFiles: new TaskFiles({ ...copying, replicator }),
-    jobVariables: new JobVariables({ ...common, identity, membership, connected }),
+    jobVariables: new JobVariables({ ...common, identity, membership, connected, login: machine.loginEnvironment }),
     ...environmentParts,
     downloadProgram: (download: ProgramDownload, signal: AbortSignal) =>
       downloadProgram(ownEnvironments, download, signal),

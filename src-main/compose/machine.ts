@@ -9,6 +9,8 @@ import { ChildProcessRunner } from '../adapters/process/child-process-runner.ts'
 import { usedMemoryBytes } from '../adapters/process/machine-memory.ts';
 import { createOwnerActivityProbe } from '../adapters/process/owner-activity.ts';
 import { inhibitIdleSleep } from '../adapters/process/sleep-inhibitor.ts';
+import { systemLoginEnvironment } from '../adapters/process/login-environment.ts';
+import type { LoginEnvironment } from '../ports/login-environment.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { createProcedureTable } from '../api/procedure-table.ts';
 import type { SkeinServices } from '../api/service-interfaces.ts';
@@ -75,6 +77,7 @@ export interface SkeinOptions {
 
 /** The components of this machine that are independent of its swarm membership. */
 export interface MachineContext extends Storage {
+  readonly loginEnvironment: LoginEnvironment;
   readonly programs: ProgramRegistry;
   readonly inventory: ProgramInventory;
   readonly managed: ManagedMachine;
@@ -163,6 +166,7 @@ export async function openMachine(
   await managed.load();
   const programs = createProgramRegistry(options.programs);
   return {
+    loginEnvironment: systemLoginEnvironment(systemClock),
     ...storage,
     options,
     home,

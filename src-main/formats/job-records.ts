@@ -95,6 +95,9 @@ export const submissionRecordSchema = z.object({
   /** Absent in a recovered record, and in those of releases up to 0.9. See `earlier-policy.ts`. */
   policy: ifValid(deliveryPolicySchema),
   ...earlierFlagsSchema.shape,
+  /** See `Surroundings`. */
+  loginNames: ifValid(z.array(z.string())),
+  stayedVariables: ifValid(z.array(z.string())),
   /** Whether each task gets its own subfolder, because the tasks would overwrite each other's outputs. */
   perTask: flag,
   /** Whether per-task folders are named after the task's file or line. Records of older versions use the task index. */

@@ -55,6 +55,7 @@ import { createManagementService } from './swarm/management-service.ts';
 import { createStartOver } from './swarm/start-over.ts';
 import { createSummaryWatch } from './swarm/summary-view.ts';
 import { createBarriers } from './kv/barriers.ts';
+import { resolveMember } from './common/name-resolution.ts';
 import { withCallerSurroundings } from './jobs/caller-surroundings.ts';
 import { Answers } from './jobs/submit/questions/answers.ts';
 import type { LoginEnvironment } from '../ports/login-environment.ts';
@@ -113,6 +114,12 @@ export function createServices(options: ServicesOptions): SkeinServices {
       login: options.loginEnvironment,
       locales: options.locales,
       answersFor: (submission) => Answers.for(requirePeer(holder), submission),
+      remembered: () => requirePeer(holder).answers,
+      isOnlyHere: ({ on }) => {
+        const { membership, self } = requirePeer(holder);
+        const members = [on ?? []].flat().map((name) => resolveMember(membership, name));
+        return members.length > 0 && members.every((member) => member.ok && member.value === self);
+      },
     },
   );
   const awaited = withAwaitedJobs({ host: options.host, tasks });

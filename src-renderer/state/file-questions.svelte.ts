@@ -64,7 +64,7 @@ export async function firstQuestion(
   steps: readonly Step[],
 ): Promise<{ readonly step: Step; readonly question: Question } | null> {
   for (const step of steps) {
-    const [question] = (await client.tasks.questions(step.submission)).questions;
+    const [question] = (await client.tasks.questions({ ...step.submission, canAsk: true })).questions;
     if (question !== undefined) return { step, question };
   }
   return null;

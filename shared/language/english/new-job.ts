@@ -272,6 +272,8 @@ export const newJob = {
   'newJob.canRunOn': 'Can run on {names}',
   'newJob.askFolder': 'Send the project?',
   'newJob.askIgnored': 'Which ignored files do the tasks need?',
+  'newJob.askProfile': 'Which variables may other machines get?',
+  'newJob.profileIsRemembered': 'Skein remembers your answer for every folder.',
   'newJob.askSecrets': 'Which secrets do the tasks need?',
   'newJob.moreThan': 'more than {size}',
   'newJob.sendWholeFolder': 'Send the project',

@@ -282,6 +282,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.canRunOn': 'Kann auf {names} laufen',
   'newJob.askFolder': 'Das Projekt mitschicken?',
   'newJob.askIgnored': 'Welche ignorierten Dateien brauchen die Aufgaben?',
+  'newJob.askProfile': 'Welche Variablen dürfen andere Rechner bekommen?',
+  'newJob.profileIsRemembered': 'Skein merkt sich deine Antwort für alle Ordner.',
   'newJob.askSecrets': 'Welche Geheimnisse brauchen die Aufgaben?',
   'newJob.moreThan': 'mehr als {size}',
   'newJob.sendWholeFolder': 'Projekt mitschicken',

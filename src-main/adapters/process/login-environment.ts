@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { definedVariables } from '../../../shared/domain/job-variables.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { storedVariable } from '../../windows/stored-path.ts';
@@ -32,13 +33,17 @@ function freshShellVariables(): Promise<Record<string, string>> {
   return loginShellVariables({ HOME, USER, LOGNAME, SHELL, SSH_AUTH_SOCK, PATH }, shellTimeoutMs);
 }
 
+/** The registry is read by name, so this lacks what was added after the node had started. */
+const storedVariables = (): Record<string, string> =>
+  definedVariables(Object.fromEntries(Object.keys(process.env).map((name) => [name, storedVariable(name)])));
+
 /** Start-up files may take a second and have side effects, so they run again only after they have changed. */
 export function systemLoginEnvironment(
   clock: Pick<Clock, 'now'>,
   readShell = freshShellVariables,
   readVersion = startupFilesVersion,
 ): LoginEnvironment {
-  if (process.platform === 'win32') return { read: async () => storedVariable };
+  if (process.platform === 'win32') return { read: async () => storedVariable, all: async () => storedVariables() };
   let known: Record<string, string> | null = null;
   let last: { readonly version: string; readonly done: Promise<void> } | undefined;
   let retryAt = Infinity;
@@ -48,15 +53,19 @@ export function systemLoginEnvironment(
     if (Object.keys(variables).length > 0) known = variables;
     else retryAt = clock.now() + retryAfterMs;
   };
+  const current = async (): Promise<Record<string, string> | null> => {
+    const version = await readVersion();
+    if (last?.version !== version) last = { version, done: refresh() };
+    // No job waits for a shell that has already hung once.
+    else if (clock.now() > retryAt) void refresh();
+    await last.done;
+    return known;
+  };
   return {
     async read() {
-      const version = await readVersion();
-      if (last?.version !== version) last = { version, done: refresh() };
-      // No job waits for a shell that has already hung once.
-      else if (clock.now() > retryAt) void refresh();
-      await last.done;
-      const variables = known;
+      const variables = await current();
       return variables && ((name) => variables[name]);
     },
+    all: async () => (await current()) ?? {},
   };
 }

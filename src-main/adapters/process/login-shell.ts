@@ -12,7 +12,8 @@ export async function loginShellVariables(env: NodeJS.ProcessEnv, timeoutMs: num
   const startedAt = Date.now();
   // Many start-up files start an ssh-agent unless this variable is set.
   const given = { ...env, SSH_AUTH_SOCK: env['SSH_AUTH_SOCK'] ?? '/dev/null', SKEIN_READING_SHELL: '1' };
-  const lines = (await listVariables(given, timeoutMs)).matchAll(/^(\w+)=(.*)$/gm);
+  const listed = await listVariables(given, timeoutMs);
+  const lines = listed.matchAll(listed.includes('\0') ? /(?:^\s*|\0)(\w+)=([^\0]*)/g : /^(\w+)=(.*)$/gm);
   const variables = Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
   await stopNewAgent(variables, startedAt);
   return variables;
@@ -41,7 +42,9 @@ function listVariables(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<strin
   // csh and tcsh accept -l only as their sole argument.
   const flags = /^t?csh$/.test(basename(shell)) ? ['-i'] : ['-i', '-l'];
   const printMark = ['echo', mark].join(' ');
-  const commands = [printMark, '/usr/bin/env', printMark];
+  // Only `-0` keeps a value with several lines whole, but older systems lack it.
+  const list = ['/usr/bin/env', '-0', '||', '/usr/bin/env'].join(' ');
+  const commands = [printMark, ['/bin/sh', '-c', `'${list}'`].join(' '), printMark];
   // In a session of its own, an interactive shell cannot take over the terminal that Skein was started from.
   const child = spawn(shell, [...flags, '-c', commands.join('; ')], {
     env,

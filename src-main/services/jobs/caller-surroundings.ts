@@ -1,6 +1,7 @@
 /** Turns the environment that a caller sends with a submission into the part of it that the job keeps. */
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
+import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 import { isTimeZone } from '../../../shared/domain/time-zone.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -9,18 +10,20 @@ import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { Locales } from '../../ports/locales.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
+import type { RememberedAnswers } from '../files/projects/remembered-answers.ts';
+import { needsOnlyNamedFiles } from './submit/questions/folder-question.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
 import type { Answers, OpenQuestionError } from './submit/questions/answers.ts';
-import { questionAboutVariables } from './submit/questions/variable-question.ts';
+import { questionAboutProfile, questionAboutVariables } from './submit/questions/variable-question.ts';
 import {
   findActivatedProgram,
   findProgramInHome,
   findProgramOfLocalEnvironment,
 } from './variables/activated-environment.ts';
 import { callerLocale } from './variables/caller-locale.ts';
-import { inheritedVariables, namedLoginVariables } from './variables/inherited-variables.ts';
-import { findOwnPrograms } from './variables/own-programs.ts';
-import { mentionsOf, startsOtherPrograms } from './named-variables.ts';
+import { inheritedVariables, type Consent } from './variables/inherited-variables.ts';
+import { findOwnPrograms, mentionedOwnPrograms } from './variables/own-programs.ts';
+import { isBuiltIn, mentionsOf, startsOtherPrograms } from './named-variables.ts';
 
 type Services = Pick<SkeinServices, 'tasks' | 'plans'>;
 
@@ -28,6 +31,9 @@ interface Sources {
   readonly login: LoginEnvironment;
   readonly locales: Locales;
   readonly answersFor: (submission: CheckedSubmission) => Promise<Answers>;
+  readonly remembered: () => Pick<RememberedAnswers, 'aboutProfile' | 'noteReported'>;
+  /** Whether `--on` names only this machine. */
+  readonly isOnlyHere: (submission: CheckedSubmission) => boolean;
 }
 
 interface Resolved {
@@ -35,6 +41,10 @@ interface Resolved {
   readonly warnings: readonly Text[];
   /** The submission lacks the variables that this asks about. */
   readonly open: OpenQuestionError | null;
+  /** The same for a question that is only for a caller who can ask. */
+  readonly offered: OpenQuestionError | null;
+  /** Warnings that are given only if one of their keys is new. */
+  readonly notices: readonly { readonly keys: readonly string[]; readonly text: Text }[];
 }
 
 /** Whether a Python script prints to the log of a background job, which is there to be watched, and not into a file or a pipe. */
@@ -67,19 +77,75 @@ async function agreedSecrets(
   };
 }
 
+/** An answer for the folder counts before that about the profile. A program that reads only the files that it names gets no secret. */
+async function consentFor(submission: CheckedSubmission, { answersFor, remembered }: Sources): Promise<Consent> {
+  const [answers, profile] = await Promise.all([answersFor(submission), remembered().aboutProfile()]);
+  const getsSecrets = !needsOnlyNamedFiles(submission) && !isBuiltIn(submission);
+  return (name, isSecret) => {
+    const travels = answers.travels({ type: 'variable', name });
+    return isSecret ? getsSecrets && travels : (travels ?? profile.get(name));
+  };
+}
+
+/** Asks about the variables that stay for lack of an answer, or else reports them. `staying` are those of `profile` that stay. */
+async function aboutUnanswered(
+  { profile, staying, secrets }: Readonly<Record<'profile' | 'staying' | 'secrets', readonly string[]>>,
+  submission: CheckedSubmission,
+  { answersFor }: Sources,
+): Promise<Pick<Resolved, 'offered' | 'notices'>> {
+  if (profile.length + secrets.length === 0) return { offered: null, notices: [] };
+  const answers = await answersFor(submission);
+  if (submission.canAsk === true)
+    return {
+      offered: questionAboutProfile(answers, profile) ?? questionAboutVariables(answers, secrets, 'files'),
+      notices: [],
+    };
+  const flags = secrets.flatMap((name) => ['--send', quoteShellArgument(`$${name}`)]).join(' ');
+  const notices = [
+    { keys: staying, text: msg('submit.profileVariablesStay', { names: staying.join(',') }) },
+    {
+      keys: secrets.map((name) => `${name} ${answers.folder}`),
+      text: msg('submit.secretsInFilesStay', { names: formatNameList(secrets), flags }),
+    },
+  ];
+  return { offered: null, notices };
+}
+
 /** A submission that is made again keeps the variables that it had, unless the caller now has other values. */
 async function resolveSurroundings(
   { callerEnv, ...submission }: CheckedSubmission,
-  { login, locales, answersFor }: Sources,
+  sources: Sources,
 ): Promise<Resolved> {
+  const { login, locales, answersFor } = sources;
   const earlier = submission.surroundings;
   const programInHome = await findProgramInHome(submission.argv[0] ?? '', submission.cwd, callerEnv ?? {});
   const mentions = await mentionsOf(submission, programInHome);
-  const caller = callerEnv ?? (await namedLoginVariables(mentions, login));
-  const inherited = await inheritedVariables(caller, mentions, process.env, login);
-  const { env, optionalEnv, ofLogin, secrets } = inherited;
-  const { agreed, open } = await agreedSecrets(inherited.namedSecrets, submission, answersFor);
+  const caller = callerEnv ?? (isBuiltIn(submission) ? {} : await login.all());
+  const inherited = await inheritedVariables(caller, mentions, process.env, login, () =>
+    consentFor(submission, sources),
+  );
+  const { env, optionalEnv, ofLogin, secrets, loginNames } = inherited;
+  const isOnlyHere = sources.isOnlyHere(submission);
+  const namedSecrets = Object.entries(inherited.namedSecrets).filter(
+    ([name]) => !(isOnlyHere && loginNames.includes(name)),
+  );
+  const { agreed, open } = await agreedSecrets(Object.fromEntries(namedSecrets), submission, answersFor);
+  const isMissed = (name: string): boolean => !isOnlyHere && !isBuiltIn(submission) && !(name in submission.env);
+  const earlierOptional = Object.fromEntries(
+    Object.entries(earlier?.optionalEnv ?? {}).filter(([name]) => !inherited.kept.includes(name)),
+  );
+  const sent = { ...earlier?.env, ...earlierOptional, ...ofLogin, ...optionalEnv };
+  const stays = (name: string): boolean => isMissed(name) && !(name in sent);
+  const unanswered = {
+    profile: inherited.unanswered.filter(isMissed),
+    staying: inherited.unanswered.filter(stays),
+    secrets: inherited.secretsInFiles.filter(stays),
+  };
+  const kept = inherited.kept.filter(stays);
+  const stayed = [...unanswered.staying, ...unanswered.secrets, ...kept];
+  const keptButNamed = kept.filter((name) => mentions.words.has(name));
   const programs = possiblePrograms(tokenizeCommand(submission.argv));
+  const started = startsOtherPrograms(submission) ? await mentionedOwnPrograms(mentions, callerEnv ?? process.env) : [];
   const zone = localTimeZone(callerEnv);
   const locale = await callerLocale(callerEnv, earlier?.locale, locales);
   const surroundings = {
@@ -89,14 +155,16 @@ async function resolveSurroundings(
     // Python flushes each line only to a terminal, and a task has none.
     optionalEnv: {
       ...((submission.isOnTerminal === true || printsOnlyToLog(submission)) && { PYTHONUNBUFFERED: '1' }),
-      ...earlier?.optionalEnv,
+      ...earlierOptional,
       ...optionalEnv,
     },
     activated:
       (await findProgramOfLocalEnvironment(programs, submission)) ??
       (await findActivatedProgram(programs, submission.cwd, callerEnv ?? {}, startsOtherPrograms(submission))),
+    ...(loginNames.length > 0 && { loginNames: [...loginNames] }),
+    ...(stayed.length > 0 && { stayedVariables: stayed }),
     programInHome,
-    ownPrograms: await findOwnPrograms(programs, submission, callerEnv ?? process.env),
+    ownPrograms: await findOwnPrograms([...programs, ...started], submission, callerEnv ?? process.env),
   };
   const staying = secrets.filter((name) => submission.env[name] === undefined);
   const doubtful = inherited.isLoginUnknown
@@ -107,8 +175,10 @@ async function resolveSurroundings(
     warnings: [
       ...(staying.length > 0 ? [msg('submit.secretVariablesStay', { names: formatNameList(staying) })] : []),
       ...(doubtful.length > 0 ? [msg('submit.loginUnknown', { names: formatNameList(doubtful) })] : []),
+      ...(keptButNamed.length > 0 ? [msg('submit.profileVariablesStay', { names: keptButNamed.join(',') })] : []),
     ],
     open,
+    ...(await aboutUnanswered(unanswered, submission, sources)),
   };
 }
 
@@ -116,8 +186,14 @@ async function resolveSurroundings(
 export function withCallerSurroundings({ tasks, plans }: Services, sources: Sources): Services {
   const answered = async (given: CheckedSubmission): Promise<Resolved> => {
     const result = await resolveSurroundings(given, sources);
-    if (result.open !== null) throw result.open;
+    const open = result.open ?? result.offered;
+    if (open !== null) throw open;
     return result;
+  };
+  const warningsOf = async ({ warnings, notices }: Resolved): Promise<Text[]> => {
+    const given = [...warnings];
+    for (const { keys, text } of notices) if (await sources.remembered().noteReported(keys)) given.push(text);
+    return given;
   };
   const resolved = async (given: CheckedSubmission): Promise<CheckedSubmission> => (await answered(given)).submission;
   const resolvedSteps = <Step extends { readonly submission: CheckedSubmission }>(
@@ -125,9 +201,9 @@ export function withCallerSurroundings({ tasks, plans }: Services, sources: Sour
   ): Promise<Step[]> =>
     Promise.all(steps.map(async (step) => ({ ...step, submission: await resolved(step.submission) })));
   const submit: Services['tasks']['submit'] = async (given, call) => {
-    const { submission, warnings } = await answered(given);
-    const submitted = await tasks.submit(submission, call);
-    return { ...submitted, warnings: [...warnings, ...submitted.warnings] };
+    const result = await answered(given);
+    const submitted = await tasks.submit(result.submission, call);
+    return { ...submitted, warnings: [...(await warningsOf(result)), ...submitted.warnings] };
   };
   return {
     tasks: {
@@ -136,17 +212,18 @@ export function withCallerSurroundings({ tasks, plans }: Services, sources: Sour
       submitPrivate: (given, call) => submit({ ...given, private: true }, call),
       preview: async (given, call) => tasks.preview((await resolveSurroundings(given, sources)).submission, call),
       questions: async (given, call) => {
-        const { submission, open } = await resolveSurroundings(given, sources);
-        return open === null ? tasks.questions(submission, call) : { questions: [open.question] };
+        const { submission, open, offered } = await resolveSurroundings(given, sources);
+        const question = (open ?? offered)?.question;
+        return question === undefined ? tasks.questions(submission, call) : { questions: [question] };
       },
       dryRun: async (given, call) => tasks.dryRun(await resolved(given), call),
     },
     plans: {
       ...plans,
       add: async (plan, call) => {
-        const { submission, warnings } = await answered(plan.submission);
-        const added = await plans.add({ ...plan, submission }, call);
-        return { ...added, warnings: [...warnings, ...added.warnings] };
+        const result = await answered(plan.submission);
+        const added = await plans.add({ ...plan, submission: result.submission }, call);
+        return { ...added, warnings: [...(await warningsOf(result)), ...added.warnings] };
       },
       edit: async (plan, call) =>
         plans.edit({ ...plan, submission: plan.submission && (await resolved(plan.submission)) }, call),

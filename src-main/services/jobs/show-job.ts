@@ -57,12 +57,14 @@ export async function showJob(
   const variables = visibleVariables({ ...job.spec.env, ...ownValues?.env });
   const { notices: withheldNotices = [], ...files } =
     job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer.submissions, job.manifest) : {};
+  const own = job.submitter === peer.self && !isBrief ? await peer.submissions.read(job.manifest) : null;
   const detail = {
     ...jobDetail(peer, job, page, manifest),
     unreadable,
     hiddenVariables: undefined,
     ...variables,
     ...files,
+    ...(own?.stayedVariables && { stayedVariables: own.stayedVariables }),
   };
 
   const checkpoints = asksPeers && takesPart ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];

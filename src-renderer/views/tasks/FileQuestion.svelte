@@ -8,6 +8,7 @@
       ignored: t('newJob.askIgnored'),
       secrets: t('newJob.askSecrets'),
       variables: t('newJob.askSecrets'),
+      profile: t('newJob.askProfile'),
     })[kind];
 </script>
 
@@ -51,6 +52,7 @@
   }
 
   function whatIsRemembered({ kind, isWide, offersOnDemand, items: [first] }: Question): string {
+    if (kind === 'profile') return t('newJob.profileIsRemembered');
     if (kind !== 'folder' || first === undefined) return t('newJob.answerIsRemembered');
     const program = subjectLabel(first.subject);
     const named = offersOnDemand
@@ -69,7 +71,7 @@
         {item.examples.join(', ')}
       </span>{/if}
   </span>
-  {#if question.kind !== 'variables'}<span class="hint flex-none">{sizeOf(item)}</span>{/if}
+  {#if !('name' in item.subject)}<span class="hint flex-none">{sizeOf(item)}</span>{/if}
 {/snippet}
 
 <div class="grid grid-cols-1 gap-3">

@@ -283,6 +283,11 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.allowWith': 'Run the job again from here, to be asked.',
   'question.allowOnceWith': 'Run the job again from here, to be asked.',
   'question.variableFlags': 'Choose which of them to send.',
+  'submit.profileVariablesStay':
+    'Tasks on other machines run without these variables of your profile, and may give another result: {names}.',
+  'submit.secretsInFilesStay':
+    'Files of this folder name variables that look like secrets, so other machines do not get them: {names}.',
+  'question.profileFlags': 'Choose which of them to send.',
   'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',
   'status.sendFolderAhead': 'A job that sends its folder as a project has those files.',

@@ -27,6 +27,10 @@ export const question = {
   'question.secretFlags':
     'To leave them here, add {keep}. To send them, add {send}. To answer once for this folder: skein answers',
   'question.namesSecretVariables': 'The command or its script names variables of yours that look like secrets.',
+  'question.filesNameSecretVariables': 'Files of this folder name variables of yours that look like secrets.',
+  'question.profileVariables':
+    'Your profile sets variables that programs may read. Other machines get them only if you agree, together with what tasks open in the folders of a search path such as PYTHONPATH.',
+  'question.profileFlags': 'To send them from now on: skein answers --send-profile {names}',
   'question.secretVariables': 'They are: {names}.',
   'question.variableFlags':
     'To send one to the job’s workers, add --env {name}. To leave it here from now on: skein answers --keep \\${name}',

@@ -68,6 +68,10 @@ export const submit = {
   'submit.excludedFiles': 'Left out by --exclude or an ignore file: {names}.',
   'submit.secretVariablesStay':
     'These variables look like secrets, so the job does not get them: {names}. To send one to its workers: --env NAME',
+  'submit.profileVariablesStay':
+    'Tasks on other machines run without these variables of your profile, and may give another result. To send them from now on: skein answers --send-profile {names}',
+  'submit.secretsInFilesStay':
+    'Files of this folder name variables that look like secrets, so other machines do not get them: {names}. To send them from now on: skein answers {flags}',
   'submit.loginUnknown':
     'Your login shell did not list its variables, so these travel even if only its start-up files set them: {names}. Unset those that should stay, and name each that the job needs with --env NAME.',
   'submit.activatedEnvironment':

@@ -24,6 +24,10 @@ export const question: Record<keyof typeof english, string> = {
   'question.secretSizes': 'Gefunden: <t>{names}</t>.',
   'question.secretFlags': 'Wähle, welche davon gesendet werden.',
   'question.namesSecretVariables': 'Der Befehl oder sein Skript nennt Variablen von dir, die geheim aussehen.',
+  'question.filesNameSecretVariables': 'Dateien dieses Ordners nennen Variablen von dir, die geheim aussehen.',
+  'question.profileVariables':
+    'Dein Profil setzt Variablen, die Programme lesen könnten. Andere Rechner bekommen sie nur, wenn du zustimmst, samt dem, was Aufgaben in den Ordnern eines Suchpfads wie PYTHONPATH öffnen.',
+  'question.profileFlags': 'Wähle, welche davon gesendet werden.',
   'question.secretVariables': 'Es sind: {names}.',
   'question.variableFlags': 'Wähle, welche davon gesendet werden.',
   'question.onlySecrets': 'Alle passenden Dateien sehen wie Geheimnisse aus und bleiben hier.',

@@ -78,6 +78,10 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.excludedFiles': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {names}.',
   'submit.secretVariablesStay':
     'Diese Variablen sehen geheim aus, daher bekommt der Auftrag sie nicht: {names}. So geht eine an die ausführenden Rechner: --env NAME',
+  'submit.profileVariablesStay':
+    'Aufgaben auf anderen Rechnern laufen ohne diese Variablen deines Profils und liefern womöglich ein anderes Ergebnis: {names}.',
+  'submit.secretsInFilesStay':
+    'Dateien dieses Ordners nennen Variablen, die geheim aussehen, daher bekommen andere Rechner sie nicht: {names}.',
   'submit.loginUnknown':
     'Deine Login-Shell hat ihre Variablen nicht genannt. Daher werden diese auch gesendet, wenn nur ihre Startdateien sie setzen: {names}. Entferne die, die hierbleiben sollen, und nenne jede nötige mit --env NAME.',
   'submit.activatedEnvironment':

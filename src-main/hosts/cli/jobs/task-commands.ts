@@ -280,6 +280,14 @@ async function printDetail(context: CliContext, detail: JobDetail, failures: rea
     ['state', `${formatTaskState(status.kind, context.paint)}${status.text === '' ? '' : ` · ${status.text}`}`],
     ['command', formatArgv(detail.argv)],
     ...(variables.length > 0 ? [['variables', variables.join(', ')] as [string, string]] : []),
+    ...(detail.stayedVariables
+      ? [
+          [
+            'only here',
+            `${detail.stayedVariables.map((name) => `$${name}`).join(', ')} (to send one: skein answers --send '$NAME')`,
+          ] as [string, string],
+        ]
+      : []),
     ['submitted', `by ${job.submitter.name}, ${formatTimeAgo(job.submittedAt, now)}`],
     [
       'tasks',

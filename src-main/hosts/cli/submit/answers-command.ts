@@ -29,6 +29,9 @@ the project, a pattern that git ignores, or .git. '$NAME' is a variable that
 looks like a secret. The answer holds for the jobs of the current folder or
 repository, and for a question that is open.
 
+--send-profile and --keep-profile take variables of your shell’s start-up files,
+such as CFLAGS,PYTHONPATH. That answer holds for every folder.
+
 A folder is sent with its subfolders, but only what a task opens travels, and
 secrets need their own answer. Keys are never sent. A kept path does not exist
 for a task, unless the command names it or it is sent with a project.
@@ -48,6 +51,8 @@ interface AnswerFlags {
   readonly onDemand?: readonly string[];
   readonly onlyNamed?: readonly string[];
   readonly sendSecret?: readonly string[];
+  readonly sendProfile?: readonly string[];
+  readonly keepProfile?: readonly string[];
   readonly forget?: true | string;
 }
 
@@ -62,6 +67,8 @@ export function addAnswersCommand(program: Command, run: ActionFactory): void {
     .option('--on-demand <program>', 'use only machines that fetch on demand; repeatable', collect)
     .option('--only-named <program>', 'send only the files that it names; repeatable', collect)
     .option('--send-secret <file>', 'send this secret, even if it is not listed', collect)
+    .option('--send-profile <names>', 'send these variables of your profile', collect)
+    .option('--keep-profile <names>', 'leave these variables here', collect)
     .option('--forget [name]', 'forget all answers, or the one with this name')
     .action(run(answers));
 }
@@ -72,7 +79,14 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
   // A home folder is no project, but may have answers.
   const { root: folder } = await client.tasks.findProject({ cwd }).catch(() => ({ root: cwd }));
   const isChanging =
-    (flags.send ?? flags.keep ?? flags.onDemand ?? flags.onlyNamed ?? flags.sendSecret ?? flags.forget) !== undefined;
+    (flags.send ??
+      flags.keep ??
+      flags.onDemand ??
+      flags.onlyNamed ??
+      flags.sendSecret ??
+      flags.sendProfile ??
+      flags.keepProfile ??
+      flags.forget) !== undefined;
   if (!isChanging) await askOpenQuestions(context);
   if (flags.forget === true) await client.files.forgetAnswers({ folder });
   else if (flags.forget !== undefined) await forgetOne(context, { folder, cwd }, flags.forget);
@@ -99,6 +113,8 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
   for (const name of flags.onlyNamed ?? []) await runOn(name, 'all');
   for (const file of flags.sendSecret ?? [])
     await store({ type: 'secret', path: relative(folder, resolve(cwd, file)).replaceAll(sep, '/') }, true);
+  const profile = [...answersAboutProfile(flags.sendProfile, true), ...answersAboutProfile(flags.keepProfile, false)];
+  if (profile.length > 0) await client.files.storeAnswers({ folder, answers: profile });
 
   const { answers: given, paths = [] } = await storedAnswers(context, folder);
   const { questions } = await client.files.questions();
@@ -122,6 +138,20 @@ async function answers(context: CliContext, flags: AnswerFlags): Promise<number>
   for (const { job, text, root, command } of questions)
     context.note(`Job ${job} waits for your answer: ${text}\nTo allow it, run this in ${root}: ${command}`);
   return exitCodes.done;
+}
+
+function answersAboutProfile(lists: readonly string[] | undefined, travels: boolean): Answer[] {
+  return (lists ?? [])
+    .flatMap((list) => list.split(','))
+    .map((name) => {
+      if (!/^[A-Za-z_]\w*$/.test(name))
+        throw failureError(
+          'bad-input',
+          `“${name}” is not the name of a variable`,
+          'Type names without $, such as CFLAGS,PYTHONPATH.',
+        );
+      return { subject: { type: 'profile', name }, travels };
+    });
 }
 
 const rowOfPath = ({ type, path, travels, isOnce }: PathAnswer): string[] => [
@@ -187,7 +217,8 @@ const kinds: Readonly<Record<Subject['type'], string>> = {
   pattern: 'ignored by git',
   git: 'the repository',
   secret: 'looks like a secret',
-  variable: 'a secret variable',
+  variable: 'a variable',
+  profile: 'of your profile, in every folder',
 };
 
 const kindOf = (subject: Subject): string =>
@@ -211,7 +242,9 @@ async function programNamed(folder: string, cwd: string, name: string): Promise<
 
 async function storedAnswers(context: CliContext, folder: string): Promise<FolderAnswers> {
   const { folders } = await (await context.node()).client.files.answers();
-  return folders.find((entry) => entry.folder === folder) ?? { folder, answers: [] };
+  const own = folders.find((entry) => entry.folder === folder) ?? { folder, answers: [] };
+  const ofOthers = folders.flatMap((entry) => (entry === own ? [] : entry.answers));
+  return { ...own, answers: [...own.answers, ...ofOthers.filter(({ subject }) => subject.type === 'profile')] };
 }
 
 /** What Skein would ask next if the project were sent. */
@@ -232,7 +265,10 @@ async function topPatterns(folder: string): Promise<readonly Subject[]> {
 async function findSubject(context: CliContext, folder: string, name: string): Promise<Subject | null> {
   if (name === '.') return { type: 'folder' };
   if (name === '.git') return { type: 'git' };
-  if (/^\$\w+$/.test(name)) return { type: 'variable', name: name.slice(1) };
+  if (/^\$\w+$/.test(name)) {
+    const listed = (await storedAnswers(context, folder)).answers.find(({ subject }) => subjectLabel(subject) === name);
+    return listed?.subject ?? { type: 'variable', name: name.slice(1) };
+  }
   // `/data` may be a folder at the top of the disk, as well as a pattern.
   if (isAbsolute(name) && (await lstat(name).catch(() => null)) !== null) return null;
   const { answers: given } = await storedAnswers(context, folder);

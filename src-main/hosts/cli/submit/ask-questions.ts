@@ -52,7 +52,7 @@ async function askQuestions(context: CliContext, asked: readonly Step[]): Promis
     for (let step of asked) {
       for (;;) {
         // An answer can lead to the next question.
-        const [question] = (await client.tasks.questions({ ...step.submission, callerEnv })).questions;
+        const [question] = (await client.tasks.questions({ ...step.submission, callerEnv, canAsk: true })).questions;
         if (question === undefined) break;
         const answers = await ask(context, terminal, question);
         if (holdsOnce(question, answers)) step = withWholeFolder(step);
@@ -83,13 +83,16 @@ async function ask(context: CliContext, terminal: Terminal, question: Question):
   const rows = items.map((item, index) => [
     ...(items.length === 1 ? [] : [String(index + 1)]),
     item.label,
-    ...(kind === 'variables' ? [] : [kind === 'secrets' ? formatIecSize(item.bytes) : formatSize(item)]),
+    ...('name' in item.subject ? [] : [kind === 'secrets' ? formatIecSize(item.bytes) : formatSize(item)]),
     item.subject.type === 'git' ? 'only for commands that use git' : formatExamples(item),
   ]);
   const style = { paint: context.paint, headers: false, columns: (context.world.stderr.columns || 80) - 2 };
   for (const line of await formatTable(rows[0]?.map(() => '') ?? [], rows, style)) context.note(`  ${line}`);
   if (items.length === 1) {
-    const travels = await askYesOrNo(terminal, `Send ${first?.files === 1 || kind === 'variables' ? 'it' : 'them'}?`);
+    const travels = await askYesOrNo(
+      terminal,
+      `Send ${first?.files === 1 || kind === 'variables' || kind === 'profile' ? 'it' : 'them'}?`,
+    );
     return answersTo(items, () => travels);
   }
   const help = `Type numbers from 1 to ${items.length}, such as “1 2”, or all or none.`;

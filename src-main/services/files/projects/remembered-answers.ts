@@ -14,15 +14,21 @@ import { realFolder } from '../paths/real-path.ts';
 import { isWideFolder } from '../paths/wide-folders.ts';
 
 const pathAnswersMax = 10_000;
+const reportedMax = 1_000;
 
 /** What the user has answered about the files that travel from each folder, by its real path. Methods throw a FailureError. */
 export class RememberedAnswers {
   readonly #record: StoredRecord<readonly FolderAnswers[]>;
+  readonly #reported: StoredRecord<readonly string[]>;
+  /** The answers about the profile are kept under the node's home. */
+  readonly #home: string;
   readonly #clock: Pick<Clock, 'wall'>;
   readonly #mutex = new KeyedMutex();
 
   constructor(home: string, logger: Pick<Logger, 'warn'>, clock: Pick<Clock, 'wall'>) {
     this.#clock = clock;
+    this.#home = home;
+    this.#reported = new StoredRecord(records.reportedVariables, home, { logger });
     this.#record = new StoredRecord(records.answers, home, { logger });
   }
 
@@ -41,8 +47,34 @@ export class RememberedAnswers {
     return (await this.#entryOf(folder)).paths ?? [];
   }
 
+  /** By name, whether a variable of the login environment travels. */
+  async aboutProfile(): Promise<ReadonlyMap<string, boolean>> {
+    const answers = await this.of(this.#home);
+    return new Map(
+      answers.flatMap(({ subject, travels }) => (subject.type === 'profile' ? [[subject.name, travels]] : [])),
+    );
+  }
+
+  /** Notes that the user is told about unanswered subjects. Returns whether one of them is new. */
+  noteReported(keys: readonly string[]): Promise<boolean> {
+    return this.#mutex.run('reported', async () => {
+      const earlier = keys.length === 0 ? [] : ((await this.#reported.read()) ?? []);
+      const added = keys.filter((key) => !earlier.includes(key));
+      if (added.length > 0) await this.#reported.write([...earlier, ...added].slice(-reportedMax));
+      return added.length > 0;
+    });
+  }
+
   /** Replaces earlier answers about the same subjects. */
   async add(folder: string, answers: readonly Answer[]): Promise<void> {
+    const { profile, others } = Object.groupBy(answers, ({ subject }) =>
+      subject.type === 'profile' ? 'profile' : 'others',
+    );
+    if (others !== undefined) await this.#add(folder, others);
+    if (profile !== undefined) await this.#add(this.#home, profile);
+  }
+
+  async #add(folder: string, answers: readonly Answer[]): Promise<void> {
     if (answers.some(sendsWholeFolder) && (await isWideFolder(folder)))
       throw failureError(
         'precondition-failed',
@@ -80,7 +112,7 @@ export class RememberedAnswers {
 
   forgetSubject(folder: string, forgotten: Subject): Promise<void> {
     const key = subjectKey(forgotten);
-    return this.#update(folder, ({ answers, paths }) => ({
+    return this.#update(forgotten.type === 'profile' ? this.#home : folder, ({ answers, paths }) => ({
       answers: answers.filter(({ subject }) => subjectKey(subject) !== key),
       paths,
     }));

@@ -157,6 +157,8 @@ export class AttemptContexts {
       lockTurns: this.#options.lockTurns,
       locales: this.#options.locales,
       fetcher,
+      mayMapRoots: () => this.#parts.admission.mayMapRoots(work),
+      loginVariables: () => this.#options.jobVariables.ofLogin(work),
       variablesOf: async (manifest, signal) =>
         this.#parts.admission.allowedVariables(
           work,

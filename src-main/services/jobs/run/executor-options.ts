@@ -40,7 +40,7 @@ export interface TaskExecutorOptions
   readonly stores: JobStores;
   readonly catchUp: CatchUpGuard;
   readonly jobSecrets?: Pick<JobSecrets, 'specForAttempt' | 'hideReason'>;
-  readonly jobVariables: Pick<JobVariables, 'forAttempt'>;
+  readonly jobVariables: Pick<JobVariables, 'forAttempt' | 'ofLogin'>;
   readonly view: SchedulingView;
   readonly faultBreaker: LocalFaultBreaker;
   readonly lockDelayReleaser: LockDelayReleaser;

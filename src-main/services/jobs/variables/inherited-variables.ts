@@ -1,9 +1,8 @@
 /** Chooses the variables that a job inherits from the program or shell that submits it. */
 import type { Surroundings } from '../../../../shared/contract/submission.ts';
-import { definedVariables } from '../../../../shared/domain/job-variables.ts';
 import type { LoginEnvironment } from '../../../ports/login-environment.ts';
 import { isSecretVariable } from '../../common/secret-text.ts';
-import { describesMachine } from './machine-variables.ts';
+import { describesMachine, isTakenFromLogin } from './machine-variables.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -20,61 +19,72 @@ interface Inherited extends Pick<Surroundings, 'env' | 'optionalEnv'> {
   readonly ofLogin: Variables;
   /** Those that the command names, but that look like secrets. */
   readonly namedSecrets: Variables;
-  /** The names of other variables that were set for this command or that its files name, but stay here because they look like secrets. */
+  /** The names of other variables that were set for this command, but stay here because they look like secrets. */
   readonly secrets: readonly string[];
+  /** The names of those without an answer that look like secrets, and that only another file names. */
+  readonly secretsInFiles: readonly string[];
+  /** The names of the login environment's other variables that have no answer. Those that are mentioned travel. */
+  readonly unanswered: readonly string[];
+  /** The names of those that stay because of an answer. */
+  readonly kept: readonly string[];
+  readonly loginNames: readonly string[];
   /** The login environment is unknown, so its variables are among those that travel. */
   readonly isLoginUnknown: boolean;
 }
 
+/** Whether the user lets a variable travel. Undefined without an answer. */
+export type Consent = (name: string, isSecret: boolean) => boolean | undefined;
+
 /**
- * A variable travels if it differs from the login environment or is mentioned, unless it describes this machine
- * or looks like a secret. One that is no word of the command, and that the node was started with too, may be the user's or the session's. So it must
- * not keep a job off any machine. The rest of the login environment stays, since any of it may be a secret with a harmless name.
+ * A variable travels if it differs from the login environment, unless it describes this machine or looks like a secret. One of the
+ * login environment may be a secret with a harmless name, so it travels if the user has agreed or, without an answer, if it is
+ * mentioned. One that is no word of the command may have nothing to do with it, and must not keep a job off any machine.
  */
 export async function inheritedVariables(
   caller: Variables,
   { words, inFiles }: Mentions,
   node: NodeJS.ProcessEnv,
-  login: LoginEnvironment,
+  login: Pick<LoginEnvironment, 'read'>,
+  readConsent: () => Promise<Consent>,
 ): Promise<Inherited> {
   const isOfSession = ([name, value]: [string, string]): boolean => node[name] === value;
-  const portable = Object.entries(caller).filter(
-    ([name, value]) => /^[A-Za-z_]\w*$/.test(name) && !describesMachine(name, value, isOfSession([name, value])),
-  );
-  const loginValueOf = portable.length === 0 ? undefined : await login.read();
+  const entries = Object.entries(caller).filter(([name]) => /^[A-Za-z_]\w*$/.test(name));
+  const portable = entries.filter((entry) => !describesMachine(...entry, isOfSession(entry)));
+  const forOwnTasks = entries.filter(([name]) => isTakenFromLogin(name));
+  const loginValueOf = portable.length + forOwnTasks.length === 0 ? undefined : await login.read();
+  const isOfLogin = ([name, value]: [string, string]): boolean => loginValueOf?.(name) === value;
+  const consent = portable.length === 0 ? undefined : await readConsent();
   const groupOf = (entry: [string, string]) => {
-    const [name, value] = entry;
-    const isOfLogin = loginValueOf?.(name) === value;
-    const isSecret = isSecretVariable(name, value);
-    if (words.has(name)) return isSecret ? 'namedSecrets' : isOfLogin ? 'ofLogin' : 'env';
-    if (isOfLogin) return 'staying';
-    if (isOfSession(entry)) return isSecret ? 'staying' : 'optionalEnv';
-    return isSecret ? 'secrets' : 'env';
+    const [name] = entry;
+    const isSecret = isSecretVariable(...entry);
+    if (isSecret && words.has(name)) return 'namedSecrets';
+    if (isOfLogin(entry) || (isSecret && isOfSession(entry))) {
+      const travels = consent?.(name, isSecret);
+      if (travels === false) return isSecret ? 'staying' : 'kept';
+      return words.has(name) ? 'ofLogin' : travels === true ? 'optionalEnv' : 'staying';
+    }
+    if (isSecret) return 'secrets';
+    return isOfSession(entry) && !words.has(name) ? 'optionalEnv' : 'env';
   };
+  const open = portable.filter((entry) => consent?.(entry[0], isSecretVariable(...entry)) === undefined);
   // Most users have none of these, and need not wait for a search.
-  const staying = portable.flatMap((entry) => (groupOf(entry) === 'staying' ? entry[0] : []));
-  const found = staying.length === 0 ? null : await inFiles(new RegExp(`\\b(?:${staying.join('|')})\\b`, 'g'));
-  // The command may never read the file, so a mention there neither stops the job with a question nor keeps it off a machine.
+  const searched = open.flatMap((entry) => (groupOf(entry) === 'staying' ? entry[0] : []));
+  const found = searched.length === 0 ? null : await inFiles(new RegExp(`\\b(?:${searched.join('|')})\\b`, 'g'));
   const groups = Object.groupBy(portable, (entry) => {
     if (found?.has(entry[0]) !== true) return groupOf(entry);
-    return isSecretVariable(...entry) ? 'secrets' : 'optionalEnv';
+    return isSecretVariable(...entry) ? 'secretsInFiles' : 'optionalEnv';
   });
-  const { env = [], optionalEnv = [], ofLogin = [], namedSecrets = [], secrets = [] } = groups;
+  const namesOf = (group: readonly [string, string][] = []): string[] => group.map(([name]) => name).sort();
   return {
-    env: Object.fromEntries(env),
-    optionalEnv: Object.fromEntries(optionalEnv),
-    ofLogin: Object.fromEntries(ofLogin),
-    namedSecrets: Object.fromEntries(namedSecrets),
-    secrets: secrets.map(([name]) => name),
+    env: Object.fromEntries(groups.env ?? []),
+    optionalEnv: Object.fromEntries(groups.optionalEnv ?? []),
+    ofLogin: Object.fromEntries(groups.ofLogin ?? []),
+    namedSecrets: Object.fromEntries(groups.namedSecrets ?? []),
+    secrets: namesOf(groups.secrets),
+    secretsInFiles: namesOf(groups.secretsInFiles),
+    unanswered: namesOf(open.filter((entry) => isOfLogin(entry) && !isSecretVariable(...entry))),
+    kept: namesOf(groups.kept),
+    loginNames: namesOf(forOwnTasks.filter(isOfLogin)),
     isLoginUnknown: loginValueOf === null,
   };
-}
-
-/** Stands in for the environment of a caller that has none, such as the window: the login variables that are mentioned. */
-export async function namedLoginVariables({ words, inFiles }: Mentions, login: LoginEnvironment): Promise<Variables> {
-  // A command without a word in capitals need not wait for a login shell.
-  const capitals = /\b[A-Z][A-Z\d_]+\b/g;
-  const names = [...([...words].join(' ').match(capitals) ?? []), ...(await inFiles(capitals))];
-  const loginValueOf = names.length === 0 ? null : await login.read();
-  return definedVariables(Object.fromEntries(names.map((name) => [name, loginValueOf?.(name)])));
 }

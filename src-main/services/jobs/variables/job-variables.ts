@@ -5,17 +5,19 @@
 import type { Surroundings } from '../../../../shared/contract/submission.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../shared/domain/ids.ts';
-import { isHiddenValue, withHiddenValues } from '../../../../shared/domain/job-variables.ts';
+import { definedVariables, isHiddenValue, withHiddenValues } from '../../../../shared/domain/job-variables.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { variableValuesSchema, type VariableValues } from '../../../formats/job-variables.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { KeyAgreement } from '../../../ports/key-agreement.ts';
+import type { LoginEnvironment } from '../../../ports/login-environment.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import { identityOf } from '../../files/ledger/runs.ts';
+import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { localeAsVariables } from './caller-locale.ts';
@@ -26,6 +28,8 @@ interface JobVariablesOptions {
   readonly membership: Pick<MembershipSet, 'members'>;
   readonly replica: Pick<Replica, 'state'>;
   readonly manifests: Pick<ManifestStore, 'read'>;
+  readonly records: Pick<SubmissionRecords, 'read'>;
+  readonly login: Pick<LoginEnvironment, 'all'>;
   readonly rpc: PeerRpc;
   readonly connected: () => readonly NodeId[];
 }
@@ -42,6 +46,7 @@ export class JobVariables {
   readonly #options: JobVariablesOptions;
   /** What other machines have told this one, which was not a member yet when these jobs were submitted. */
   readonly #received = new WeakMap<JobSpec, VariableValues>();
+  readonly #ofLogin = new WeakMap<JobSpec, Readonly<Record<string, string>>>();
 
   constructor(options: JobVariablesOptions) {
     this.#options = options;
@@ -91,6 +96,19 @@ export class JobVariables {
       return [name, value];
     });
     return { ...values, env: Object.fromEntries(env) };
+  }
+
+  /** What a task of this machine's own job gets of the login environment. The values are never stored. Throws a FailureError. */
+  async ofLogin({ spec, submitter, key }: AttemptWork): Promise<Readonly<Record<string, string>>> {
+    const { identity, replica, records, login } = this.#options;
+    const job = submitter === identity.id ? replica.state().tasks.job(key.job) : undefined;
+    const known = this.#ofLogin.get(spec);
+    if (known !== undefined || !job) return known ?? {};
+    const names = (await records.read(job.manifest))?.loginNames ?? [];
+    const all = names.length === 0 ? {} : await login.all();
+    const variables = definedVariables(Object.fromEntries(names.map((name) => [name, all[name]])));
+    this.#ofLogin.set(spec, variables);
+    return variables;
   }
 
   #readersOf({ on, among, notOn = [] }: JobSpec): readonly NodeId[] {

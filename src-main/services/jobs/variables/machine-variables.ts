@@ -68,6 +68,13 @@ const ambiguousNames: readonly { readonly name: RegExp; readonly value: RegExp }
   { name: /^MPLBACKEND$/, value: /^module:/ },
 ];
 
+/** What a task has from its node or its job, and what belongs to the one shell that has listed the login environment. */
+const ownName =
+  /^(PATH|HOME|USER|LOGNAME|SHELL|TMPDIR|TE?MP|TZ|_|PWD|OLDPWD|SHLVL|SSH_AUTH_SOCK|SSH_AGENT_PID|SKEIN\w*|VIRTUAL_ENV)$/i;
+
+/** Whether tasks on the submitter's own machine take this variable from the login environment. */
+export const isTakenFromLogin = (name: string): boolean => !ownName.test(name) && !localeVariables.includes(name);
+
 /** `isOfSession`: the node has the same value, so the variable was probably not set for this command. */
 export function describesMachine(name: string, value: string, isOfSession: boolean): boolean {
   // The locale travels by itself, since a machine may lack it.

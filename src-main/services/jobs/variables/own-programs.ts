@@ -1,16 +1,18 @@
 /** Keeps a worker from running another program in place of one that the submitter has in a personal folder, such as `~/bin`. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { basename, dirname, join, sep } from 'node:path';
+import { basename, delimiter, dirname, isAbsolute, join, posix, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { CheckedSubmission, Surroundings } from '../../../../shared/contract/submission.ts';
 import type { OwnProgram } from '../../../../shared/domain/task.ts';
-import { withReadFailure } from '../../common/file-failure.ts';
+import { nullIfOutOfReach, withReadFailure } from '../../common/file-failure.ts';
 import { isToolFolder } from '../../common/tool-folders.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { realFolder } from '../../files/paths/real-path.ts';
 import { isPath, isPythonEnvironment, locate, searchPathOf } from './activated-environment.ts';
+import type { Mentions } from './inherited-variables.ts';
 import { textOf } from './names-in-files.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
@@ -39,6 +41,43 @@ export async function findOwnPrograms(
     if (path !== null) found[name] = path;
   }
   return Object.keys(found).length === 0 ? undefined : found;
+}
+
+/** The programs in the caller's personal folders that the command's scripts or the files around it name. Throws a FailureError. */
+export async function mentionedOwnPrograms({ words, inFiles }: Mentions, env: Variables): Promise<string[]> {
+  const names: string[] = [];
+  for (const folder of new Set(searchPathOf(env).split(delimiter))) {
+    if (pathInPersonalFolder(join(folder, 'program')) === null || isPythonEnvironment(dirname(folder))) continue;
+    for (const name of (await readdir(folder).catch(nullIfOutOfReach(folder))) ?? []) {
+      const file = await locate(join(folder, name), folder, '');
+      if (file !== undefined && name !== 'skein' && (await personalPathOf(file)) !== null) names.push(name);
+    }
+  }
+  if (names.length === 0) return [];
+  const found = await inFiles(
+    new RegExp(`(?<![\\w-])(?:${names.map((name) => RegExp.escape(name)).join('|')})(?![\\w-])`, 'g'),
+  );
+  return names.filter((name) => found.has(name) || name.match(/\w+/g)?.every((word) => words.has(word)));
+}
+
+/**
+ * Lets a task that has the submitter's files at their own paths run the submitter's scripts, unless this machine has the same ones.
+ * Returns the folders that go first in its PATH, and the programs that remain this machine's. Throws a FailureError.
+ */
+export async function ownScriptsInView(
+  programs: readonly OwnProgram[],
+  home: string,
+  env: Variables,
+): Promise<{ readonly folders: readonly string[]; readonly others: readonly OwnProgram[] }> {
+  const folderOf = ({ path }: OwnProgram): string => posix.join('/', home, posix.dirname(path));
+  const folders = new Set<string>();
+  // A view has this machine's hidden folders, and the sandbox shows this machine's programs at their own paths.
+  for (const program of programs.filter(({ path, isScript }) => isScript && !path.startsWith('.'))) {
+    if (searchPathOf(process.env).split(delimiter).includes(folderOf(program))) continue;
+    const file = isPath(program.name) ? undefined : await locate(program.name, homedir(), searchPathOf(env));
+    if (file === undefined || (await hashOf(file)) !== program.hash) folders.add(folderOf(program));
+  }
+  return { folders: [...folders], others: programs.filter((program) => !folders.has(folderOf(program))) };
 }
 
 /** Reads the programs as they are now, since a schedule outlives their changes. Throws a FailureError. */
@@ -70,17 +109,22 @@ export async function findReplacedProgram(
   return undefined;
 }
 
+/** The path below the home, unless that is in a hidden folder or a tool's. */
+function pathInPersonalFolder(file: string): string | null {
+  const path = isAbsolute(file) ? pathWithin(homedir(), file) : null;
+  const [top = ''] = path?.split('/') ?? [];
+  return (top.startsWith('.') || isToolFolder(top)) && path !== `.local/bin/${basename(file)}` ? null : path;
+}
+
 /** The path below the home, unless an installer has put the program there. Those use deeper or hidden folders, or links. */
 async function personalPathOf(file: string): Promise<string | null> {
-  const path = pathWithin(homedir(), file);
-  const [top = '', ...rest] = path?.split('/') ?? [];
-  const isForTools = (top.startsWith('.') || isToolFolder(top)) && path !== `.local/bin/${basename(file)}`;
-  if (path === null || isForTools) return null;
+  const path = pathInPersonalFolder(file);
+  if (path === null) return null;
   const real = await realFolder(file);
   const isOfPackage =
     real.split(sep).includes('node_modules') || [dirname(real), dirname(dirname(real))].some(isPythonEnvironment);
   if (isOfPackage) return null;
-  const isPersonal = (await isScript(file)) ? !pipLauncher.test(await textOf(file)) : rest.length <= 1;
+  const isPersonal = (await isScript(file)) ? !pipLauncher.test(await textOf(file)) : path.split('/').length <= 2;
   return isPersonal ? path : null;
 }
 

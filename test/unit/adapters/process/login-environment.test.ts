@@ -37,6 +37,11 @@ describe.skipIf(process.platform === 'win32')('the login shell', () => {
     expect(await themeLater()).toBe('light');
   });
 
+  it('gives a value with several lines whole', async () => {
+    const env = await homeWith('export KEY="a\nb=c"');
+    expect(await loginShellVariables(env, 60_000)).toMatchObject({ KEY: 'a\nb=c', HOME: env.HOME });
+  });
+
   it('gives its variables although the profile ends in `exec` of another shell', async () => {
     const env = await homeWith('export DB_HOST=db; exec sh');
     expect(await loginShellVariables(env, 60_000)).toMatchObject({ DB_HOST: 'db' });

@@ -14,7 +14,12 @@ import type { PrepareContext } from './prepare-context.ts';
 import { findMissingExecutable } from './required-executables.ts';
 import type { TaskView } from './view/task-view.ts';
 
-type Task = Parameters<typeof taskEnvironment>[1] & { readonly manifest: JobManifest; readonly view: TaskView | null };
+type Task = Parameters<typeof taskEnvironment>[1] & {
+  /** Those of the submitter's programs for which the task would run this machine's. */
+  readonly ownPrograms: JobManifest['ownPrograms'];
+  readonly manifest: JobManifest;
+  readonly view: TaskView | null;
+};
 
 const jobsWithSamePrograms = new WeakSet<JobSpec>();
 
@@ -43,7 +48,7 @@ async function refuseReplacedProgram(
   task: Task,
   context: PrepareContext,
 ): Promise<AttemptEnd | null> {
-  const { ownPrograms } = task.manifest;
+  const { ownPrograms } = task;
   if (ownPrograms === undefined || jobsWithSamePrograms.has(work.spec)) return null;
   const env = taskEnvironment(work, task, context.self, work.key.token, context.folder);
   const replaced = await findReplacedProgram(ownPrograms, env, work.submitter === context.self);
@@ -66,8 +71,12 @@ async function isExecutableMissing(work: AttemptWork, task: Task, context: Prepa
   const { argv } = work.spec;
   const found = context.jobsWithProgram;
   if (found.has(work.spec) || !namesInstalledExecutable(argv, task.item)) return false;
-  // Only the task itself can look into the submitter's Python environment.
-  if (task.view !== null && task.jobEnv['VIRTUAL_ENV']) return false;
+  // Only the task itself can look into the submitter's Python environment and personal folders.
+  if (
+    task.view !== null &&
+    (task.jobEnv['VIRTUAL_ENV'] || task.ownPrograms?.length !== task.manifest.ownPrograms?.length)
+  )
+    return false;
   const sentPaths = task.view === null ? rootPathsOf(task.manifest) : typedPathsOf(task.view.details);
   if (sentPaths.occursIn(argv[0] ?? '')) return false;
   const { PATH } = taskEnvironment(work, task, context.self, work.key.token, context.folder);

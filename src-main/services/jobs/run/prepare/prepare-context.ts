@@ -16,8 +16,12 @@ import type { LockTurns } from '../../inputs/lock-turns.ts';
 export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
   readonly lockTurns: Pick<LockTurns, 'isSubmitterPresent' | 'refreshInputs'>;
-  /** The job's variables, as far as this machine's owner allows them. Throws a FailureError. */
   readonly locales: Locales;
+  /** False if the owner restricts commands, so that the job must not choose what a name or a path leads to. */
+  readonly mayMapRoots: () => boolean;
+  /** Empty unless this machine has submitted the job. Throws a FailureError. */
+  readonly loginVariables: () => Promise<Readonly<Record<string, string>>>;
+  /** The job's variables, as far as this machine's owner allows them. Throws a FailureError. */
   readonly variablesOf: (manifest: JobManifest, signal: AbortSignal) => Promise<VariableValues>;
   readonly folders: Pick<WorkFolders, 'prepare'>;
   readonly diskSpace: TaskDiskSpace;

@@ -8,6 +8,7 @@ import { manifestInView } from '../../../files/manifests/manifest-in-view.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
+import { ownScriptsInView } from '../../variables/own-programs.ts';
 import { jobEnvironment, withActivatedEnvironment, withoutUpdateChecks } from '../attempt/task-environment.ts';
 import { localeVariablesFor } from '../attempt/locale-variables.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
@@ -95,15 +96,27 @@ async function prepareWith(
   if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
 
   const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
+  const { PATH = process.env['PATH'] ?? '' } = variables;
+  const { folders = [], others = manifest.ownPrograms } =
+    manifest.ownPrograms !== undefined && view?.isRoot === true && context.mayMapRoots()
+      ? await ownScriptsInView(manifest.ownPrograms, view.details.home, { PATH })
+      : {};
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
     ...(await localeVariablesFor(manifest.locale, context.locales)),
     ...variables,
+    ...(folders.length > 0 && { PATH: [...folders, PATH].join(':') }),
   };
-  const machineEnv = context.installer.isConfined ? withoutUpdateChecks : {};
+  const machineEnv = context.installer.isConfined ? withoutUpdateChecks : await context.loginVariables();
   const place = { hasView: view !== null, isSubmitter: work.submitter === context.self };
   const environment = await prepareEnvironment(work, manifest, context, signal);
-  const task = { item, manifest, view, ...withActivatedEnvironment({ jobEnv, machineEnv }, place) };
+  const task = {
+    item,
+    manifest,
+    view,
+    ownPrograms: others,
+    ...withActivatedEnvironment({ jobEnv, machineEnv }, place),
+  };
   const missingOnMachine = environment === null ? await checkExecutables(work, task, allInputs, context) : null;
   if (missingOnMachine !== null) return missingOnMachine;
 

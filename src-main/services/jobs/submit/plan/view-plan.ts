@@ -1,5 +1,5 @@
 /** Plans what a job's tasks may have in a view. */
-import { join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { requirementsMax } from '../../../../../shared/domain/job-requirements.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -36,7 +36,15 @@ export async function typedPathsOf(
   const { env = {}, optionalEnv = {} } = submission.surroundings ?? {};
   // The session may have many variables that have nothing to do with the command.
   const used = Object.entries(optionalEnv).filter(([name]) => template.argv.some((word) => word.includes(name)));
-  const variables = [...used.map(([, value]) => value), ...Object.values({ ...env, ...activationOf(submission) })];
+  // Programs read a search path such as `PYTHONPATH` without naming it.
+  const searched = Object.entries({ ...optionalEnv, ...env }).flatMap(([name, value]) =>
+    name.endsWith('PATH') ? value.split(delimiter) : [],
+  );
+  const variables = [
+    ...used.map(([, value]) => value),
+    ...searched,
+    ...Object.values({ ...env, ...activationOf(submission) }),
+  ];
 
   const root = await realFolder(folder.root);
   const cwd = await realFolder(join(root, folder.workdir));

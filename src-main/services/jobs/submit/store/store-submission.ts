@@ -120,6 +120,8 @@ export async function storeSubmission(
       newOnly: newOnly || failedOf !== undefined,
       isSingle,
       umask: submission.umask,
+      loginNames: submission.surroundings?.loginNames,
+      stayedVariables: submission.surroundings?.stayedVariables,
       resultsTo: submission.resultsTo,
       sharedIn,
       sharedChunks: sharedChunks?.slice(),

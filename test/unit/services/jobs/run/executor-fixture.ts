@@ -81,7 +81,10 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     programs: testPrograms,
     readReporter: { report: async () => undefined },
     outsideResults: { check: async () => ({}) },
-    jobVariables: { forAttempt: async ({ spec }) => ({ env: { ...spec.env }, inherited: [], optionalEnv: {} }) },
+    jobVariables: {
+      ofLogin: async () => ({}),
+      forAttempt: async ({ spec }) => ({ env: { ...spec.env }, inherited: [], optionalEnv: {} }),
+    },
     ...jobsOver(replica, { clock, sessionManager, connected: () => [nodeId('other')] }),
     faultBreaker: new LocalFaultBreaker(clock, () => undefined),
     ...common,

@@ -93,16 +93,23 @@ it('a job inherits what differs from the login environment, and what the node ha
     ACLOCAL_PATH: '/mingw64/share/aclocal',
   };
   const caller = { ...login, ...node, ...set, ...ofMachine, API_TOKEN: 'abcdefgh' };
-  expect(await inheritedVariables(caller, mentioning(), node, { read: async () => (name) => login[name] })).toEqual({
+  expect(
+    await inheritedVariables(caller, mentioning(), node, { read: async () => (name) => login[name] }, unanswered),
+  ).toEqual({
     env: set,
     optionalEnv: { SEED: '7' },
     ofLogin: {},
     namedSecrets: {},
     secrets: ['API_TOKEN'],
+    secretsInFiles: [],
+    unanswered: ['THEME'],
+    kept: [],
+    loginNames: ['THEME'],
     isLoginUnknown: false,
   });
 });
 
+const unanswered = async () => () => undefined;
 const mentioning = (...words: string[]) => ({ words: new Set(words), inFiles: async () => new Set<string>() });
 
 it('a Mac’s LC_CTYPE=UTF-8 asks for no language', async () => {
@@ -122,6 +129,7 @@ it('a job inherits the variables that its command names wherever they were set, 
     words,
     { SEED: '7' },
     { read },
+    unanswered,
   );
   expect([env, ofLogin, namedSecrets]).toEqual([{ SEED: '7' }, { RATE: '19' }, { API_TOKEN: 'abcdefgh' }]);
 });

@@ -5,14 +5,12 @@ import { delimiter, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { submissionSchema } from '../../../../../shared/contract/submission.ts';
 import { mentionsOf } from '../../../../../src-main/services/jobs/named-variables.ts';
-import {
-  inheritedVariables,
-  namedLoginVariables,
-} from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
+import { inheritedVariables } from '../../../../../src-main/services/jobs/variables/inherited-variables.ts';
 import {
   describeOwnPrograms,
   findOwnPrograms,
   findReplacedProgram,
+  mentionedOwnPrograms,
 } from '../../../../../src-main/services/jobs/variables/own-programs.ts';
 
 /** Makes a new folder the home. */
@@ -33,6 +31,7 @@ async function homeWith(files: Record<string, string>): Promise<string> {
 describe('of the variables of a profile', () => {
   const profile: Record<string, string> = { RATE: '19', WIFI: 'hunter2', API_TOKEN: 'abcdefgh', JAVA_HOME: '/jdk' };
   const login = { read: async () => (name: string) => profile[name] };
+  const unanswered = async () => () => undefined;
   const unrelated = { '.profile': 'export WIFI', 'backup.sh': '$WIFI', 'work/node_modules/a/a.js': 'WIFI' };
   const mentions = async (files: Record<string, string>, folder: string, command: string) => {
     const cwd = join(await homeWith({ ...unrelated, ...files }), folder);
@@ -48,21 +47,42 @@ describe('of the variables of a profile', () => {
     ['a script’s neighbour', 'work', 'sh ../lib/a.sh', { 'lib/a.sh': '. b.sh', 'lib/b.sh': 'RATE', 'lib/c': 'WIFI' }],
   ])('only that travels which %s names', async (_what, folder, command, files) => {
     const found = await mentions(files, folder, command);
-    const { env, optionalEnv, ofLogin } = await inheritedVariables(profile, found, {}, login);
+    const { env, optionalEnv, ofLogin } = await inheritedVariables(profile, found, {}, login, unanswered);
     expect({ ...env, ...optionalEnv, ...ofLogin }).toEqual({ RATE: '19' });
-    expect(await namedLoginVariables(found, login)).toMatchObject({ RATE: '19' });
   });
 
   it('a secret that only a module names stays, and is reported', async () => {
     const found = await mentions({ 'work/lib.py': 'API_TOKEN' }, 'work', 'make');
-    const { optionalEnv, namedSecrets, secrets } = await inheritedVariables(profile, found, {}, login);
-    expect([optionalEnv, namedSecrets, secrets]).toEqual([{}, {}, ['API_TOKEN']]);
+    const { optionalEnv, namedSecrets, secretsInFiles } = await inheritedVariables(
+      profile,
+      found,
+      {},
+      login,
+      unanswered,
+    );
+    expect([optionalEnv, namedSecrets, secretsInFiles]).toEqual([{}, {}, ['API_TOKEN']]);
+  });
+
+  it('those with an answer need no search', async () => {
+    const found = { words: new Set(['WIFI']), inFiles: () => expect.unreachable() };
+    const inherited = await inheritedVariables(profile, found, {}, login, async () => (name) => name === 'RATE');
+    expect(inherited).toMatchObject({ ofLogin: {}, kept: ['WIFI'], unanswered: [] });
+    expect([inherited.optionalEnv, inherited.ofLogin]).toEqual([{ RATE: '19' }, {}]);
+    expect(inherited.loginNames).toEqual(['API_TOKEN', 'JAVA_HOME', 'RATE', 'WIFI']);
   });
 
   it('none travels with a program that runs no file of the folder', async () => {
     const found = await mentions({ 'work/lib.py': 'RATE' }, 'work', 'gzip lib.py');
-    expect((await inheritedVariables(profile, found, {}, login)).ofLogin).toEqual({});
+    expect((await inheritedVariables(profile, found, {}, login, unanswered)).ofLogin).toEqual({});
   });
+});
+
+it('a personal program counts as the command’s if a script or a Makefile names it', async () => {
+  const programs = { 'bin/fmt-money': '1', '.local/bin/tax': '2', 'bin/unused': '3' };
+  const home = await homeWith({ ...programs, 'work/a.sh': 'fmt-money; make', 'work/Makefile': 'tax un-unused' });
+  const found = await mentionsOf(submissionSchema.parse({ argv: ['sh', 'a.sh'], cwd: join(home, 'work') }), undefined);
+  const PATH = ['bin', '.local/bin'].map((folder) => join(home, folder)).join(delimiter);
+  expect(await mentionedOwnPrograms(found, { PATH })).toEqual(['fmt-money', 'tax']);
 });
 
 it.each([

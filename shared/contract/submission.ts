@@ -50,7 +50,7 @@ const surroundingsSchema = z.object({
   ),
   /** The names of the login environment's variables that the caller had. Tasks on this machine get them. */
   loginNames: z.optional(z.array(z.string())),
-  /** Those of them that the command may read, but that other machines do not get. */
+  /** Those of them that other machines do not get, apart from those that describe this one. */
   stayedVariables: z.optional(z.array(z.string())),
   /** Where the caller's shell finds the command's program, if that is a folder of the user's own, such as `~/bin/tool`. */
   programInHome: z.optional(z.string()),

@@ -10,6 +10,7 @@ import { localTimeZone } from '../../os/local-time-zone.ts';
 import type { Locales } from '../../ports/locales.ts';
 import type { LoginEnvironment } from '../../ports/login-environment.ts';
 import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
+import { isSecretVariable } from '../common/secret-text.ts';
 import type { RememberedAnswers } from '../files/projects/remembered-answers.ts';
 import { needsOnlyNamedFiles } from './submit/questions/folder-question.ts';
 import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
@@ -22,6 +23,7 @@ import {
 } from './variables/activated-environment.ts';
 import { callerLocale } from './variables/caller-locale.ts';
 import { inheritedVariables, type Consent } from './variables/inherited-variables.ts';
+import { describesMachine } from './variables/machine-variables.ts';
 import { findOwnPrograms, mentionedOwnPrograms } from './variables/own-programs.ts';
 import { isBuiltIn, mentionsOf, startsOtherPrograms } from './named-variables.ts';
 
@@ -142,7 +144,10 @@ async function resolveSurroundings(
     secrets: inherited.secretsInFiles.filter(stays),
   };
   const kept = inherited.kept.filter(stays);
-  const stayed = [...unanswered.staying, ...unanswered.secrets, ...kept];
+  const loginSecrets = Object.entries(caller)
+    .filter((entry) => loginNames.includes(entry[0]) && isSecretVariable(...entry) && !describesMachine(...entry, true))
+    .flatMap(([name]) => (stays(name) && !(name in agreed) ? name : []));
+  const stayed = [...new Set([...unanswered.staying, ...unanswered.secrets, ...kept, ...loginSecrets.sort()])];
   const keptButNamed = kept.filter((name) => mentions.words.has(name));
   const programs = possiblePrograms(tokenizeCommand(submission.argv));
   const started = startsOtherPrograms(submission) ? await mentionedOwnPrograms(mentions, callerEnv ?? process.env) : [];

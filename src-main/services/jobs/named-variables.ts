@@ -1,6 +1,7 @@
 /** Finds the words of a command and of the files that it may run, any of which may be the name of a variable that it reads. */
+import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, join, parse, resolve } from 'node:path';
+import { delimiter, dirname, join, parse, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { workdirOf } from '../../../shared/domain/file-modes.ts';
 import { projectProgramOf } from '../../../shared/domain/program-use.ts';
@@ -26,6 +27,22 @@ export const isBuiltIn = (submission: CheckedSubmission): boolean =>
   (submission.recipe !== undefined && submission.uses !== undefined) ||
   projectProgramOf(submission) !== undefined;
 
+/** The existing folders in variables such as `PYTHONPATH`. Those of `PATH` hold the machine's programs. */
+async function searchPathFoldersOf(env: Readonly<Record<string, string>>, cwd: string): Promise<string[]> {
+  const paths = Object.entries(env).flatMap(([name, value]) => (/.PATH$/.test(name) ? value.split(delimiter) : []));
+  const folders: string[] = [];
+  for (const path of new Set(paths.map((entry) => resolve(cwd, entry))))
+    // The value may be any text.
+    if (
+      await stat(path).then(
+        (found) => found.isDirectory(),
+        () => false,
+      )
+    )
+      folders.push(path);
+  return folders;
+}
+
 /** `programInHome` is where the caller's shell finds the program, if that is one of the user's own. Throws a FailureError. */
 export async function mentionsOf(submission: CheckedSubmission, programInHome: string | undefined): Promise<Mentions> {
   const { argv, setup = '' } = submission;
@@ -37,12 +54,13 @@ export async function mentionsOf(submission: CheckedSubmission, programInHome: s
   const words = new Set(texts.flatMap((text) => text.match(/\w+/g) ?? []));
   return {
     words,
-    async inFiles(pattern) {
+    async inFiles(pattern, sent = {}) {
       if (scripts.size === 0 && (needsOnlyNamedFiles(submission) || isRecipeOrPool(submission))) return new Set();
+      const searched = await searchPathFoldersOf({ ...sent, ...submission.env }, cwd);
       const whole: string[] = [];
-      for (const folder of new Set([cwd, await projectRootOf(submission)]))
+      for (const folder of new Set([cwd, await projectRootOf(submission), ...searched]))
         if (folder !== dirname(folder) && !(await collectsFiles(folder))) whole.push(folder);
-      const mixed = [...new Set([cwd, ...scripts.values().map(dirname)])];
+      const mixed = [...new Set([cwd, ...scripts.values().map(dirname), ...searched])];
       return namesInFiles(pattern, { whole, mixed, words });
     },
   };

@@ -49,7 +49,11 @@ export async function preview(
   const plan = await planOnly(peer, submission);
   const survey = await surveyPrograms(peer, plan);
   const { spec, offer } = await previewEnvironment(peer, plan, survey);
-  const job = await probePlacementOutlook(peer, spec, taskPlaceholderValues(plan)[0], survey);
+  const job = await probePlacementOutlook(peer, spec, taskPlaceholderValues(plan)[0], {
+    missing: survey.missing,
+    ownPrograms: submission.surroundings?.ownPrograms,
+    hasView: plan.view !== undefined,
+  });
   const unschedulable = findUnmetRequirements(peer, job);
   const missing = await missingExecutables(peer, job);
   const workers = workersOf(peer);

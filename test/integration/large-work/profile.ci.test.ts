@@ -26,7 +26,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task', () => 
     const command = 'skein answers --send-profile AGENCY_MODE,AGENCY_PATH';
     expect(await run('bob')).toContain(command);
     expect(await run('bob')).toBe('');
-    expect(await sh('skein show last')).toMatch(/only here +\$AGENCY_MODE, \$AGENCY_PATH/);
+    expect(await sh('skein show last')).toMatch(/only here +\$AGENCY_MODE, \$AGENCY_PATH.*\$AGENCY_TOKEN/);
     expect(await sh(`cd ..; ${command}`)).toMatch(/\$AGENCY_MODE +of your profile.* send/);
     for (const name of ['bob', 'cy']) expect(await run(name)).toBe('AGENCY_MODE=live\nmodule');
     await sh(`skein answers --keep '$AGENCY_MODE' --forget '$AGENCY_PATH'`);
@@ -62,9 +62,18 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task', () => 
     const { sh } = await folder({ 'a.sh': 'uname | cat' });
     await sh(String.raw`mkdir -p ~/own; printf '#!/bin/sh\necho mine' > ~/own/uname; chmod +x ~/own/uname`);
     const run = (name: string) => sh(`PATH=~/own:$PATH skein run --on ${name} -- sh a.sh 2>&1 || echo "code $?"`);
-    expect(await run('cy')).toMatch(/uname is another program here.*code \d+$/s);
-    expect(await run('bob')).toMatch(/skein answers --send .*code 2$/s);
+    expect(await run('cy')).toMatch(/refused by a machine: uname is another program here.*code \d+$/s);
+    expect(await run('bob')).toMatch(/^(?!.*Linux).*skein answers --send .*code 2$/s);
+    await sh('skein answers --keep ~/own/uname');
+    expect(await run('bob')).toMatch(/^(?!.*Linux).*uname: not found/s);
+    await sh('skein answers --forget ~/own/uname');
     await sh('skein answers --send ~/own');
     expect(await run('bob')).toMatch(/^mine$/m);
+    await sh('cp ~/own/uname ~/own/rows');
+    for (const name of ['ada', 'bob'])
+      expect(await sh(`PATH=~/own:$PATH skein run --on ${name} -- rows 2>&1`)).toMatch(
+        /^(?!.*(needs|its path)).*mine/s,
+      );
+    expect(await run('ada')).toMatch(/^mine$/m);
   });
 });

@@ -201,10 +201,10 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
 
   it('is sent a program of the home that no worker has once the user types the path that Skein names', async () => {
     const { sh } = await folder();
-    await sh(`mkdir ~/own-bin; printf '#!/bin/sh\\necho mine' > ~/own-bin/own-tool; chmod +x ~/own-bin/own-tool`);
+    await sh(`mkdir ~/own-bin; cp /bin/echo ~/own-bin/own-tool`);
     const said = await sh('! PATH=~/own-bin:$PATH skein run --on bob -- own-tool 2>&1');
     expect(said).toContain('type its path: ~/own-bin/own-tool');
-    expect(await sh('skein run --on bob -- ~/own-bin/own-tool; rm -r ~/own-bin')).toBe('mine');
+    expect(await sh('skein run --on bob -- ~/own-bin/own-tool mine; rm -r ~/own-bin')).toBe('mine');
   });
 
   it('never runs a worker’s program in place of the user’s own script of that name', async () => {

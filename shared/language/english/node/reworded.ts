@@ -62,6 +62,7 @@ export const reworded: Partial<Record<keyof typeof stored, string>> = {
   'stored.failedOnFaultyWorker': 'failed on a machine where many tasks of this job fail; waits for another',
   'stored.dependencyUnmet': 'it depends on job {id}, which has {outcome}',
   'stored.mayHaveRun': '{why}; it may have run and must not run twice, so retry it only if it did not',
+  'stored.refusedByOwner': 'refused by a machine: {reason}',
   'stored.willRetry': '{what}; will be retried, with {left} of {retries} retries left after that',
   'stored.triesElsewhere': '{reason}; if possible, another machine is tried first',
   'stored.tooManyLostAttempts':

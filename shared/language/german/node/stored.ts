@@ -149,7 +149,7 @@ export const stored: Record<keyof typeof english, string> = {
   'stored.signalled': 'durch Signal {signal} beendet',
   'stored.timedOut': 'lief länger als erlaubt',
   'stored.stoppedOnWorker': 'auf dem Rechner angehalten, der sie ausführte',
-  'stored.refusedByOwner': 'vom Besitzer eines Rechners abgelehnt: <t>{reason}</t>',
+  'stored.refusedByOwner': 'von einem Rechner abgelehnt: <t>{reason}</t>',
   'stored.willRetry':
     '<t>{what}</t>; wartet auf einen neuen Versuch, danach bleiben {left} von {retries} Wiederholungen',
   'stored.retriesExhausted': '<t>{what}</t>; alle {retries} Wiederholungen sind verbraucht',

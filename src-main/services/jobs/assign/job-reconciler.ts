@@ -9,6 +9,7 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { currentWording } from '../../../../shared/language/stored-text.ts';
 import { reasonCharsMax } from '../../../core/machine/limits.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import { pendingBlame } from '../../../core/state-machine/settle-blame.ts';
@@ -162,7 +163,8 @@ export class JobReconciler {
     const isOut = (node: NodeId): boolean => hasRefused(job, node) || this.#trackRemoval(node) === 'gone';
     if (nodes.length === 0 || !nodes.every(isOut)) return null;
     if ([...job.touched.values()].some(({ attempts }) => attempts.some(isOpen))) return null;
-    const [node, why] = refusal;
+    const [node, stored] = refusal;
+    const why = english(currentWording(stored));
     return cancelCommand(job, null, msg('placement.refusedEverywhere', { machine: nameOf(node), why }));
   }
 

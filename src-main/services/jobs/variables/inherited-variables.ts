@@ -10,8 +10,8 @@ type Variables = Readonly<Record<string, string>>;
 export interface Mentions {
   /** Those of the command, its set-up and its scripts. */
   readonly words: ReadonlySet<string>;
-  /** The matches of a global pattern in the other files that it may run. */
-  readonly inFiles: (pattern: RegExp) => Promise<ReadonlySet<string>>;
+  /** The matches of a global pattern in the other files that it may run, also those in the search paths among `sent`. */
+  readonly inFiles: (pattern: RegExp, sent?: Variables) => Promise<ReadonlySet<string>>;
 }
 
 interface Inherited extends Pick<Surroundings, 'env' | 'optionalEnv'> {
@@ -69,7 +69,10 @@ export async function inheritedVariables(
   const open = portable.filter((entry) => consent?.(entry[0], isSecretVariable(...entry)) === undefined);
   // Most users have none of these, and need not wait for a search.
   const searched = open.flatMap((entry) => (groupOf(entry) === 'staying' ? entry[0] : []));
-  const found = searched.length === 0 ? null : await inFiles(new RegExp(`\\b(?:${searched.join('|')})\\b`, 'g'));
+  const sent = Object.fromEntries(
+    portable.filter((entry) => ['env', 'optionalEnv', 'ofLogin'].includes(groupOf(entry))),
+  );
+  const found = searched.length === 0 ? null : await inFiles(new RegExp(`\\b(?:${searched.join('|')})\\b`, 'g'), sent);
   const groups = Object.groupBy(portable, (entry) => {
     if (found?.has(entry[0]) !== true) return groupOf(entry);
     return isSecretVariable(...entry) ? 'secretsInFiles' : 'optionalEnv';

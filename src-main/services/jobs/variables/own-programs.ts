@@ -60,24 +60,42 @@ export async function mentionedOwnPrograms({ words, inFiles }: Mentions, env: Va
   return names.filter((name) => found.has(name) || name.match(/\w+/g)?.every((word) => words.has(word)));
 }
 
+/** A view has the worker's hidden folders, and a compiled program may not run there. */
+export const canBeFetched = ({ path, isScript }: OwnProgram): boolean => isScript && !path.startsWith('.');
+
+/** The PATH with which a task on the submitter's machine finds its programs. The node may have started without their folders. */
+export async function pathWithOwnPrograms(programs: readonly OwnProgram[], searched: string): Promise<string> {
+  let folders = searched.split(delimiter);
+  for (const { name, path } of programs) {
+    const own = join(homedir(), path);
+    const found = await locate(name, homedir(), folders.join(delimiter));
+    if (found !== own) folders = found === undefined ? [...folders, dirname(own)] : [dirname(own), ...folders];
+  }
+  return folders.join(delimiter);
+}
+
 /**
  * Lets a task that has the submitter's files at their own paths run the submitter's scripts, unless this machine has the same ones.
- * Returns the folders that go first in its PATH, and the programs that remain this machine's. Throws a FailureError.
+ * Returns the folders that go first in its PATH, the programs there for which this machine has others, and the programs that remain
+ * this machine's. Throws a FailureError.
  */
 export async function ownScriptsInView(
   programs: readonly OwnProgram[],
   home: string,
   env: Variables,
-): Promise<{ readonly folders: readonly string[]; readonly others: readonly OwnProgram[] }> {
+): Promise<{ readonly folders: readonly string[] } & Readonly<Record<'shadowing' | 'others', readonly OwnProgram[]>>> {
   const folderOf = ({ path }: OwnProgram): string => posix.join('/', home, posix.dirname(path));
   const folders = new Set<string>();
-  // A view has this machine's hidden folders, and the sandbox shows this machine's programs at their own paths.
-  for (const program of programs.filter(({ path, isScript }) => isScript && !path.startsWith('.'))) {
+  for (const program of programs.filter(canBeFetched)) {
+    // The sandbox shows this machine's programs at their own paths.
     if (searchPathOf(process.env).split(delimiter).includes(folderOf(program))) continue;
     const file = isPath(program.name) ? undefined : await locate(program.name, homedir(), searchPathOf(env));
     if (file === undefined || (await hashOf(file)) !== program.hash) folders.add(folderOf(program));
   }
-  return { folders: [...folders], others: programs.filter((program) => !folders.has(folderOf(program))) };
+  const shadowing: OwnProgram[] = [];
+  for (const program of programs)
+    if (folders.has(folderOf(program)) && (await findReplacedProgram([program], env, false))) shadowing.push(program);
+  return { folders: [...folders], shadowing, others: programs.filter((program) => !folders.has(folderOf(program))) };
 }
 
 /** Reads the programs as they are now, since a schedule outlives their changes. Throws a FailureError. */

@@ -1,5 +1,6 @@
 /** Finds out which workers have a job's executables before any task has tried them, for previews, warnings and placement. */
 import { awaitsConsent } from '../../../../shared/domain/accept-limits.ts';
+import type { Surroundings } from '../../../../shared/contract/submission.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
@@ -13,6 +14,7 @@ import type { PlaceholderValues } from '../../common/placeholders.ts';
 import type { ProgramQueries } from '../../programs/program-queries.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
+import { canBeFetched, describeOwnPrograms } from '../variables/own-programs.ts';
 import { workersOf } from './jobs-view.ts';
 import { probeRequiredExecutables } from '../run/prepare/required-executables.ts';
 import { findUnmetRequirements } from './unmet-requirements.ts';
@@ -42,7 +44,14 @@ export async function probePlacementOutlook(
   {
     isUrgent = false,
     missing = new Map(),
-  }: { readonly isUrgent?: boolean; readonly missing?: ReadonlyMap<NodeId, string[]> } = {},
+    ownPrograms = {},
+    hasView = false,
+  }: {
+    readonly isUrgent?: boolean;
+    readonly missing?: ReadonlyMap<NodeId, string[]>;
+    readonly ownPrograms?: Surroundings['ownPrograms'];
+    readonly hasView?: boolean;
+  } = {},
 ): Promise<PlacementOutlook> {
   const lacking = new Set<NodeId>();
   const where = new Set<NodeId>();
@@ -54,7 +63,11 @@ export async function probePlacementOutlook(
   const canProbe = (spec.env['PATH'] ?? spec.env['VIRTUAL_ENV']) === undefined;
   const [program = ''] = spec.argv;
   const runsInstalled = sample !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, sample);
-  const ofCommand = runsInstalled ? [{ type: 'program', program, wanted: null } as const] : [];
+  const [own] =
+    (await describeOwnPrograms(Object.fromEntries(Object.entries(ownPrograms).filter(([name]) => name === program)))) ??
+    [];
+  const isFetched = hasView && own !== undefined && canBeFetched(own);
+  const ofCommand = runsInstalled && !isFetched ? [{ type: 'program', program, wanted: null } as const] : [];
   const needed = [...ofCommand, ...executableRequirements(spec.needs ?? [])];
   if (!canProbe || needed.length === 0) return job;
 
@@ -74,7 +87,8 @@ export async function probePlacementOutlook(
     eligible.map(({ node }) => node),
   );
   for (const [node, hasAll] of answers) {
-    if (hasAll) where.add(node);
+    // The node's own PATH may lack the folder, but its tasks get it.
+    if (hasAll || (node === peer.self && own !== undefined && (spec.needs ?? []).length === 0)) where.add(node);
     else lacking.add(node);
   }
   return job;

@@ -100,7 +100,7 @@ export function withActivatedEnvironment(
   const name = 'VIRTUAL_ENV' in jobEnv || hasView ? 'VIRTUAL_ENV' : 'CONDA_PREFIX';
   const { [name]: folder, ...others } = jobEnv;
   if (!folder || !(hasView || isSubmitter)) return { jobEnv, machineEnv };
-  const { PATH: searched = process.env['PATH'] ?? '', ...rest } = others;
+  const { PATH: searched = machineEnv['PATH'] ?? process.env['PATH'] ?? '', ...rest } = others;
   const PATH = [...programFolders.map((path) => join(folder, path)), searched].join(delimiter);
   const activated = { [name]: folder, PATH };
   // The task's copy of the folder lacks the environment.

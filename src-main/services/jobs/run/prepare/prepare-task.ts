@@ -8,7 +8,7 @@ import { manifestInView } from '../../../files/manifests/manifest-in-view.ts';
 import { findUnsupportedPath } from '../../../files/manifests/portable-paths.ts';
 import type { AttemptEnd, Launcher, Variables } from '../attempt/attempt-context.ts';
 import { broken } from '../attempt/attempt-outcomes.ts';
-import { ownScriptsInView } from '../../variables/own-programs.ts';
+import { ownScriptsInView, pathWithOwnPrograms } from '../../variables/own-programs.ts';
 import { jobEnvironment, withActivatedEnvironment, withoutUpdateChecks } from '../attempt/task-environment.ts';
 import { localeVariablesFor } from '../attempt/locale-variables.ts';
 import { timeZoneVariable } from '../attempt/time-zone-variable.ts';
@@ -97,18 +97,29 @@ async function prepareWith(
 
   const variables = jobEnvironment(await context.variablesOf(manifest, signal), item);
   const { PATH = process.env['PATH'] ?? '' } = variables;
-  const { folders = [], others = manifest.ownPrograms } =
-    manifest.ownPrograms !== undefined && view?.isRoot === true && context.mayMapRoots()
-      ? await ownScriptsInView(manifest.ownPrograms, view.details.home, { PATH })
-      : {};
+  const {
+    folders = [],
+    shadowing = [],
+    others = manifest.ownPrograms,
+  } = manifest.ownPrograms !== undefined && view?.isRoot === true && context.mayMapRoots()
+    ? await ownScriptsInView(manifest.ownPrograms, view.details.home, { PATH })
+    : {};
+  if (shadowing.length > 0)
+    view?.blockPrograms(
+      shadowing.map(({ name }) => name),
+      folders,
+    );
   const jobEnv = {
     ...timeZoneVariable(manifest.timeZone, context.clock.wall()),
     ...(await localeVariablesFor(manifest.locale, context.locales)),
     ...variables,
     ...(folders.length > 0 && { PATH: [...folders, PATH].join(':') }),
   };
-  const machineEnv = context.installer.isConfined ? withoutUpdateChecks : await context.loginVariables();
   const place = { hasView: view !== null, isSubmitter: work.submitter === context.self };
+  const ownPath = place.isSubmitter && others !== undefined && { PATH: await pathWithOwnPrograms(others, PATH) };
+  const machineEnv = context.installer.isConfined
+    ? withoutUpdateChecks
+    : { ...(await context.loginVariables()), ...ownPath };
   const environment = await prepareEnvironment(work, manifest, context, signal);
   const task = {
     item,

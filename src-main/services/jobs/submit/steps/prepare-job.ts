@@ -27,6 +27,8 @@ export async function prepareJob(
   const outlook = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], {
     isUrgent: submission.isFollowed === true && !plan.job.mode.runsInWorkspace,
     missing: survey.missing,
+    ownPrograms: submission.surroundings?.ownPrograms,
+    hasView: plan.view !== undefined,
   });
   return { plan, storage, outlook };
 }

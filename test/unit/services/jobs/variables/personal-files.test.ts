@@ -63,6 +63,22 @@ describe('of the variables of a profile', () => {
     expect([optionalEnv, namedSecrets, secretsInFiles]).toEqual([{}, {}, ['API_TOKEN']]);
   });
 
+  it.each([true, false])(
+    'a secret that a module in a search path names is reported if that travels: %s',
+    async (travels) => {
+      const found = await mentions(
+        { 'work/a.py': 'import api', 'lib/deep/api.py': 'API_TOKEN' },
+        'work',
+        'python a.py',
+      );
+      const caller = { ...profile, PYTHONPATH: ['missing', join('..', 'lib')].join(delimiter) };
+      const whole = { read: async () => (name: string) => Object.entries(caller).find(([key]) => key === name)?.[1] };
+      const consent = async () => (name: string) => (name === 'PYTHONPATH' ? travels : undefined);
+      const { secretsInFiles } = await inheritedVariables(caller, found, {}, whole, consent);
+      expect(secretsInFiles).toEqual(travels ? ['API_TOKEN'] : []);
+    },
+  );
+
   it('those with an answer need no search', async () => {
     const found = { words: new Set(['WIFI']), inFiles: () => expect.unreachable() };
     const inherited = await inheritedVariables(profile, found, {}, login, async () => (name) => name === 'RATE');

@@ -20,6 +20,7 @@ import { lineageOf } from '../../../../files/view/view-paths.ts';
 import { namedResultsOf } from '../../attempt/named-results.ts';
 import type { ClosedView } from '../folder/closed-view.ts';
 import type { HomeRunner } from '../home/task-home.ts';
+import { withBlockedPrograms, type BlockedPrograms } from './blocked-programs.ts';
 import { HomeInView, type Caches } from './home-in-view.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
 import type { SetupFiles } from './setup-files.ts';
@@ -68,6 +69,7 @@ export class TaskView implements AsyncDisposable {
   readonly #temporary: string[] = [];
   #taskFolder: string | null = null;
   #isSetUp = false;
+  #blocked: BlockedPrograms | null = null;
 
   constructor(options: TaskViewOptions) {
     this.details = options.details;
@@ -106,6 +108,11 @@ export class TaskView implements AsyncDisposable {
     this.#isSetUp = true;
   }
 
+  /** The command finds these programs in the folders `after`, or not at all. The names must not be paths. */
+  blockPrograms(names: readonly string[], after: readonly string[]): void {
+    this.#blocked = { names, after };
+  }
+
   /** A process that cannot have its view throws a FailureError. */
   wrapRunner(runner: HomeRunner): HomeRunner {
     return {
@@ -121,11 +128,12 @@ export class TaskView implements AsyncDisposable {
 
   async #start(
     runner: HomeRunner,
-    request: ProcessRequest,
+    given: ProcessRequest,
     taskFolder: string,
     homeUse: HomeUse | undefined,
   ): Promise<Result<RunningProcess>> {
     const files = await this.#makeFolder(taskFolder);
+    const request = this.#blocked === null ? given : withBlockedPrograms(given, this.#blocked, join(files, 'blocked'));
     const folders = request.folders?.filter((folder) => folder !== taskFolder) ?? [];
     const mounts = request.mounts?.filter(({ folder }) => folder !== taskFolder) ?? [];
     // A set-up keeps the home that it has without a view, since what it installs may lead there.

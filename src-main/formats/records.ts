@@ -132,14 +132,6 @@ export const machineRecords = {
     bytesMax: 64 * MiB,
     ifDamaged: 'ignore',
   }),
-  reportedVariables: defineRecord({
-    file: 'reported-variables.json',
-    about: 'the names of the variables of which a job has said that they stay on this machine',
-    format: json(validElements(z.string())),
-    bytesMax: 8 * MiB,
-    ifDamaged: 'ignore',
-    isHint: true,
-  }),
   loadHistory: defineRecord({
     file: 'load.json',
     about: 'this machine’s load history',

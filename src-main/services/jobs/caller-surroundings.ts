@@ -33,7 +33,7 @@ interface Sources {
   readonly login: LoginEnvironment;
   readonly locales: Locales;
   readonly answersFor: (submission: CheckedSubmission) => Promise<Answers>;
-  readonly remembered: () => Pick<RememberedAnswers, 'aboutProfile' | 'noteReported'>;
+  readonly remembered: () => Pick<RememberedAnswers, 'aboutProfile'>;
   /** Whether `--on` names only this machine. */
   readonly isOnlyHere: (submission: CheckedSubmission) => boolean;
 }
@@ -45,8 +45,8 @@ interface Resolved {
   readonly open: OpenQuestionError | null;
   /** The same for a question that is only for a caller who can ask. */
   readonly offered: OpenQuestionError | null;
-  /** Warnings that are given only if one of their keys is new. */
-  readonly notices: readonly { readonly keys: readonly string[]; readonly text: Text }[];
+  /** What a caller who cannot ask is told in its place. */
+  readonly notices: readonly Text[];
 }
 
 /** Whether a Python script prints to the log of a background job, which is there to be watched, and not into a file or a pipe. */
@@ -104,11 +104,8 @@ async function aboutUnanswered(
     };
   const flags = secrets.flatMap((name) => ['--send', quoteShellArgument(`$${name}`)]).join(' ');
   const notices = [
-    { keys: staying, text: msg('submit.profileVariablesStay', { names: staying.join(',') }) },
-    {
-      keys: secrets.map((name) => `${name} ${answers.folder}`),
-      text: msg('submit.secretsInFilesStay', { names: formatNameList(secrets), flags }),
-    },
+    ...(staying.length > 0 ? [msg('submit.profileVariablesStay', { names: staying.join(',') })] : []),
+    ...(secrets.length > 0 ? [msg('submit.secretsInFilesStay', { names: formatNameList(secrets), flags })] : []),
   ];
   return { offered: null, notices };
 }
@@ -195,11 +192,6 @@ export function withCallerSurroundings({ tasks, plans }: Services, sources: Sour
     if (open !== null) throw open;
     return result;
   };
-  const warningsOf = async ({ warnings, notices }: Resolved): Promise<Text[]> => {
-    const given = [...warnings];
-    for (const { keys, text } of notices) if (await sources.remembered().noteReported(keys)) given.push(text);
-    return given;
-  };
   const resolved = async (given: CheckedSubmission): Promise<CheckedSubmission> => (await answered(given)).submission;
   const resolvedSteps = <Step extends { readonly submission: CheckedSubmission }>(
     steps: readonly Step[],
@@ -208,7 +200,7 @@ export function withCallerSurroundings({ tasks, plans }: Services, sources: Sour
   const submit: Services['tasks']['submit'] = async (given, call) => {
     const result = await answered(given);
     const submitted = await tasks.submit(result.submission, call);
-    return { ...submitted, warnings: [...(await warningsOf(result)), ...submitted.warnings] };
+    return { ...submitted, warnings: [...result.warnings, ...result.notices, ...submitted.warnings] };
   };
   return {
     tasks: {
@@ -228,7 +220,7 @@ export function withCallerSurroundings({ tasks, plans }: Services, sources: Sour
       add: async (plan, call) => {
         const result = await answered(plan.submission);
         const added = await plans.add({ ...plan, submission: result.submission }, call);
-        return { ...added, warnings: [...(await warningsOf(result)), ...added.warnings] };
+        return { ...added, warnings: [...result.warnings, ...result.notices, ...added.warnings] };
       },
       edit: async (plan, call) =>
         plans.edit({ ...plan, submission: plan.submission && (await resolved(plan.submission)) }, call),

@@ -25,12 +25,12 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task', () => 
     expect(await sh('unset AGENCY_TOKEN AGENCY_PATH; skein run --on ada -- sh a.sh')).toBe('AGENCY_MODE=live');
     const command = 'skein answers --send-profile AGENCY_MODE,AGENCY_PATH';
     expect(await run('bob')).toContain(command);
-    expect(await run('bob')).toBe('');
+    expect(await run('bob')).toContain(command);
     expect(await sh('skein show last')).toMatch(/only here +\$AGENCY_MODE, \$AGENCY_PATH.*\$AGENCY_TOKEN/);
     expect(await sh(`cd ..; ${command}`)).toMatch(/\$AGENCY_MODE +of your profile.* send/);
     for (const name of ['bob', 'cy']) expect(await run(name)).toBe('AGENCY_MODE=live\nmodule');
     await sh(`skein answers --keep '$AGENCY_MODE' --forget '$AGENCY_PATH'`);
-    expect(await run('bob')).toBe('');
+    expect(await run('bob')).toMatch(/^[^=]*--send-profile AGENCY_PATH$/);
   });
 
   it.skipIf(!canOpenTerminal)('gets variables and a secret that a module names after one question each', async () => {

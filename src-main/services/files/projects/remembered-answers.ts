@@ -14,12 +14,10 @@ import { realFolder } from '../paths/real-path.ts';
 import { isWideFolder } from '../paths/wide-folders.ts';
 
 const pathAnswersMax = 10_000;
-const reportedMax = 1_000;
 
 /** What the user has answered about the files that travel from each folder, by its real path. Methods throw a FailureError. */
 export class RememberedAnswers {
   readonly #record: StoredRecord<readonly FolderAnswers[]>;
-  readonly #reported: StoredRecord<readonly string[]>;
   /** The answers about the profile are kept under the node's home. */
   readonly #home: string;
   readonly #clock: Pick<Clock, 'wall'>;
@@ -28,7 +26,6 @@ export class RememberedAnswers {
   constructor(home: string, logger: Pick<Logger, 'warn'>, clock: Pick<Clock, 'wall'>) {
     this.#clock = clock;
     this.#home = home;
-    this.#reported = new StoredRecord(records.reportedVariables, home, { logger });
     this.#record = new StoredRecord(records.answers, home, { logger });
   }
 
@@ -53,16 +50,6 @@ export class RememberedAnswers {
     return new Map(
       answers.flatMap(({ subject, travels }) => (subject.type === 'profile' ? [[subject.name, travels]] : [])),
     );
-  }
-
-  /** Notes that the user is told about unanswered subjects. Returns whether one of them is new. */
-  noteReported(keys: readonly string[]): Promise<boolean> {
-    return this.#mutex.run('reported', async () => {
-      const earlier = keys.length === 0 ? [] : ((await this.#reported.read()) ?? []);
-      const added = keys.filter((key) => !earlier.includes(key));
-      if (added.length > 0) await this.#reported.write([...earlier, ...added].slice(-reportedMax));
-      return added.length > 0;
-    });
   }
 
   /** Replaces earlier answers about the same subjects. */

@@ -16,7 +16,10 @@ export interface ViewDetails {
   readonly fonts: readonly string[];
   /** See `services/files/view/name-hashes.ts`. Absent if tasks get the files as they are when they start. */
   readonly names?: { readonly salt: string; readonly hashes: string } | undefined;
-  /** The hidden entries of the submitter's home, apart from caches, hashed like `names`. What a worker has kept in their place is not shown. */
+  /**
+   * Hashed like `names`: the hidden entries of the submitter's home, apart from caches, and the folders in the private part of its `/tmp`.
+   * What a worker has kept in their place is not shown.
+   */
   readonly hidden?: ViewDetails['names'];
   /** For a project that runs in the background: what else lies in the folders that are sent ahead. See `services/files/view/sent-project.ts`. */
   readonly unsent?: readonly UnsentEntry[] | undefined;

@@ -112,6 +112,8 @@ const taskReadsSchema = z.object({
   denied: paths,
   /** The files in the home's hidden entries that the task has written or deleted in vain. */
   unreturned: z.optional(paths),
+  /** The files that it has left in the private part of `/tmp`, and that do not come back. */
+  droppedTemporary: z.optional(paths),
 });
 export type TaskReads = z.infer<typeof taskReadsSchema>;
 

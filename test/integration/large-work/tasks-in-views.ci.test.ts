@@ -1,6 +1,6 @@
 /** Tasks that open files which nobody has named. The right result is that of the same command on the user's machine. */
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
@@ -222,6 +222,28 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     });
     const result = `/tmp/${basename(cwd)}/new/result`;
     expect(await sh(`! skein run --on bob -- sh job.sh ${result} 2>&1`)).toContain(`the command wrote ${result}`);
+  });
+
+  it('returns files from a folder that the user has in /tmp, and names the others there', async () => {
+    await using temporary = await mkdtempDisposable('/tmp/skein-sweep-');
+    const out = temporary.path;
+    const { sh } = await folder({
+      'job.sh': `mkdir -p ${out}/deep ${out}/empty /tmp/hsperfdata_ada; echo $2 > ${out}/deep/$1
+        touch ${out}/.lock /tmp/.lock /tmp/hsperfdata_ada/1 ${out}-$1`,
+    });
+    expect(await sh('skein run --on bob -- sh job.sh a 0 2>&1 || echo "code $?"')).toMatch(/answers --send.*code 2$/s);
+    await sh(`skein answers --send ${out}`);
+    const said = await sh('skein submit --wait --on bob --each n=a,b -- sh job.sh {n} 1 2>&1');
+    expect(
+      said
+        .match(/Left in .*/g)
+        ?.join()
+        .match(/\/tmp\/[\w.-]*\w/g)
+        ?.sort(),
+    ).toEqual([`${out}-a`, `${out}-b`]);
+    expect(await sh(`cd ${out}; ls -A; cat deep/a deep/b`)).toBe('deep\n1\n1');
+    await sh('skein submit --wait --on bob --each n=a,b -- sh job.sh {n} 2');
+    expect(await sh(`cat ${out}/deep/*; skein undo last --yes >&2; cat ${out}/deep/*`)).toBe('2\n2\n1\n1');
   });
 
   it('is refused by `here` in Downloads, all of which would travel', async () => {

@@ -132,8 +132,11 @@ export const consentRules: readonly Rule[] = [
     verdict: send,
   },
   {
-    when: "it is in the home's hidden folders or the private part of `/tmp`, and is no font",
-    holds: (facts) => (facts.isHiddenInHome || facts.isPrivateTemporary) && !facts.isFont,
+    when: 'it is hidden in the home and no font, or in the private part of `/tmp` and no change in a folder there',
+    holds: (facts) =>
+      !facts.isFont &&
+      (facts.isHiddenInHome ||
+        (facts.isPrivateTemporary && (facts.access !== 'change' || facts.isAtTopOfTemporary || facts.isOnTheWay))),
     verdict: absent('workers-own'),
   },
   { when: 'the task runs on the submitter', holds: (facts) => facts.isOnSubmitter, verdict: send },

@@ -100,6 +100,11 @@ export class Places {
     return [...this.#fonts];
   }
 
+  /** The real place of `/tmp`; null on Windows. */
+  get temporary(): string | null {
+    return this.#temporary;
+  }
+
   get home(): string {
     return this.#home;
   }

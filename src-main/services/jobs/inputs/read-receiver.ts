@@ -20,7 +20,7 @@ export interface ReadReceiverOptions {
   readonly rpc: Pick<PeerRpc, 'serve'>;
   readonly logger: Pick<Logger, 'warn'>;
   readonly jobViews: Pick<JobViews, 'rulesOf'>;
-  readonly served: Pick<ServedRecords, 'addAttempt' | 'addWithheld' | 'addUnreturned'>;
+  readonly served: Pick<ServedRecords, 'addAttempt' | 'addWithheld' | 'addUnreturned' | 'addDroppedTemporary'>;
   /** A report may arrive after its job has been copied to the ledger. */
   readonly received: (job: JobId) => void;
 }
@@ -89,6 +89,8 @@ export class ReadReceiver {
       if (isData || (await describeEntry(location, location.local).catch(() => null)) !== null)
         await this.#options.served.addUnreturned(job.manifest, location.local);
     }
+    for (const path of reads.droppedTemporary ?? [])
+      await this.#options.served.addDroppedTemporary(job.manifest, `/${path}`);
     if (served !== null) await this.#addWithheld(job, reads, served);
 
     const denied = new Set(reads.denied);

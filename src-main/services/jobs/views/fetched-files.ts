@@ -24,7 +24,7 @@ export async function fetchedFilesOf(
 ): Promise<Pick<Unrendered<JobDetail>, 'fetched' | 'withheld'> & { readonly notices?: readonly Text[] }> {
   const view = (await submissions.read(manifest))?.view;
   if (view === undefined) return {};
-  const { fetched, withheld, withheldFor, unreturned } = await submissions.served.summaryOf(manifest);
+  const { fetched, withheld, withheldFor, unreturned, droppedTemporary } = await submissions.served.summaryOf(manifest);
   const shown = (path: string): string => readableName(pathWithin(view.folder, path) ?? path);
   // The user knows what they have excluded, declined, or replaced by a set-up.
   const unchosen = ['key', 'setting', ...(view.hasOwnDependencies === true ? [] : ['dependencies' as const])] as const;
@@ -36,6 +36,14 @@ export async function fetchedFilesOf(
   if (unreturned.count > 0) {
     const names = formatNameList(unreturned.paths.slice(0, noticeNamesMax).map(shown), unreturned.count);
     notices.push(msg('fuse.unreturnedNotice', { names }));
+  }
+  if (droppedTemporary.count > 0) {
+    const { paths, count } = droppedTemporary;
+    const names = formatNameList(
+      paths.slice(0, noticeNamesMax).map((path) => readableName(path)),
+      count,
+    );
+    notices.push(msg('fuse.droppedTemporaryNotice', { names }));
   }
   const hidden = withheld.files.map(({ path, reason }) => ({ path: shown(path), reason: reasonTexts[reason] }));
   return {

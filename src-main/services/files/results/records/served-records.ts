@@ -21,6 +21,8 @@ export interface ServedSummary {
   readonly withheldFor: Map<WithheldReason, { paths: string[]; count: number }>;
   /** The user's files in the home's hidden entries whose changes were dropped. */
   readonly unreturned: { paths: string[]; count: number };
+  /** The files that tasks have left in their own `/tmp`. */
+  readonly droppedTemporary: { paths: string[]; count: number };
   /** How many attempts have their observations on record. */
   attempts: number;
 }
@@ -49,6 +51,7 @@ const keys = {
   fetched: (path: string): string => `f${shortHash(path)}`,
   link: (target: string): string => `k${shortHash(target)}`,
   unreturned: (path: string): string => `u${shortHash(path)}`,
+  droppedTemporary: (path: string): string => `t${shortHash(path)}`,
   withheld: (path: string): string => `w${shortHash(path)}`,
 };
 
@@ -83,7 +86,13 @@ export class ServedRecords {
 
   addUnreturned(manifest: ContentHash, path: string): Promise<void> {
     return this.#use(manifest, async ({ table, summary }) => {
-      if (await putIfNew(table, keys.unreturned(path), path)) countUnreturned(summary, path);
+      if (await putIfNew(table, keys.unreturned(path), path)) countPath(summary.unreturned, path);
+    });
+  }
+
+  addDroppedTemporary(manifest: ContentHash, path: string): Promise<void> {
+    return this.#use(manifest, async ({ table, summary }) => {
+      if (await putIfNew(table, keys.droppedTemporary(path), path)) countPath(summary.droppedTemporary, path);
     });
   }
 
@@ -158,6 +167,7 @@ export class ServedRecords {
       withheld: { files: [], count: 0 },
       withheldFor: new Map(),
       unreturned: { paths: [], count: 0 },
+      droppedTemporary: { paths: [], count: 0 },
       attempts: 0,
     };
     for (const batch of table.keys('a')) summary.attempts += batch.length;
@@ -166,7 +176,9 @@ export class ServedRecords {
     for (const batch of table.keys('w'))
       for (const file of (await table.get(batch, withheldSchema)).values()) countWithheld(summary, file);
     for (const batch of table.keys('u'))
-      for (const path of (await table.get(batch, z.string())).values()) countUnreturned(summary, path);
+      for (const path of (await table.get(batch, z.string())).values()) countPath(summary.unreturned, path);
+    for (const batch of table.keys('t'))
+      for (const path of (await table.get(batch, z.string())).values()) countPath(summary.droppedTemporary, path);
     return { table, summary, idleTimer: setTimeout(() => this.#open.delete(manifest), idleMs).unref() };
   }
 
@@ -186,8 +198,8 @@ function countWithheld({ withheld, withheldFor }: ServedSummary, file: Withheld)
   if (withheld.count++ < shownFilesMax) withheld.files.push(file);
 }
 
-function countUnreturned({ unreturned }: ServedSummary, path: string): void {
-  if (unreturned.count++ < shownFilesMax) unreturned.paths.push(path);
+function countPath(list: { paths: string[]; count: number }, path: string): void {
+  if (list.count++ < shownFilesMax) list.paths.push(path);
 }
 
 async function putIfNew(table: KeyedLog, key: string, value: unknown): Promise<boolean> {

@@ -21,7 +21,11 @@ export async function reportReads(
 }
 
 /** What a task's result depends on, apart from the files that were sent ahead, which the submitter compares by their content. */
-function readsOf({ journal, details, unreturned }: ClosedView, manifest: JobManifest, item: TaskItem): TaskReads {
+function readsOf(
+  { journal, details, unreturned, droppedTemporary }: ClosedView,
+  manifest: JobManifest,
+  item: TaskItem,
+): TaskReads {
   const inFolder = (path: string): string => posix.relative(`/${details.folder}`, `/${path}`);
   const shared = sharedByPath(manifest);
   const own = new Set(inputPathsOf(item));
@@ -44,5 +48,6 @@ function readsOf({ journal, details, unreturned }: ClosedView, manifest: JobMani
     missed: [...journal.missed.filter((path) => !created.has(path)), ...fetched.map(({ path }) => path).filter(isGone)],
     denied: [...journal.denied],
     ...(unreturned.length > 0 && { unreturned: unreturned.slice(0, unreturnedMax) }),
+    ...(droppedTemporary.length > 0 && { droppedTemporary: droppedTemporary.slice(0, unreturnedMax) }),
   };
 }

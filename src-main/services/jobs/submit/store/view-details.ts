@@ -15,6 +15,7 @@ import { hashNames, hashPaths } from '../../../files/view/name-hashes.ts';
 import type { Places } from '../../../files/view/places.ts';
 import { findUnsentEntries } from '../../../files/view/sent-project.ts';
 import { isInSystemFolder, isSystemsOwn } from '../../../files/view/system-paths.ts';
+import { temporaryFoldersOf } from '../../../files/view/temporary-folders.ts';
 import { childOf, lineageOf, parentOf, toViewPath } from '../../../files/view/view-paths.ts';
 import type { ViewPlan } from '../plan/submission-plan.ts';
 import { hiddenEntriesOf } from './hidden-entries.ts';
@@ -64,7 +65,10 @@ export async function viewDetailsOf(
     typed,
     reached: reachedIn(places, toViewPath(scope.root)),
     fonts: places.fonts,
-    hidden: hashPaths(await hiddenEntriesOf(consent, scope.hasOwnDependencies === true)),
+    hidden: hashPaths([
+      ...(await hiddenEntriesOf(consent, scope.hasOwnDependencies === true)),
+      ...(await temporaryFoldersOf(consent)),
+    ]),
     ...(scope.isCurrent !== true && {
       names: await hashNames(consent),
       unsent: project && (await unsentBeside(project, toViewPath(folder), consent, scope)),

@@ -395,7 +395,7 @@ describe('a change', () => {
     ['Exports/2027', true, null],
     ['Exports/2027/typed.pdf', true, null],
     ['../tmp/out.pdf', true, null],
-    ['../tmp/scratch/out.pdf', false, null],
+    ['../tmp/scratch/out.pdf', false, 'change elsewhere ../tmp/scratch/out.pdf'],
     ['.bashrc', false, null],
     ['.config/autostart/a.desktop', false, null],
     ['skein/a', false, null],

@@ -9,6 +9,8 @@ export interface ClosedView {
   readonly journal: ViewJournal;
   /** The files that it has changed in hidden entries of the home which the submitter has too. These changes are dropped. */
   readonly unreturned: readonly string[];
+  /** The files that a successful task has left in the private part of `/tmp`, and that are not returned. */
+  readonly droppedTemporary: readonly string[];
   /** What the task's absolute paths into the view began with. Empty if the view was its root. */
   readonly prefix: string;
   /** The submitter, which judges the changes. */

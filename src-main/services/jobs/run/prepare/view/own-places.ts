@@ -64,6 +64,12 @@ export class OwnPlaces {
     return lineageOf(path).find((entry) => this.#hidden?.has(entry));
   }
 
+  /** Whether the path lies below a folder in the private part of `/tmp` that the submitter has too. */
+  isInUsersTemporaryFolder(path: string): boolean {
+    if (this.placeOf(path) !== 'temporary') return false;
+    return lineageOf(parentOf(path)).some((entry) => parentOf(entry) === temporaryFolder && this.#hidden?.has(entry));
+  }
+
   /** Whether the submitter need not be asked about a name. It may offer settings, data, and what is in a tool's folder. */
   hides(path: string): boolean {
     const place = this.placeOf(path);

@@ -1,7 +1,7 @@
 /** Takes the changes in the worker's own places out of a view's journal. */
 import type { StrayFile } from '../../../../../ports/process-runner.ts';
 import type { ViewChange } from '../../../../../ports/view-journal.ts';
-import { nameOf, parentOf } from '../../../../files/view/view-paths.ts';
+import { lineageOf, nameOf, parentOf } from '../../../../files/view/view-paths.ts';
 import { temporaryFolder, type OwnPlaces } from './own-places.ts';
 
 export interface SortedChanges {
@@ -11,6 +11,8 @@ export interface SortedChanges {
   readonly inCaches: readonly ViewChange[];
   /** The files that were left in the other places. */
   readonly strays: readonly StrayFile[];
+  /** Those of them in `/tmp` that may be results, and are not returned. */
+  readonly droppedTemporary: readonly string[];
 }
 
 interface Rules {
@@ -21,6 +23,9 @@ interface Rules {
   readonly isSingleTask: boolean;
 }
 
+/** Hidden entries, and the folder that Java keeps in `/tmp` whatever `TMPDIR` says. */
+const litter = /\/\.|^tmp\/hsperfdata_/;
+
 export function sortOutChanges(
   changes: readonly ViewChange[],
   { places, isFixed, isSingleTask }: Rules,
@@ -28,25 +33,37 @@ export function sortOutChanges(
   const returned: ViewChange[] = [];
   const inCaches: ViewChange[] = [];
   const strays: StrayFile[] = [];
+  const droppedTemporary: string[] = [];
+  const filled = new Set(
+    changes.flatMap((change) => (isNewFile(change) && !litter.test(change.path) ? lineageOf(change.path) : [])),
+  );
   for (const change of changes) {
     const path = change.type === 'deleted' ? change.given.path : change.path;
     const isFolder =
       change.type === 'created' ? change.kind === 'folder' : 'given' in change && change.given.type === 'folder';
     const isSpecial = change.type === 'created' && (change.kind === 'pipe' || change.kind === 'socket');
     const place = places.placeOf(path);
-    const isResultInTemporary = isSingleTask && !isFolder && !isSpecial && parentOf(path) === temporaryFolder;
+    const mayBeResult = place === 'temporary' && !isFolder && !isSpecial && !litter.test(path);
     const isOfCache = place === 'cache' || ('given' in change && places.placeOf(change.given.path) === 'cache');
     if (isOfCache) inCaches.push(change);
     if ('given' in change && isFixed(change.given.path)) continue;
-    if (place === null || (place === 'temporary' && isResultInTemporary)) {
+    if (place === null || (mayBeResult && isSingleTask && parentOf(path) === temporaryFolder)) {
       returned.push(change);
       continue;
     }
+    if (change.type === 'created' && filled.has(path) && places.isInUsersTemporaryFolder(path)) {
+      returned.push(change);
+      continue;
+    }
+    if (mayBeResult && change.type !== 'deleted') droppedTemporary.push(path);
     // The stray holds this deletion back until the user confirms it.
     if (change.type === 'renamed' && places.placeOf(change.given.path) === null)
       returned.push({ type: 'deleted', given: change.given });
     const mayBeInput = change.type === 'renamed' || (place !== 'cache' && !isFolder && !isSpecial);
     if (mayBeInput) strays.push({ place: `/${parentOf(path)}`, path: nameOf(path) });
   }
-  return { returned, inCaches, strays };
+  return { returned, inCaches, strays, droppedTemporary };
 }
+
+const isNewFile = (change: ViewChange): change is Extract<ViewChange, { type: 'created' }> =>
+  change.type === 'created' && (change.kind === 'file' || change.kind === 'link');

@@ -230,12 +230,24 @@ export class TaskView implements AsyncDisposable {
     }
 
     const isFixed = (path: string): boolean => fixed.has(path);
-    const { returned, inCaches, strays } = sortOutChanges(closed.value.changes, { places, isFixed, isSingleTask });
+    const { returned, inCaches, strays, droppedTemporary } = sortOutChanges(closed.value.changes, {
+      places,
+      isFixed,
+      isSingleTask,
+    });
     const kept = await home?.keep(inCaches, localPathOf);
     if (kept?.ok === false) return this.#fail(exit, kept.failure);
     const journal = { ...closed.value, changes: returned };
     const unreturned = home?.unreturnedOf(inCaches) ?? [];
-    this.closed = { details, journal, unreturned, receiver, localPathOf, prefix: this.prefixFor(taskFolder) };
+    this.closed = {
+      details,
+      journal,
+      unreturned,
+      droppedTemporary: exit.type === 'exited' && exit.exitCode === 0 ? droppedTemporary : [],
+      receiver,
+      localPathOf,
+      prefix: this.prefixFor(taskFolder),
+    };
     if (strays.length === 0) return exit;
     const lostResult = strays.map(({ place, path }) => join(place, path)).find(namedResultsOf(argv)) ?? exit.lostResult;
     const leftInTemporary = [...strays.slice(0, straysMax), ...(exit.leftInTemporary ?? [])];

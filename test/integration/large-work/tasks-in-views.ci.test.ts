@@ -61,13 +61,23 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const run = `skein run --on ${name} -- sh count.sh ${name}`;
     const files = `~/.local/share/book/n/${name} ~/.n${name} ~/.book${name}/n`;
     await sh(`${run}; mkdir -p ~/.local/share/book/n ~/.book${name}; echo 41 | tee ${files}`);
-    const said = await sh(`${run} 2>&1`);
-    expect(said).toMatch(/^1\n1\n1$/m);
+    const said = await sh(`${run} 2>&1 || echo "code $?"`);
+    expect(said).toMatch(/^1\n1\n1$.*wants to change.*answers --send \S+share\/book\n.*code 2$/ms);
     expect(said.match(/Not sent.*/)?.[0].match(/book\/n\/|\/\.n/g)).toHaveLength(2);
-    expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(3);
+    expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(2);
     await sh('skein answers --send ~/.local/share/book');
-    expect(await sh(`${run} 2>&1`)).toMatch(/^42\n1\n1$.*not returned: [^\n]*book\/n\//ms);
-    expect(await sh(`cat ${files}; rm -r ~/.local/share/book ~/.n${name} ~/.book${name}`)).toBe('41\n41\n41');
+    expect(await sh(`${run} 2>&1`)).toMatch(/^42\n1\n1$.*not returned: [^\n]*\.book/ms);
+    expect(await sh(`cat ${files}; rm -r ~/.local/share/book ~/.n${name} ~/.book${name}`)).toBe('42\n41\n41');
+  });
+
+  it('returns new data in ~/.local/share after a yes, and asks nothing about litter there', async () => {
+    const { sh } = await folder({
+      'litter.sh': 'cd ~/.local/share; mkdir -p lab/run; echo new > recently-used.xbel',
+      'save.sh': 'cd ~/.local/share; mkdir -p lab/out; echo 42 > lab/out/result',
+    });
+    await sh('mkdir -p ~/.local/share/lab; skein run --on bob -- sh litter.sh');
+    await sh('skein answers --send ~/.local/share/lab; skein run --on bob -- sh save.sh');
+    expect(await sh('cd ~/.local/share; ls lab; cat lab/out/result; rm -r lab')).toBe('out\n42');
   });
 
   it.each(['bob', 'cy'])("obeys git's ignore file in ~/.config once that is allowed, on %s", async (name) => {
@@ -244,6 +254,8 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh(`cd ${out}; ls -A; cat deep/a deep/b`)).toBe('deep\n1\n1');
     await sh('skein submit --wait --on bob --each n=a,b -- sh job.sh {n} 2');
     expect(await sh(`cat ${out}/deep/*; skein undo last --yes >&2; cat ${out}/deep/*`)).toBe('2\n2\n1\n1');
+    await sh(`echo 'mkdir -p ${out}/deep; echo 3 >> ${out}/deep/a' > job.sh; skein run --on bob -- sh job.sh`);
+    expect(await sh(`cat ${out}/deep/a`)).toBe('1\n3');
   });
 
   it('is refused by `here` in Downloads, all of which would travel', async () => {

@@ -306,7 +306,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     } catch (error) {
       // The user has left meanwhile. A task does without a settings file then.
       const isUnanswered = error instanceof FailureError && error.failure.code === 'needs-answer';
-      if (!isUnanswered || consent.places.factsOf(path, false).isSetting !== true) throw error;
+      if (!isUnanswered || access === 'change' || consent.places.factsOf(path, false).isSetting !== true) throw error;
       this.#unanswered.add(path);
     }
     this.#question = null;

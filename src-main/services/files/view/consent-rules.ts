@@ -106,8 +106,8 @@ export const consentRules: readonly Rule[] = [
     verdict: send,
   },
   {
-    when: "the task changes a settings file or the home's hidden folders",
-    holds: (facts) => facts.access === 'change' && (facts.isSetting || facts.isHiddenInHome),
+    when: "the task changes the home's hidden folders, or a settings file that is no data",
+    holds: (facts) => facts.access === 'change' && ((facts.isSetting && !facts.isData) || facts.isHiddenInHome),
     verdict: absent('workers-own'),
   },
   {
@@ -141,14 +141,14 @@ export const consentRules: readonly Rule[] = [
   },
   { when: 'the task runs on the submitter', holds: (facts) => facts.isOnSubmitter, verdict: send },
   {
-    when: 'it is data, and either a folder that the task looks for, or no secret and in a folder with a yes',
+    when: 'it is data, and either a folder that the task looks for, or in a folder with a yes and new or no secret',
     holds: (facts) =>
-      facts.isData && ((facts.access === 'exists' && facts.isFolder) || (facts.isInSentFolder && !facts.isSecret)),
+      facts.isData && ((facts.access === 'exists' && facts.isFolder) || (facts.isInSentFolder && (facts.isNew || !facts.isSecret))),
     verdict: send,
   },
   {
-    when: 'it is a settings file, and nobody is there to answer',
-    holds: (facts) => facts.isSetting && !facts.isSomebodyThere,
+    when: 'it is a settings file that the task does not change, and nobody is there to answer',
+    holds: (facts) => facts.isSetting && facts.access !== 'change' && !facts.isSomebodyThere,
     verdict: absent('setting'),
   },
   { when: 'the task only asks whether it exists', holds: (facts) => facts.access === 'exists', verdict: send },

@@ -157,11 +157,11 @@ export class TaskQuestions {
     return followers.some((follower) => follower.job === null && follower.canAnswer) ? 'present' : 'away';
   }
 
-  /** A task does without a settings file, so that question waits for nobody. */
+  /** A task does without reading a settings file, so that question waits for nobody. */
   #refuseUnanswerable(): void {
     for (const { asked, shown, failure, cannotAsk, reply } of this.#waiting.values()) {
       const audience = this.#audienceOf(asked.job, cannotAsk);
-      const isSetting = asked.reason === 'setting';
+      const isSetting = asked.reason === 'setting' && asked.access !== 'change';
       if (audience === 'present' || (audience === 'away' && !isSetting)) continue;
       if (!isSetting) this.#refusals.set(asked.job, { asked, shown, failure });
       for (const oldest of this.#refusals.keys()) if (this.#refusals.size > refusalsMax) this.#refusals.delete(oldest);

@@ -137,7 +137,8 @@ export class ViewChanges {
     const travels = (name: string): boolean => !this.#stays(name);
     const isLeftToScan = ({ path }: { readonly path: string }): boolean => travels(path) && !editedNames.has(path);
     const outside = await this.#entriesAt(newOutside.filter(travels));
-    const isAppend = (name: string): boolean => this.#options.isList && onlyAppended.has(name);
+    // The submitter may have a file outside the folder that the task could not see, as in `/tmp`.
+    const isAppend = (name: string): boolean => onlyAppended.has(name) && (this.#options.isList || (isOutsideName(name) && created.has(name)));
     const { remarks, unreturnable, hasChangedRepository } = this.#describeStaying();
     return {
       ...scanned,

@@ -25,13 +25,15 @@ export class HomeInView {
   /** What the view needs, by path. */
   readonly entries = new Map<string, FixedEntry>();
   readonly #home: string;
+  readonly #isInJobFolder: boolean;
   readonly #use: Caches;
   readonly #places: OwnPlaces;
   readonly #mountPoints: ReadonlySet<string>;
   readonly #aboveMounts: ReadonlySet<string>;
 
-  constructor({ home, fonts }: ViewDetails, use: Caches, places: OwnPlaces, mountPoints: readonly string[]) {
+  constructor({ folder, home, fonts }: ViewDetails, use: Caches, places: OwnPlaces, mountPoints: readonly string[]) {
     this.#home = home;
+    this.#isInJobFolder = lineageOf(home).includes(folder);
     this.#use = use;
     this.#places = places;
     this.#mountPoints = new Set(mountPoints);
@@ -57,12 +59,18 @@ export class HomeInView {
     // They must not count as results of a job that runs in the home.
     for (const { local } of inCaches.created) await succeeds(removeTree(local));
     const users = changes.flatMap((change) => ('path' in change ? (this.#usersEntryAround(change.path) ?? []) : []));
-    for (const path of new Set(users)) await succeeds(removeTree(localPathOf(path)));
+    for (const path of new Set(users)) if (!this.isUsersData(path)) await succeeds(removeTree(localPathOf(path)));
     const parents = changes.flatMap((change) => ('path' in change ? lineageOf(parentOf(change.path)) : []));
     const folders = [...this.entries].filter(([, { type }]) => type === 'folder').map(([path]) => path);
     const emptied = new Set([...folders, ...parents.filter((path) => this.#places.placeOf(path) === 'cache')]);
     for (const path of [...emptied].sort().reverse()) await succeeds(removeEmptyFolder(toFsPath(localPathOf(path))));
     return result;
+  }
+
+  /** Whether a change of the path goes to the submitter. In the job's folder it would be a result that needs no consent. */
+  isUsersData(path: string): boolean {
+    const entry = this.#usersEntryAround(path);
+    return entry !== undefined && !this.#isInJobFolder && this.#places.isDataEntry(entry);
   }
 
   /** The files among the submitter's hidden entries that the task has changed. */

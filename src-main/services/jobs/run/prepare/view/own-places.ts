@@ -79,6 +79,11 @@ export class OwnPlaces {
     return entry.startsWith('.') && rest.length > 0;
   }
 
+  /** Whether the path is a program's file or folder directly in `~/.local/share`. */
+  isDataEntry(path: string): boolean {
+    return parentOf(path) === childOf(this.#details.home, dataFolder) && isDataName(nameOf(path));
+  }
+
   #holdsSettings(path: string): boolean {
     const settings = childOf(this.#details.home, settingsFolder);
     return path === settings || parentOf(path) === settings;
@@ -86,7 +91,7 @@ export class OwnPlaces {
 
   #mayBeData(path: string): boolean {
     const data = childOf(this.#details.home, dataFolder);
-    return path === data || lineageOf(path).some((entry) => parentOf(entry) === data && isDataName(nameOf(entry)));
+    return path === data || lineageOf(path).some((entry) => this.isDataEntry(entry));
   }
 }
 

@@ -230,9 +230,10 @@ export class TaskView implements AsyncDisposable {
     }
 
     const isFixed = (path: string): boolean => fixed.has(path);
+    const isUsersData = (path: string): boolean => home?.isUsersData(path) === true;
     const { returned, inCaches, strays, droppedTemporary } = sortOutChanges(closed.value.changes, {
       places,
-      isFixed,
+      isFixed, isUsersData,
       isSingleTask,
     });
     const kept = await home?.keep(inCaches, localPathOf);

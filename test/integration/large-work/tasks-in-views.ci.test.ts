@@ -63,11 +63,19 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     await sh(`${run}; mkdir -p ~/.local/share/book/n ~/.book${name}; echo 41 | tee ${files}`);
     const said = await sh(`${run} 2>&1 || echo "code $?"`);
     expect(said).toMatch(/^1\n1\n1$.*wants to change.*answers --send \S+share\/book\n.*code 2$/ms);
-    expect(said.match(/Not sent.*/)?.[0].match(/book\/n\/|\/\.n/g)).toHaveLength(2);
+    expect(said.match(/Not sent.*nobody/)?.[0].match(/book\/n\/|\/\.n/g)).toHaveLength(2);
     expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(2);
     await sh('skein answers --send ~/.local/share/book');
     expect(await sh(`${run} 2>&1`)).toMatch(/^42\n1\n1$.*not returned: [^\n]*\.book/ms);
     expect(await sh(`cat ${files}; rm -r ~/.local/share/book ~/.n${name} ~/.book${name}`)).toBe('42\n41\n41');
+  });
+
+  it('gives the command that sends the settings and data which a script has lacked', async () => {
+    const { sh } = await folder({ 'job.sh': 'cat ~/.local/share/calib/a ~/.unit 2> /dev/null; true' });
+    await sh('mkdir -p ~/.local/share/calib; echo 2.5 > ~/.local/share/calib/a; echo mm > ~/.unit');
+    const run = 'skein run --on bob -- sh job.sh';
+    const [command = ''] = /skein answers --send .*/.exec(await sh(`${run} 2>&1`)) ?? [];
+    expect(await sh(`${command} >&2; ${run}; rm -r ~/.local/share/calib ~/.unit`)).toBe('2.5\nmm');
   });
 
   it('returns new data in ~/.local/share after a yes, and asks nothing about litter there', async () => {

@@ -13,6 +13,8 @@ export const fuse = {
   'fuse.onlyOwnTasks':
     'Only your own tasks fetch files on demand here, because you allow others only certain commands.',
   'fuse.withheldNotice': 'Not sent, so the command ran without it: {names} ({reason}).',
+  'fuse.withheldUnaskedNotice':
+    'Not sent, so the command ran without it: {names} ({reason}). To send it from now on, run this in {folder}: {command}',
   'fuse.withheldKey': 'a private key',
   'fuse.withheldExcluded': 'excluded',
   'fuse.withheldDeclined': 'you chose not to send it',

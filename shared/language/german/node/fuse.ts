@@ -16,6 +16,8 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.onlyOwnTasks':
     'Nur deine eigenen Aufgaben holen hier Dateien bei Bedarf, weil du anderen nur bestimmte Befehle erlaubst.',
   'fuse.withheldNotice': 'Nicht gesendet, daher lief der Befehl ohne: {names} ({reason}).',
+  'fuse.withheldUnaskedNotice':
+    'Nicht gesendet, daher lief der Befehl ohne: {names} ({reason}). Um es künftig zu senden, führe in {folder} aus: {command}',
   'fuse.withheldKey': 'ein privater Schlüssel',
   'fuse.withheldExcluded': 'ausgeschlossen',
   'fuse.withheldDeclined': 'du wolltest das nicht senden',

@@ -31,7 +31,7 @@ export async function describeQuestion(
   const isWide = folder !== null && (await isWideFolder(folder));
   const text = wishOf(question, machineName);
   const suggested = suggestedPath(question, isWide);
-  const command = ['skein', 'answers', '--send', quotePath(suggested)].join(' ');
+  const command = commandToSend([suggested]);
   const hint = msg(isWide && suggested === folder ? 'question.allowOnceWith' : 'question.allowWith', {
     folder: shown(root),
     command,
@@ -70,6 +70,9 @@ function suggestedPath({ path, folder, reason, isFolderListed }: FileQuestion, i
   while (folder !== null && shown(suggested) !== suggested) suggested = dirname(suggested);
   return shown(suggested);
 }
+
+export const commandToSend = (paths: readonly string[]): string =>
+  ['skein', 'answers', ...paths.flatMap((path) => ['--send', quotePath(shown(path))])].join(' ');
 
 /** Both shells of Windows read double quotes, and no name there contains one. A backslash before the last would escape it. */
 const quotePath = (path: string): string =>

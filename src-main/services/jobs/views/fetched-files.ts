@@ -2,10 +2,13 @@ import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { dataFolder } from '../../../../shared/domain/view.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { isSecretName } from '../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
+import { commandToSend } from '../../files/view/describe-question.ts';
 
 const reasonTexts = {
   key: msg('fuse.withheldKey'),
@@ -16,6 +19,12 @@ const reasonTexts = {
 };
 
 const noticeNamesMax = 5;
+
+/** A program that misses one file of its data would miss the next, so its folder is sent. That leaves out secrets. */
+function pathToSend(path: string): string {
+  const entry = path.match(`^.*?/${RegExp.escape(dataFolder)}/[^/]+`)?.[0];
+  return entry === undefined || isSecretName(path) ? path : entry;
+}
 
 /** What the tasks of one of this machine's jobs have fetched on demand, and what was kept from them. */
 export async function fetchedFilesOf(
@@ -31,7 +40,12 @@ export async function fetchedFilesOf(
   const notices = unchosen.flatMap((reason) => {
     const { paths = [], count = 0 } = withheldFor.get(reason) ?? {};
     const names = formatNameList(paths.slice(0, noticeNamesMax).map(shown), count);
-    return count === 0 ? [] : [msg('fuse.withheldNotice', { names, reason: reasonTexts[reason] })];
+    if (count === 0) return [];
+    const values = { names, reason: reasonTexts[reason] };
+    // No answer sends the others.
+    if (reason !== 'setting') return [msg('fuse.withheldNotice', values)];
+    const command = commandToSend([...new Set(paths.map(pathToSend))]);
+    return [msg('fuse.withheldUnaskedNotice', { ...values, folder: readableName(view.root), command })];
   });
   if (unreturned.count > 0) {
     const names = formatNameList(unreturned.paths.slice(0, noticeNamesMax).map(shown), unreturned.count);

@@ -62,8 +62,8 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const files = `~/.local/share/book/n/${name} ~/.n${name} ~/.book${name}/n`;
     await sh(`${run}; mkdir -p ~/.local/share/book/n ~/.book${name}; echo 41 | tee ${files}`);
     const said = await sh(`${run} 2>&1 || echo "code $?"`);
-    expect(said).toMatch(/^1\n1\n1$.*wants to change.*answers --send \S+share\/book\n.*code 2$/ms);
-    expect(said.match(/Not sent.*nobody/)?.[0].match(/book\/n\/|\/\.n/g)).toHaveLength(2);
+    expect(said).toMatch(/^1\n1\n1$.*wants to write.*answers --send \S+share\/book$.*code 2$/ms);
+    expect(said).toMatch(/Not sent.*answers --send \S+\/\.n\w+$/m);
     expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(2);
     await sh('skein answers --send ~/.local/share/book');
     expect(await sh(`${run} 2>&1`)).toMatch(/^42\n1\n1$.*not returned: [^\n]*\.book/ms);
@@ -86,6 +86,15 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     await sh('mkdir -p ~/.local/share/lab; skein run --on bob -- sh litter.sh');
     await sh('skein answers --send ~/.local/share/lab; skein run --on bob -- sh save.sh');
     expect(await sh('cd ~/.local/share; ls lab; cat lab/out/result; rm -r lab')).toBe('out\n42');
+  });
+
+  it('keeps data that a background task has not seen, and replaces it in the next run', async () => {
+    const { sh } = await folder({ 'save.sh': 'echo 42 > ~/.local/share/lab/result' });
+    await sh('mkdir -p ~/.local/share/lab; echo 41 > ~/.local/share/lab/result');
+    const job = await sh('skein submit --on bob -- sh save.sh');
+    await sh(`eventually sh -c 'skein show ${job} | grep -q "wants to write"'; skein answers --send ~/.local/share/lab`);
+    expect(await sh(`! skein wait ${job} 2>&1; cat ~/.local/share/lab/result`)).toMatch(/is not replaced.*41$/s);
+    expect(await sh('skein run --on bob -- sh save.sh; cd ~/.local/share; cat lab/result; rm -r lab')).toBe('42');
   });
 
   it.each(['bob', 'cy'])("obeys git's ignore file in ~/.config once that is allowed, on %s", async (name) => {
@@ -262,8 +271,8 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     expect(await sh(`cd ${out}; ls -A; cat deep/a deep/b`)).toBe('deep\n1\n1');
     await sh('skein submit --wait --on bob --each n=a,b -- sh job.sh {n} 2');
     expect(await sh(`cat ${out}/deep/*; skein undo last --yes >&2; cat ${out}/deep/*`)).toBe('2\n2\n1\n1');
-    await sh(`echo 'mkdir -p ${out}/deep; echo 3 >> ${out}/deep/a' > job.sh; skein run --on bob -- sh job.sh`);
-    expect(await sh(`cat ${out}/deep/a`)).toBe('1\n3');
+    await sh(`echo 'mkdir -p ${out}/deep; echo 3 >> ${out}/deep/a' > job.sh; ! skein run --on bob -- sh job.sh`);
+    expect(await sh(`skein apply last --yes >&2; cat ${out}/deep/a`)).toBe('1\n3');
   });
 
   it('is refused by `here` in Downloads, all of which would travel', async () => {

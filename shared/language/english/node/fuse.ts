@@ -24,6 +24,8 @@ export const fuse = {
     'Changed by the command, but not returned: {names}. A hidden file of your home comes back only if the command line names it or its folder.',
   'fuse.droppedTemporaryNotice':
     'Left in /tmp on another machine, and not returned: {names}. To get such files, write them into the job’s folder, or into a folder that you have created in /tmp.',
+  'fuse.changedUnseen': 'The command ran without {path}, so that file is not replaced.',
+  'fuse.runAgain': 'Run the job again. It now gets the file.',
   'fuse.turnedOff': 'Fetching files on demand is turned off by SKEIN_VIEW=off.',
   'fuse.turnOn': 'Start Skein without that variable.',
   'fuse.folderNotOwn': 'Fetching files on demand needs the folder {path}, but other users can use it.',

@@ -27,6 +27,8 @@ export const fuse: Record<keyof typeof english, string> = {
     'Vom Befehl geändert, aber nicht zurückgeholt: {names}. Eine versteckte Datei deines persönlichen Ordners kommt nur zurück, wenn die Befehlszeile sie oder ihren Ordner nennt.',
   'fuse.droppedTemporaryNotice':
     'Auf einem anderen Rechner in /tmp abgelegt und nicht zurückgeholt: {names}. Um solche Dateien zu bekommen, schreibe sie in den Ordner des Auftrags oder in einen Ordner, den du in /tmp angelegt hast.',
+  'fuse.changedUnseen': 'Der Befehl lief ohne {path}, daher wird diese Datei nicht ersetzt.',
+  'fuse.runAgain': 'Starte den Auftrag noch einmal. Er bekommt die Datei jetzt.',
   'fuse.turnedOff': 'Das Holen von Dateien bei Bedarf ist durch SKEIN_VIEW=off ausgeschaltet.',
   'fuse.turnOn': 'Starte Skein ohne diese Variable.',
   'fuse.folderNotOwn':

@@ -155,7 +155,12 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     );
     const location = { path: toViewPath(local), local };
     const facts = { isFolder: stats?.isDirectory() ?? isFolder, isNew: stats === null };
-    if (await this.#isAllowed(location, 'change', facts, { program, signal })) return location;
+    if (await this.#isAllowed(location, 'change', facts, { program, signal })) {
+      // The task has taken the file for missing, so its own version would lose what the file holds.
+      if (this.served.withheld.get(local) === 'setting')
+        throw failureError('precondition-failed', msg('fuse.changedUnseen', { path: readableName(local) }), msg('fuse.runAgain'));
+      return location;
+    }
     const verdict = this.#judge(location, 'change', facts);
     return verdict.action === 'absent' ? verdict.reason : 'declined';
   }

@@ -1,4 +1,5 @@
 import type { JobDetail } from '../../../../shared/contract/job-views.ts';
+import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
@@ -6,6 +7,7 @@ import { dataFolder } from '../../../../shared/domain/view.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { isSecretName } from '../../files/inputs/secret-files.ts';
+import { statIfPresent } from '../../files/paths/existence.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import type { SubmissionRecords } from '../../files/results/records/submission-records.ts';
 import { commandToSend } from '../../files/view/describe-question.ts';
@@ -21,9 +23,12 @@ const reasonTexts = {
 const noticeNamesMax = 5;
 
 /** A program that misses one file of its data would miss the next, so its folder is sent. That leaves out secrets. */
-function pathToSend(path: string): string {
+async function pathsToSend(path: string): Promise<string[]> {
   const entry = path.match(`^.*?/${RegExp.escape(dataFolder)}/[^/]+`)?.[0];
-  return entry === undefined || isSecretName(path) ? path : entry;
+  if (entry !== undefined) return [isSecretName(path) ? path : entry];
+  // No answer sends a hidden folder of the home.
+  const stats = await statIfPresent(path).catch(fallbackOnFailure(null));
+  return stats?.isDirectory() === true ? [] : [path];
 }
 
 /** What the tasks of one of this machine's jobs have fetched on demand, and what was kept from them. */
@@ -37,14 +42,15 @@ export async function fetchedFilesOf(
   const shown = (path: string): string => readableName(pathWithin(view.folder, path) ?? path);
   // The user knows what they have excluded, declined, or replaced by a set-up.
   const unchosen = ['key', 'setting', ...(view.hasOwnDependencies === true ? [] : ['dependencies' as const])] as const;
+  const toSend = new Set((await Promise.all(withheldFor.get('setting')?.paths.map(pathsToSend) ?? [])).flat());
   const notices = unchosen.flatMap((reason) => {
     const { paths = [], count = 0 } = withheldFor.get(reason) ?? {};
     const names = formatNameList(paths.slice(0, noticeNamesMax).map(shown), count);
     if (count === 0) return [];
     const values = { names, reason: reasonTexts[reason] };
     // No answer sends the others.
-    if (reason !== 'setting') return [msg('fuse.withheldNotice', values)];
-    const command = commandToSend([...new Set(paths.map(pathToSend))]);
+    if (reason !== 'setting' || toSend.size === 0) return [msg('fuse.withheldNotice', values)];
+    const command = commandToSend([...toSend]);
     return [msg('fuse.withheldUnaskedNotice', { ...values, folder: readableName(view.root), command })];
   });
   if (unreturned.count > 0) {

@@ -12,6 +12,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import {
   isOnlyLinked,
   isOutsideName,
+  outsidePrefix,
   type ChangedOriginal,
   type ReportedChanges,
   type Staying,
@@ -137,8 +138,9 @@ export class ViewChanges {
     const travels = (name: string): boolean => !this.#stays(name);
     const isLeftToScan = ({ path }: { readonly path: string }): boolean => travels(path) && !editedNames.has(path);
     const outside = await this.#entriesAt(newOutside.filter(travels));
-    // The submitter may have a file outside the folder that the task could not see, as in `/tmp`.
-    const isAppend = (name: string): boolean => onlyAppended.has(name) && (this.#options.isList || (isOutsideName(name) && created.has(name)));
+    // The submitter may have such a file, which the task could not see.
+    const isNewInTemporary = (name: string): boolean => created.has(name) && name.startsWith(`${outsidePrefix}${temporaryFolder}/`);
+    const isAppend = (name: string): boolean => onlyAppended.has(name) && (this.#options.isList || isNewInTemporary(name));
     const { remarks, unreturnable, hasChangedRepository } = this.#describeStaying();
     return {
       ...scanned,

@@ -92,7 +92,9 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const { sh } = await folder({ 'save.sh': 'echo 42 > ~/.local/share/lab/result' });
     await sh('mkdir -p ~/.local/share/lab; echo 41 > ~/.local/share/lab/result');
     const job = await sh('skein submit --on bob -- sh save.sh');
-    await sh(`eventually sh -c 'skein show ${job} | grep -q "wants to write"'; skein answers --send ~/.local/share/lab`);
+    await sh(
+      `eventually sh -c 'skein show ${job} | grep -q "wants to write"'; skein answers --send ~/.local/share/lab`,
+    );
     expect(await sh(`! skein wait ${job} 2>&1; cat ~/.local/share/lab/result`)).toMatch(/is not replaced.*41$/s);
     expect(await sh('skein run --on bob -- sh save.sh; cd ~/.local/share; cat lab/result; rm -r lab')).toBe('42');
   });

@@ -158,7 +158,11 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     if (await this.#isAllowed(location, 'change', facts, { program, signal })) {
       // The task has taken the file for missing, so its own version would lose what the file holds.
       if (this.served.withheld.get(local) === 'setting')
-        throw failureError('precondition-failed', msg('fuse.changedUnseen', { path: readableName(local) }), msg('fuse.runAgain'));
+        throw failureError(
+          'precondition-failed',
+          msg('fuse.changedUnseen', { path: readableName(local) }),
+          msg('fuse.runAgain'),
+        );
       return location;
     }
     const verdict = this.#judge(location, 'change', facts);

@@ -143,7 +143,8 @@ export const consentRules: readonly Rule[] = [
   {
     when: 'it is data, and either a folder that the task looks for, or in a folder with a yes and new or no secret',
     holds: (facts) =>
-      facts.isData && ((facts.access === 'exists' && facts.isFolder) || (facts.isInSentFolder && (facts.isNew || !facts.isSecret))),
+      facts.isData &&
+      ((facts.access === 'exists' && facts.isFolder) || (facts.isInSentFolder && (facts.isNew || !facts.isSecret))),
     verdict: send,
   },
   {

@@ -139,8 +139,10 @@ export class ViewChanges {
     const isLeftToScan = ({ path }: { readonly path: string }): boolean => travels(path) && !editedNames.has(path);
     const outside = await this.#entriesAt(newOutside.filter(travels));
     // The submitter may have such a file, which the task could not see.
-    const isNewInTemporary = (name: string): boolean => created.has(name) && name.startsWith(`${outsidePrefix}${temporaryFolder}/`);
-    const isAppend = (name: string): boolean => onlyAppended.has(name) && (this.#options.isList || isNewInTemporary(name));
+    const isNewInTemporary = (name: string): boolean =>
+      created.has(name) && name.startsWith(`${outsidePrefix}${temporaryFolder}/`);
+    const isAppend = (name: string): boolean =>
+      onlyAppended.has(name) && (this.#options.isList || isNewInTemporary(name));
     const { remarks, unreturnable, hasChangedRepository } = this.#describeStaying();
     return {
       ...scanned,

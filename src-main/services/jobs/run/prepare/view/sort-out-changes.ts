@@ -39,7 +39,11 @@ export function sortOutChanges(
     changes.flatMap((change) => (isNewFile(change) && !litter.test(change.path) ? lineageOf(change.path) : [])),
   );
   const withData = new Set(
-    changes.flatMap((change) => ('path' in change && !isOnlyFolder(change) && !isPipeOrSocket(change) && isUsersData(change.path) ? lineageOf(change.path) : [])),
+    changes.flatMap((change) =>
+      'path' in change && !isOnlyFolder(change) && !isPipeOrSocket(change) && isUsersData(change.path)
+        ? lineageOf(change.path)
+        : [],
+    ),
   );
   const placeOf = (path: string): OwnPlace | null => (isUsersData(path) ? null : places.placeOf(path));
   for (const change of changes) {
@@ -48,7 +52,11 @@ export function sortOutChanges(
       change.type === 'created' ? change.kind === 'folder' : 'given' in change && change.given.type === 'folder';
     const isSpecial = isPipeOrSocket(change);
     // Programs prepare their folders at each start, which is worth no question.
-    if (isUsersData(path) && (isSpecial || (isOnlyFolder(change) && !(change.type === 'created' && withData.has(path))))) continue;
+    if (
+      isUsersData(path) &&
+      (isSpecial || (isOnlyFolder(change) && !(change.type === 'created' && withData.has(path))))
+    )
+      continue;
     const place = placeOf(path);
     const mayBeResult = place === 'temporary' && !isFolder && !isSpecial && !litter.test(path);
     const isOfCache = place === 'cache' || ('given' in change && placeOf(change.given.path) === 'cache');

@@ -233,7 +233,8 @@ export class TaskView implements AsyncDisposable {
     const isUsersData = (path: string): boolean => home?.isUsersData(path) === true;
     const { returned, inCaches, strays, droppedTemporary } = sortOutChanges(closed.value.changes, {
       places,
-      isFixed, isUsersData,
+      isFixed,
+      isUsersData,
       isSingleTask,
     });
     const kept = await home?.keep(inCaches, localPathOf);

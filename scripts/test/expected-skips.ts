@@ -6,7 +6,8 @@ const expectedSkips = [
   /\/electron-download\.test\.ts: /,
   // PowerShell is too large to install for each run.
   /\/shell-quoting\.heavy\.test\.ts: a value in a script for PowerShell /,
-  // CI runs as root, which can write to any folder.
+  // CI runs as root, which can read and write any folder.
+  /: settings that programs may read, but that cannot be listed, are not skipped$/,
   /: .*go next to a folder that an earlier job made read-only$/,
   // These depend on the kernel's configuration.
   /\/services\.ci\.test\.ts: reaches a server on ::1/,

@@ -154,8 +154,11 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
         const line = isOffered
           ? `Offering “${name.toLowerCase()}”. Press Ctrl+C to stop.`
           : `Not offered now: ${reason}`;
-        if (line !== shown) context.note((shown = line));
-        for (const caller of new Set(departedCallers).difference(departed)) {
+        const newlyDeparted = new Set(departedCallers).difference(departed);
+        // The same state without a departure follows a restart of the node.
+        if (line !== shown || newlyDeparted.size === 0) context.note(line);
+        shown = line;
+        for (const caller of newlyDeparted) {
           departed.add(caller);
           context.note(
             `${caller} has left the swarm and may no longer call. If it joins again, start this command anew.`,

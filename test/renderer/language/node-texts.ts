@@ -13,7 +13,7 @@ const nonUiCalls =
 
 /** Strings that contain spaces but are not prose: names of files and messages, lists of executables, and shell commands. */
 const notProse =
-  /^((Basic|HTTP|file|duration) \{0\}(\n|$)|--why=|\/usr\/|Library\/(Application Support\/\w+|Mobile Documents)$|\/\{0\} \(deleted\)| ?\(appended part\)$|skein-pairing|#!\/|exec |r\{0\}=|\.\{0\} |\(\?:|(lock|message) \{0\}\/|(result|received|delivered|private list of) \{0\}[^a-z]*$|(sh|python|env|make|awk|blender|xargs|node|wine) \w+ |\. source |r rscript |echo printf |Not in this archive|month on the last|caused by|\{dir\}|\(from |\{0\} (min|\(failed\))$|skein: |sh -c |python -m |sys_platform |\(\{0\}\) and \(|@echo |cd \.$|<\w+ xmlns=|chcp |(set|call) "|for %%|import (\{0\}$|site;)|(Linux|macOS|Windows) (x|arm)64$)/;
+  /^((Basic|HTTP|file|duration) \{0\}(\n|$)|--why=|\/usr\/|Library\/(Application Support\/\w+|Mobile Documents)$|\/\{0\} \(deleted\)| ?\(appended part\)$|skein-pairing|echo "\$|exec |r\{0\}=|\.\{0\} |\(\?:|(lock|message) \{0\}\/|(result|received|delivered|private list of) \{0\}[^a-z]*$|(sh|python|env|make|awk|blender|xargs|node|wine) \w+ |\. source |r rscript |echo printf |Not in this archive|month on the last|caused by|\{dir\}|\(from |\{0\} (min|\(failed\))$|skein: |sh -c |python -m |sys_platform |\(\{0\}\) and \(|@echo |cd \.$|<\w+ xmlns=|chcp |(set|call) "|for %%|import (\{0\}$|site;)|(Linux|macOS|Windows) (x|arm)64$)/;
 
 /** Files whose strings are all names of programs or folders. */
 const tablesOfNames = /\/(named-file-programs|known-folders|wide-folders)\.ts$/;

@@ -1,5 +1,5 @@
 /** Keeps a task from running this machine's program in place of one that the submitter does not send. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessRequest } from '../../../../../ports/process-runner.ts';
 
@@ -10,7 +10,10 @@ export interface BlockedPrograms {
 }
 
 /** What a shell says and returns for a missing program. */
-const notFound = '#!/bin/sh\necho "${0##*/}: not found" >&2\nexit 127\n';
+const notFound = 'echo "${0##*/}: not found" >&2\nexit 127\n';
+
+/** Where the sandbox shows them. A path through the view may lead nowhere once the view has failed, as for lack of an answer. */
+const path = '/dev/skein-blocked';
 
 /** Creates `folder`, with a script that fails for each name, and puts it into the PATH. */
 export function withBlockedPrograms(
@@ -19,8 +22,10 @@ export function withBlockedPrograms(
   folder: string,
 ): ProcessRequest {
   mkdirSync(folder, 0o755);
-  for (const name of names) writeFileSync(join(folder, name), notFound, { mode: 0o755, flag: 'wx' });
+  // `/bin` may be a link in the view.
+  const script = `#!${realpathSync('/bin')}/sh\n${notFound}`;
+  for (const name of names) writeFileSync(join(folder, name), script, { mode: 0o755, flag: 'wx' });
   const searched = (request.env['PATH'] ?? '').split(':');
-  const PATH = searched.toSpliced(searched.findLastIndex((entry) => after.includes(entry)) + 1, 0, folder).join(':');
-  return { ...request, folders: [...(request.folders ?? []), folder], env: { ...request.env, PATH } };
+  const PATH = searched.toSpliced(searched.findLastIndex((entry) => after.includes(entry)) + 1, 0, path).join(':');
+  return { ...request, mounts: [...(request.mounts ?? []), { folder, path }], env: { ...request.env, PATH } };
 }

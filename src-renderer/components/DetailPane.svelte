@@ -23,7 +23,7 @@
 
 <aside class="card" aria-label={label}>
   <div class="card-head justify-between">
-    <h2 class={['title', { code }]}>{title}</h2>
+    <h2 class={['title', { code }]}><bdi>{title}</bdi></h2>
     <button
       type="button"
       class="button button-quiet button-icon button-small"

@@ -25,6 +25,16 @@ export function systemName(os: string): string {
   return systems[name] ?? os;
 }
 
+/** The name that a field stands for: spaces around it are a slip, unless an existing name has them. */
+export const typedName = (typed: string, known: readonly string[]): string =>
+  known.includes(typed) ? typed : typed.trim();
+
+const visibleCharacters = (text: string): string => text.normalize().replace(/[\s\p{Cc}\p{Cf}]/gu, '');
+
+/** Whether `typed` repeats a name, apart from what a reader cannot tell: spacing, invisible characters, the encoding of accents. */
+export const repeatsName = (typed: string, name: string): boolean =>
+  visibleCharacters(typed) === visibleCharacters(name);
+
 /** Equal for names that people take for the same: they differ only in capitals, accents, spaces, `-` or `_`. */
 export const looseName = (name: string): string =>
   name

@@ -161,7 +161,7 @@ export class App {
   /** Opens the command line, for one machine if it is named. */
   openCommandLine(machine?: string): void {
     if (machine !== undefined) {
-      this.line.on = machine;
+      this.line.on = [machine];
       this.line.each = 'once';
     }
     // Dropped files would hide the line.

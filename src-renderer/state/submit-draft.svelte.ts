@@ -120,10 +120,10 @@ export class SubmitDraft {
   overwrite = $state(false);
   resultsTo = $state('');
   env = $state('');
-  /** One machine, or several separated by commas. */
-  on = $state('');
+  /** The machines that may run the job; empty for any. */
+  on = $state.raw<readonly string[]>([]);
   needs = $state('');
-  /** Machine names, separated by commas. */
+  /** One machine in each line, as in `prefer`: a name may have commas. */
   notOn = $state('');
   prefer = $state('');
   assign = $state<Assigner | 'coordinator'>('coordinator');
@@ -202,7 +202,7 @@ export class SubmitDraft {
     this.overwrite = submission.overwrite === true;
     this.newOnly = submission.newOnly === true;
     this.firstOnly = submission.firstOnly === true;
-    this.on = asList(submission.on).join(', ');
+    this.on = asList(submission.on);
     this.timeoutMinutes = timeoutMs === undefined ? '' : String(timeoutMs / 60_000);
     Object.assign(this, { retries, slots, lock, priority, policy });
     this.copied = copiedFieldsOf(submission);
@@ -212,8 +212,8 @@ export class SubmitDraft {
     this.after = (submission.after ?? []).join(', ');
     this.gather = (submission.gather ?? []).join(', ');
     this.needs = submission.needs ?? '';
-    this.notOn = asList(submission.notOn).join(', ');
-    this.prefer = asList(submission.prefer).join(', ');
+    this.notOn = asList(submission.notOn).join('\n');
+    this.prefer = asList(submission.prefer).join('\n');
     this.#fillEach(each);
     if (schedule === undefined) return;
     this.when = schedule.when.type;
@@ -245,6 +245,12 @@ export class SubmitDraft {
   /** Fills a new draft. */
   restore({ fields, shownOptions, ownCwd, files }: DraftSnapshot): void {
     Object.assign(this, fields);
+    // Release 0.9 stored each list of machines as one text with commas.
+    if (typeof fields.on === 'string') {
+      this.on = splitAtCommas(fields.on);
+      this.notOn = splitAtCommas(this.notOn).join('\n');
+      this.prefer = splitAtCommas(this.prefer).join('\n');
+    }
     for (const option of shownOptions) this.shownOptions.add(option);
     this.#ownCwd = ownCwd;
     if (files.taken !== null) this.files.reuse(files.taken, files.names);
@@ -331,7 +337,8 @@ export class SubmitDraft {
     this.steps = this.planId = null;
     this.name = this.command = this.globs = this.lines = this.rows = this.queue = this.inputs = this.outputs = '';
     this.exclude = this.needs = this.notOn = this.prefer = this.stopAfter = this.after = this.gather = '';
-    this.outputFolder = this.resultsTo = this.env = this.on = this.lock = this.timeoutMinutes = '';
+    this.outputFolder = this.resultsTo = this.env = this.lock = this.timeoutMinutes = '';
+    this.on = [];
     this.each = 'once';
     this.hasHeader = true;
     this.when = 'now';
@@ -366,7 +373,7 @@ const splitLines = (text: string): string[] =>
     .map((line) => line.trim())
     .filter((line) => line !== '');
 
-const splitNames = (text: string): string[] => splitLines(text.replaceAll(',', '\n'));
+const splitAtCommas = (text: string): string[] => splitLines(text.replaceAll(',', '\n'));
 
 function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   const problems: DraftProblem[] = [];
@@ -408,7 +415,7 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   if (draft.copied.once === true && draft.retries > 0) add('retries', t('newJob.atMostOnceNoRetries'));
   if (draft.assign === 'balanced' && draft.each === 'messages') add('queue', t('newJob.queueNeedsCoordinator'));
   if (draft.assign === 'balanced' && draft.lock.trim() !== '') add('lock', t('newJob.lockNeedsCoordinator'));
-  if (draft.assign === 'balanced' && splitNames(draft.after).length > 0)
+  if (draft.assign === 'balanced' && splitAtCommas(draft.after).length > 0)
     add('after', t('newJob.dependencyNeedsCoordinator'));
   if (draft.when !== 'now' && draft.time.trim() === '')
     add(draft.when, draft.when === 'watch' ? t('newJob.watchPatternRequired') : t('newJob.scheduleRequired'));
@@ -467,13 +474,13 @@ function toSubmission(draft: SubmitDraft): Submission {
     ...(draft.overwrite ? { overwrite: true } : {}),
     ...given('resultsTo', draft.resultsTo.trim()),
     ...given('lock', draft.lock.trim()),
-    ...onOf(splitNames(draft.on)),
+    ...onOf(draft.on),
     ...given('needs', draft.needs.trim()),
     ...given('stopAfter', draft.stopAfter.trim()),
-    ...(splitNames(draft.after).length === 0 ? {} : { after: splitNames(draft.after) }),
-    ...(splitNames(draft.gather).length === 0 ? {} : { gather: splitNames(draft.gather) }),
-    ...(splitNames(draft.notOn).length === 0 ? {} : { notOn: splitNames(draft.notOn) }),
-    ...(splitNames(draft.prefer).length === 0 ? {} : { prefer: splitNames(draft.prefer) }),
+    ...(splitAtCommas(draft.after).length === 0 ? {} : { after: splitAtCommas(draft.after) }),
+    ...(splitAtCommas(draft.gather).length === 0 ? {} : { gather: splitAtCommas(draft.gather) }),
+    ...(splitLines(draft.notOn).length === 0 ? {} : { notOn: splitLines(draft.notOn) }),
+    ...(splitLines(draft.prefer).length === 0 ? {} : { prefer: splitLines(draft.prefer) }),
     ...(draft.timeoutMinutes.trim() !== '' && timeout > 0 ? { timeoutMs: Math.round(timeout * 60_000) } : {}),
     retries: draft.retries,
     ...(draft.assign === 'coordinator' ? {} : { assign: draft.assign }),

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { typedName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { StoredValue } from '../../state/stored-value.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
@@ -12,11 +13,13 @@
   const draft = new StoredValue<{ name: string; label: string }>('sessionStorage', 'take-lock', swarm);
   const { name, label } = $derived(draft.value ?? { name: '', label: '' });
   const locks = $derived(app.locks.view?.locks ?? []);
-  const isOwn = $derived(holdsLock(app, name.trim()));
-  const isTaken = $derived(!isOwn && locks.some((lock) => lock.name === name.trim() && lock.status.kind !== 'free'));
+  const known = $derived(locks.map((lock) => lock.name));
+  const meant = $derived(typedName(name, known));
+  const isOwn = $derived(holdsLock(app, meant));
+  const isTaken = $derived(!isOwn && locks.some((lock) => lock.name === meant && lock.status.kind !== 'free'));
 
   async function take(): Promise<void> {
-    const wanted = name.trim();
+    const wanted = meant;
     if (isTaken) void requestLock(app, wanted, label.trim());
     else {
       await app.client.locks.acquire({ name: wanted, label: label.trim() });
@@ -32,7 +35,7 @@
 <ConfirmDialog
   title={t('locks.takeALock')}
   tone="primary"
-  ready={name.trim() !== '' && !isOwn}
+  ready={meant !== '' && !isOwn}
   words={{
     keep: t('common.cancel'),
     act: isTaken ? t('locks.waitForIt') : t('locks.takeIt'),
@@ -47,7 +50,7 @@
   <NameField
     label={t('common.lock')}
     example="printer"
-    known={locks.map((lock) => lock.name)}
+    {known}
     bind:value={() => name, (typed) => (draft.value = { name: typed, label })}
   />
   {#if isOwn}<p class="caution" role="status">{t('locks.alreadyYours')}</p>{/if}

@@ -4,6 +4,7 @@
   import Dialog from '../../components/Dialog.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { t } from '../../../shared/language/i18n.ts';
+  import { repeatsName } from '../../format/names.ts';
   import { Operation } from '../../state/operation.svelte.ts';
 
   interface Props {
@@ -42,7 +43,7 @@
   let typed = $state('');
   const operation = new Operation();
   const { busy, failure } = $derived(operation);
-  const able = $derived(ready && !busy && (proof === undefined || typed === proof.text));
+  const able = $derived(ready && !busy && (proof === undefined || repeatsName(typed, proof.text)));
 
   async function act(event: SubmitEvent): Promise<void> {
     event.preventDefault();
@@ -59,13 +60,9 @@
   <form class="grid gap-4" onsubmit={(event) => void act(event)}>
     {@render children()}
     {#if proof}<label>
-        <span class="label">{t('app.typeToConfirm', { what: proof.what })} <code>{proof.text}</code></span><input
-          class="field"
-          bind:value={typed}
-          autocomplete="off"
-          spellcheck="false"
-          required
-        />
+        <span class="label">
+          {t('app.typeToConfirm', { what: proof.what })} <code><bdi>{proof.text}</bdi></code>
+        </span><input class="field" bind:value={typed} autocomplete="off" spellcheck="false" required />
       </label>{/if}
     {#if failure}<FailureCard
         title={typeof failureTitle === 'string' ? failureTitle : failureTitle(failure)}

@@ -81,7 +81,7 @@
                     class="row-link"
                     onclick={() => router.go(router.route.place, item.name, router.route.filters)}
                   >
-                    {item.name}
+                    <bdi>{item.name}</bdi>
                   </button>
                 </td>
                 {@render cells(item)}

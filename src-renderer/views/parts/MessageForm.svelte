@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { t } from '../../../shared/language/i18n.ts';
+  import { typedName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { StoredValue } from '../../state/stored-value.svelte.ts';
   import ConfirmDialog from './ConfirmDialog.svelte';
@@ -39,7 +40,7 @@
   async function sendDraft(): Promise<void> {
     const { name, text, key } = draft;
     const source = kept;
-    await send(name.trim(), text, key);
+    await send(typedName(name, to.known), text, key);
     // What was typed meanwhile is the next draft.
     if (source.value?.key === key) source.value = null;
   }
@@ -52,7 +53,7 @@
   <ConfirmDialog
     {title}
     tone="primary"
-    ready={draft.name.trim() !== ''}
+    ready={typedName(draft.name, to.known) !== ''}
     words={{ keep: t('common.cancel'), act: action, acting: t('common.working') }}
     failureTitle={t('common.actionFailed')}
     run={sendDraft}

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
-  import { looseName } from '../../format/names.ts';
+  import { looseName, typedName } from '../../format/names.ts';
 
   /** The name of a lock, queue or the like. A typing variant of a known name would silently make a second one. */
   let {
@@ -9,7 +9,7 @@
     known,
     value = $bindable(),
   }: { label: string; example: string; known: readonly string[]; value: string } = $props();
-  const name = $derived(value.trim());
+  const name = $derived(typedName(value, known));
   const similar = $derived(
     known.includes(name) ? undefined : known.find((each) => looseName(each) === looseName(name)),
   );
@@ -19,6 +19,7 @@
   <span class="label">{label}</span><input
     class="field"
     bind:value
+    dir="auto"
     placeholder={example}
     autocapitalize="off"
     autocomplete="off"

@@ -20,7 +20,7 @@
 <header class="head">
   <div>
     <div class="flex flex-wrap items-center gap-x-3 gap-y-1">
-      <h1 tabindex="-1" {title}>{title}</h1>
+      <h1 tabindex="-1" {title}><bdi>{title}</bdi></h1>
       {#if source}<StaleChip of={source} />{/if}
     </div>
     {#if about !== ''}<p class="hint">{about}</p>{/if}

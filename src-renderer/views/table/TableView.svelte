@@ -1,6 +1,7 @@
 <script lang="ts">
   import Waypoints from '@lucide/svelte/icons/waypoints';
   import DetailPane from '../../components/DetailPane.svelte';
+  import { typedName } from '../../format/names.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ListPage from '../parts/ListPage.svelte';
@@ -21,7 +22,7 @@
 
   function search(event: SubmitEvent): void {
     event.preventDefault();
-    app.router.go('table', typed.trim() || null);
+    app.router.go('table', typedName(typed, names) || null);
   }
 
   async function send(name: string, value: string): Promise<void> {

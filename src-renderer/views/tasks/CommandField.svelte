@@ -15,6 +15,14 @@
     /** Shown below the field. */
     hint?: Snippet;
   }
+  interface Chip {
+    readonly on: readonly string[];
+    /** Whether the command runs once on each machine. */
+    readonly isEach?: boolean;
+    readonly label: string;
+    readonly title?: string;
+    readonly checked: boolean;
+  }
   /** A command, and the machines that run it. */
   const { draft, invalid, placeholder, children, hint }: Props = $props();
   const app = useApp();
@@ -25,27 +33,25 @@
       .filter(({ role }) => role !== 'observer')
       .sort((one, other) => naturalOrder(one.name, other.name)),
   );
-  /** No machine has a name with a comma, since that separates names. */
-  const all = ',';
-  const chosen = $derived(draft.on || (draft.each === 'machines' ? all : ''));
-  const chips = $derived([
-    { value: '', label: t('newJob.anyMachine'), title: t('newJob.onceHint') },
+  const named = $derived(draft.on.length === 1 ? peers.find(({ name }) => name === draft.on[0]) : undefined);
+  const isForAll = $derived(draft.on.length === 0 && draft.each === 'machines');
+  const chips = $derived<readonly Chip[]>([
+    { on: [], label: t('newJob.anyMachine'), title: t('newJob.onceHint'), checked: draft.on.length === 0 && !isForAll },
     ...(['once', 'machines'].includes(draft.each)
-      ? [{ value: all, label: t('common.all'), title: t('newJob.eachMachineHint') }]
+      ? [{ on: [], isEach: true, label: t('common.all'), title: t('newJob.eachMachineHint'), checked: isForAll }]
       : []),
-    ...peers.map(({ name, state, os }) => ({
-      value: name,
+    ...peers.map(({ id, name, state, os }) => ({
+      on: [name],
       label: state === 'online' ? name : `${name} ${t('newJob.notOnline')}`,
       title: systemName(os),
+      checked: id === named?.id,
     })),
-    ...(draft.on === '' || peers.some(({ name }) => name === draft.on)
-      ? []
-      : [{ value: draft.on, label: draft.on, title: undefined }]),
+    ...(draft.on.length === 0 || named ? [] : [{ on: draft.on, label: draft.on.join(', '), checked: true }]),
   ]);
 
-  function choose(value: string): void {
-    draft.on = value === all ? '' : value;
-    if (value === all || draft.each === 'machines') draft.each = value === all ? 'machines' : 'once';
+  function choose({ on, isEach = false }: Chip): void {
+    draft.on = on;
+    if (isEach || draft.each === 'machines') draft.each = isEach ? 'machines' : 'once';
   }
 
   function press(event: KeyboardEvent & { currentTarget: HTMLTextAreaElement }): void {
@@ -60,7 +66,7 @@
 
   // As with ssh, a line is written for the machine that it names, and otherwise for the user's own.
   $effect(() => {
-    const machine = peers.find(({ name }) => name === draft.on) ?? peers.find(({ self }) => self);
+    const machine = named ?? peers.find(({ self }) => self);
     draft.isForWindows = systemName(machine?.os ?? '') === 'Windows';
   });
 
@@ -94,16 +100,16 @@
 </div>
 <div class="chips" role="radiogroup" aria-labelledby="{id}-on">
   <span class="hint" id="{id}-on">{t('newJob.runOn')}</span>
-  {#each chips as { value, label, title }, at (at)}
+  {#each chips as chip, at (at)}
     <!-- After a click the user types on. The arrow keys keep the focus in the group. -->
-    <label class="chip" {title}>
+    <label class="chip" title={chip.title}>
       <input
         type="radio"
         name="{id}-on"
-        checked={value === chosen}
-        onchange={() => choose(value)}
+        checked={chip.checked}
+        onchange={() => choose(chip)}
         onclick={({ detail }) => detail > 0 && field?.focus()}
-      />{label}
+      /><bdi>{chip.label}</bdi>
     </label>
   {/each}
 </div>

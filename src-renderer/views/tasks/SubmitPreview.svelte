@@ -44,7 +44,7 @@
 
   /** The machines by the reason why they cannot run the job. If one was chosen, the others do not matter. */
   function verdictsOf({ machines }: Preview): ReadonlyMap<string | null, Preview['machines']> {
-    const chosen = machines.filter(({ node }) => node.name === draft.on);
+    const chosen = machines.filter(({ node }) => draft.on.includes(node.name));
     // The warnings say why a machine is left out of a job for all.
     const shown = draft.each === 'machines' ? machines.filter(({ able, missing }) => able || missing) : machines;
     return Map.groupBy(chosen.length > 0 ? chosen : shown, ({ able, reason }) => (able ? null : reason));

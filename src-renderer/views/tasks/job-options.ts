@@ -216,11 +216,11 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
         option('needs', t('newJob.itNeeds'), text(field('needs')), {
           placeholder: 'gpu, ram>=8G, os=linux, tag:studio, ffmpeg>=6',
         }),
-        option('prefer', t('newJob.prefer'), text(field('prefer')), {
+        option('prefer', t('newJob.prefer'), text(field('prefer'), true), {
           hint: t('newJob.preferHint'),
           placeholder: t('newJob.preferPlaceholder'),
         }),
-        option('notOn', t('common.neverOn'), text(field('notOn')), { placeholder: t('newJob.machinesWithCommas') }),
+        option('notOn', t('common.neverOn'), text(field('notOn'), true), { placeholder: t('newJob.machinePerLine') }),
         option('realHome', t('newJob.realHome'), copiedSwitch('realHome'), { hint: t('newJob.realHomeHint') }),
         option('memory', t('common.memoryPerTask'), text(field('memory')), {
           hint: t('newJob.atMost'),

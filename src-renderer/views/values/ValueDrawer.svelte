@@ -15,10 +15,12 @@
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
-    /** The key, or `+` to create a new one. */
-    name: string;
+    /** The key, or null to create a new one. */
+    name: string | null;
     /** The keys that exist. */
     names: readonly string[];
+    /** The filters of the list beside it. */
+    filters: Readonly<Record<string, string>>;
   }
   /** What was typed, and the revision that it is based on, which is 0 for a key that did not exist. */
   interface Edit {
@@ -26,11 +28,12 @@
     readonly text: string;
     readonly revision: number;
   }
-  const { name, names }: Props = $props();
+  const { name: opened, names, filters }: Props = $props();
   const app = useApp();
   // svelte-ignore state_referenced_locally
-  const isNew = name === '+';
+  const isNew = opened === null;
   // svelte-ignore state_referenced_locally
+  const name = opened ?? '';
   const edit = new StoredValue<Edit>('sessionStorage', 'value', app.overview.view?.swarm?.id ?? '', name);
   const stored = isNew
     ? null
@@ -41,10 +44,10 @@
   const operation = new Operation();
   const entry = $derived(stored?.view?.entry ?? null);
   const revision = $derived(entry?.revision ?? 0);
-  const form = $derived(edit.value ?? { key: isNew ? '' : name, text: entry?.value ?? '', revision });
+  const form = $derived(edit.value ?? { key: name, text: entry?.value ?? '', revision });
   const isOvertaken = $derived(!operation.busy && form.revision !== revision);
   let deleting = $state<number | null>(null);
-  const close = (): void => app.router.go('values', null, app.router.route.filters);
+  const close = (): void => app.router.go('values', null, filters);
 
   // An edit is over once the store has it, even if the answer to the write was lost.
   $effect(() => {
@@ -66,8 +69,8 @@
       // What was typed meanwhile is the next edit.
       const text = edit.value?.text ?? value;
       edit.value = text === value ? null : { key, text, revision: saved.revision };
-      const { place, item, filters } = app.router.route;
-      if (isNew && place === 'values' && item === name)
+      const { route } = app.router;
+      if (isNew && route.place === 'values' && 'new' in route.filters)
         app.router.go('values', key, key.startsWith(filters['prefix'] ?? '') ? filters : {});
     });
   }

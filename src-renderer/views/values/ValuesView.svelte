@@ -17,6 +17,8 @@
   const app = useApp();
   const prefix = $derived(app.router.route.filters['prefix'] ?? '');
   const item = $derived(app.router.route.item);
+  const isAdding = $derived(item === null && 'new' in app.router.route.filters);
+  const filters = $derived<Record<string, string>>(prefix === '' ? {} : { prefix });
   const keys = pageView(
     () => prefix,
     (client, wanted, signal) => client.kv.watchKeys({ prefix: wanted }, { signal }),
@@ -31,14 +33,14 @@
     {#if !app.isObserver}<button
         type="button"
         class="button button-primary"
-        onclick={() => app.router.go('values', '+', app.router.route.filters)}
+        onclick={() => app.router.go('values', null, { ...filters, new: 'key' })}
       >
         <Plus size={15} />{t('values.newKey')}
       </button>{/if}
   </PageHead>
   {#if keys.failure}<FailureCard title={t('values.loadFailed')} failure={keys.failure} />{/if}
 
-  <ListWithDetail label={t('values.keys')} split={item !== null} detailPx={400}>
+  <ListWithDetail label={t('values.keys')} split={item !== null || isAdding} detailPx={400}>
     {#if values === null}{#if !keys.failure}<Skeleton rows={5} />{/if}
     {:else if values.entries.length === 0}
       <EmptyState
@@ -69,9 +71,9 @@
                   <button
                     type="button"
                     class="row-link key"
-                    onclick={() => app.router.go('values', entry.key, app.router.route.filters)}
+                    onclick={() => app.router.go('values', entry.key, filters)}
                   >
-                    {entry.key}
+                    <bdi>{entry.key}</bdi>
                   </button>{#if entry.endsWith}<span class="chip" title={t('values.ephemeralTooltip')}>
                       {t('values.ephemeralUntil', { name: entry.endsWith.name })}
                     </span>{/if}
@@ -92,7 +94,7 @@
         </p>{/if}
     {/if}
     {#snippet detail()}
-      {#if item !== null}{#key item}<ValueDrawer name={item} {names} />{/key}{/if}
+      {#if item !== null || isAdding}{#key item}<ValueDrawer name={item} {names} {filters} />{/key}{/if}
     {/snippet}
   </ListWithDetail>
 
@@ -129,8 +131,6 @@
   .key {
     font-family: var(--font-mono);
     font-size: 12.5px;
-    overflow-wrap: anywhere;
-    text-align: start;
   }
   .value {
     max-width: 420px;

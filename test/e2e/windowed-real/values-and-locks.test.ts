@@ -48,7 +48,7 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
   it('refuses a value that is too long instead of cutting it, and lists a key created under a filter', async () => {
     const { page } = window;
     const field = page.getByLabel('Value', { exact: true });
-    await window.go('#/values/+?prefix=other');
+    await window.go('#/values?new=key&prefix=other');
     await page.getByLabel('Key', { exact: true }).fill('essay');
     await field.fill('x'.repeat(20_000));
     await window.click(/^Save$/);
@@ -75,7 +75,7 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
   it('says that a new key exists already, and leaves room for values beside a long key', async () => {
     const { page } = window;
     await desk().kv.put({ key: 'k'.repeat(500), value: 'a few short words' });
-    await window.go('#/values/+');
+    await window.go('#/values?new=key');
     await page.getByLabel('Key', { exact: true }).fill('essay');
     await window.click(/^Save$/);
     await window.sees('The key essay already exists.');

@@ -47,3 +47,10 @@ test('a draft that is too large makes the browser ask, and no older one comes ba
 test('a damaged entry gives an empty form', () => {
   expect(load(new Map([['skein.draft.job', '{"fields":{"command":"x"}}']])).draft.isEmpty).toBe(true);
 });
+
+test('a draft of release 0.9 keeps its machines, which it separated by commas', () => {
+  const fields = { command: 'x', on: 'desk, attic', notOn: 'nas, pc', prefer: '' };
+  const stored = JSON.stringify({ ...new SubmitDraft().snapshot(), fields });
+  const { submission } = load(new Map([['skein.draft.job', stored]])).draft;
+  expect(submission).toMatchObject({ on: ['desk', 'attic'], notOn: ['nas', 'pc'] });
+});

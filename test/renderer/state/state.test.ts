@@ -270,7 +270,7 @@ describe('the submit form', () => {
       { type: 'numbers', numbers: [1, 3, 5] },
     ];
     for (const one of each) {
-      const more = { env: { A: '1=2' }, lock: 'x', timeoutMs: 90_000, overwrite: true, on: ['desk', 'attic'] };
+      const more = { env: { A: '1=2' }, lock: 'x', timeoutMs: 90_000, overwrite: true, on: ['desk, left', 'attic'] };
       const asked = submissionSchema.parse({ ...rest, ...more, each: one });
       const draft = new SubmitDraft();
       draft.fill(asked);
@@ -297,7 +297,7 @@ describe('the submit form', () => {
       timeoutMs: 60_000,
       on: 'desk',
       needs: 'gpu',
-      notOn: ['attic'],
+      notOn: ['attic, north', 'cellar'],
       prefer: ['tag:studio'],
       policy: 'round-robin',
       slots: 2,

@@ -54,7 +54,7 @@ export const management = {
     .output(z.object({ output: z.unknown() })),
   /** The last changes that admins made to this machine from elsewhere, newest first. */
   changes: procedure.output(z.array(managementChangeSchema)),
-  /** Renames a machine. Another machine must allow management. Schedules that use the old name keep working. */
+  /** Renames this machine, for which an admin must be online, or as an admin another that allows management. Schedules that use the old name keep working. */
   rename: procedure
     .input(z.object({ machine, name: z.string().check(z.maxLength(200)), ...fencedFields }))
     .output(nodeRefSchema),

@@ -7,6 +7,7 @@ import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
 import type { OpenedPeer, PeerOpening } from '../services/peer-lifecycle.ts';
 import { recordDestinations } from '../services/plans/results-disk.ts';
 import type { ConsensusParts, LockParts, RunningPeer, SchedulingParts } from '../services/running-peer.ts';
+import { serveOwnNames } from '../services/swarm/own-name.ts';
 import { serveRemovalHandover } from '../services/swarm/removal-handover.ts';
 import { openAutomationParts } from './automation.ts';
 import { openConsensusStack } from './consensus.ts';
@@ -65,6 +66,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   };
   await endRightsOfDeparted(machine, consensus, parts);
   serveRemovalHandover(peer);
+  serveOwnNames(peer, systemClock);
   await cancellations.load();
   await startParts(stack, parts);
   cancellations.start();

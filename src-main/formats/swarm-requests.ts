@@ -134,6 +134,17 @@ export const swarmRequests = {
     refusal: (failure) => ({ failure }),
     keepsAlive: true,
   }),
+  /** Asks an admin to sign the sender's new name. `membership` is the encoded set that has it. */
+  renameSelf: defineRequest({
+    service: 'rename',
+    who: anyMember,
+    request: message(KiB, z.object({ name: text(200) })),
+    response: explained(
+      9 * MiB,
+      z.union([z.object({ failure: failureField }), z.object({ membership: text(4 * MiB) })]),
+    ),
+    timeoutMs: 10_000,
+  }),
   /** `lost` says what only the machine has, after it has passed on all that it could. */
   handOverBeforeRemoval: defineRequest({
     service: 'hand-over',

@@ -20,6 +20,8 @@ export type { Member } from './resolve-membership.ts';
  * refused, never dropped silently.
  */
 export const membershipRecordsMax = 4_000;
+/** How many grants a member may have before it can no longer rename itself, so that it cannot fill the set. */
+export const grantsForRenamingMax = 16;
 /** The maximum size of an encoded set; longer input is rejected without parsing. */
 export const membershipBytesMax = 4 * 1_024 * 1_024;
 
@@ -137,6 +139,23 @@ export class MembershipSet {
     const { records, valid } = this.#known;
     const known = { ...this.#known, records: [...records, ...removed], valid: new Set([...valid, ...removed]) };
     return this.#addOwn([...removal, ...signAdmission(signer, known, options)]);
+  }
+
+  /**
+   * Signs and adds a grant for a name that a member has asked for. It repeats the serial of the grant in force and wins by its
+   * date, so it cannot undo a change of role that this admin has not seen yet. Fails with `not-authorised`, `not-found` or
+   * `limit-reached`.
+   */
+  rename(signer: Signer, options: Pick<Admission, 'member' | 'name' | 'now'>): Result<null> {
+    if (this.member(signer.id)?.role !== 'admin') return notAdmin(msg('join.admitMembers'));
+    const { member } = options;
+    const role = this.member(member)?.role;
+    if (role === undefined) return fail('not-found', msg('join.notAMember', { member }));
+    const grants = [...this.#resolution.valid].filter(({ kind, body }) => kind === 'grant' && body.member === member);
+    if (grants.length >= grantsForRenamingMax)
+      return fail('limit-reached', msg('swarm.renamedTooOften'), msg('swarm.askAdminToRename'));
+    const serial = Math.max(1, ...grants.map(({ body }) => body.serial));
+    return this.#addOwn(signAdmission(signer, this.#known, { ...options, role }, serial));
   }
 
   /** Signs and adds a revocation; a member may always revoke itself. Fails with `not-authorised`, `not-found` or `limit-reached`. */

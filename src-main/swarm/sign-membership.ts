@@ -34,10 +34,14 @@ const serialsAhead = 8;
 const leapMsMax = 100 * 365 * 24 * 3_600_000;
 
 /** Signs a grant that references the signer's own grants and every removal that it supersedes. */
-export function signAdmission(signer: Signer, known: SignerKnowledge, options: Admission): readonly SignedRecord[] {
+export function signAdmission(
+  signer: Signer,
+  known: SignerKnowledge,
+  options: Admission,
+  serial = Math.min(highestSerial(options.member, known) + 1, recordNumberMax),
+): readonly SignedRecord[] {
   const { now, ...grant } = options;
   const removals = known.records.filter((record) => isRemoval(record) && record.body.member === grant.member);
-  const serial = Math.min(highestSerial(grant.member, known) + 1, recordNumberMax);
   const common = { ...grant, swarm: known.swarm, issuedAt: nextIssueTime(known, now), serial };
   return signInChunks([...ownGrants(signer, known), ...removals], (knows) => signGrant(signer, { ...common, knows }));
 }

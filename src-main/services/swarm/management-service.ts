@@ -12,21 +12,15 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
 import { withTextsOf } from '../../formats/texts.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { isNameTaken } from '../../swarm/member-names.ts';
-import type { Signer } from '../../swarm/signature.ts';
-import type { MembershipSet, Member } from '../../swarm/membership-set.ts';
-import { isDisplayName, nameCharsMax } from '../../swarm/signed-records.ts';
+import type { Member } from '../../swarm/membership-set.ts';
 import { resolveMember, type NodeRef } from '../common/name-resolution.ts';
 import { type PeerHolder, requirePeer } from '../common/peer-holder.ts';
-import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { ManagedMachine } from './managed-machine.ts';
+import { askForOwnName, checkNewName, type OwnNameDependencies } from './own-name.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 
-export interface ManagementDependencies {
+export interface ManagementDependencies extends OwnNameDependencies {
   readonly self: NodeId;
-  readonly signer: Signer;
-  readonly membership: MembershipSet;
-  readonly rpc: PeerRpc;
 }
 
 export interface ManagementOptions {
@@ -58,12 +52,13 @@ export function createManagementService({ holder, managed, clock }: ManagementOp
     rename: async (input, { signal }) => {
       const [peer, member] = find(input.machine);
       const name = input.name.trim();
-      requireAdmin(peer);
-      if (!isDisplayName(name))
-        throw usageError(msg('swarm.invalidName', { max: nameCharsMax }), msg('swarm.chooseOtherName'));
-      if (isNameTaken(peer.membership.members(), { id: member.id, name }))
-        throw failureError('already-exists', msg('swarm.nameInUse', { name }), msg('swarm.chooseOtherName'));
+      if (member.id !== peer.self) requireAdmin(peer);
+      unwrapResult(checkNewName(peer.membership, member.id, name));
       if (name === member.name) return { id: member.id, name };
+      if (member.id === peer.self && member.role !== 'admin') {
+        await askForOwnName(peer, name, signal);
+        return { id: member.id, name };
+      }
       if (member.id !== peer.self)
         await manage(peer, member, { procedure: 'management.rename', input: { name } }, signal);
       // Looked up again: a grant would undo a removal or a change of role that arrived meanwhile.

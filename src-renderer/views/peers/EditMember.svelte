@@ -31,12 +31,7 @@
   {onclose}
 >
   {#if mayRename}<label>
-      <span class="label">{t('common.name')}</span><input
-        class="field"
-        bind:value={fields.name}
-        maxlength="60"
-        required
-      />
+      <span class="label">{t('common.name')}</span><input class="field" bind:value={fields.name} dir="auto" required />
     </label>{/if}
   {#if !peer.self}<RadioCards legend={t('machines.role')} name="role" {choices} bind:chosen={fields.role} />{/if}
 </ConfirmDialog>

@@ -76,7 +76,7 @@
   </section>
 {/if}
 <div class="action-list">
-  {#if app.isAdmin}<button type="button" onclick={() => (dialog = 'edit')}>
+  {#if app.isAdmin || peer.self}<button type="button" onclick={() => (dialog = 'edit')}>
       <Pencil size={15} />{peer.self
         ? t('machines.rename')
         : mayRename

@@ -5,7 +5,11 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
-import { decodeMembership, membershipRecordsMax } from '../../../src-main/swarm/membership-set.ts';
+import {
+  decodeMembership,
+  grantsForRenamingMax,
+  membershipRecordsMax,
+} from '../../../src-main/swarm/membership-set.ts';
 import type { MembershipSet } from '../../../src-main/swarm/membership-set.ts';
 import { signGrant, signRevocation } from '../../../src-main/swarm/signed-records.ts';
 import type { SignedRecord } from '../../../src-main/swarm/signed-records.ts';
@@ -39,6 +43,22 @@ function withRecords(set: MembershipSet, records: readonly unknown[]): string {
 }
 const recordsOf = (set: MembershipSet): SignedRecord[] =>
   (JSON.parse(set.encode()) as { records: SignedRecord[] }).records;
+
+test('names that a member asks for never undo a concurrent change of its role, and are limited in number', () => {
+  const set = newSwarm();
+  must(admit(set, founder, alice.id, 'admin'));
+  must(admit(set, founder, bob.id));
+  const unaware = copyOf(set);
+  must(admit(set, founder, bob.id, 'observer'));
+  const rename = (name: string) => unaware.rename(alice, { member: bob.id, name, now: wallTime(0) });
+  for (let count = 1; count < grantsForRenamingMax; count++) {
+    must(rename(`name ${count}`));
+    expect(unaware.member(bob.id)).toMatchObject({ name: `name ${count}`, role: 'worker' });
+  }
+  expect(rename('one more')).toMatchObject({ ok: false, failure: { code: 'limit-reached' } });
+  must(set.merge(unaware.encode()));
+  expect(set.member(bob.id)?.role).toBe('observer');
+});
 
 test('the founder is the first admin, and admins admit others', () => {
   const set = newSwarm();

@@ -11,7 +11,7 @@ export function addMemberCommands(peer: Command, run: ActionFactory): void {
   peer
     .command('rename')
     .argument('<name>', 'new name')
-    .description('rename this machine or another (admins only)')
+    .description('rename this machine or, as an admin, another')
     .addOption(machineOption('rename this other machine, which must allow management'))
     .action(run(rename));
   peer

@@ -29,8 +29,8 @@
       <tbody>
         {#each messages.slice(0, shownMax) as { id, to, box, at, reason, isGivenUp } (id)}
           <tr>
-            <td>{to.name}</td>
-            <td>{box}</td>
+            <td><bdi>{to.name}</bdi></td>
+            <td><bdi>{box}</bdi></td>
             <td>{formatAgo(at, app.clock.wallTime)}</td>
             <td class={{ 'text-bad': isGivenUp }}>{reason === '' ? t('mail.onItsWay') : reason}</td>
             <td class="number">

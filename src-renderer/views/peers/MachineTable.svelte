@@ -85,7 +85,7 @@
               title={peer.name}
               onclick={() => app.router.go('peers', peer.id, app.router.route.filters)}
             >
-              <span class="line-clamp-2">{peer.name}</span>
+              <span class="line-clamp-2"><bdi>{peer.name}</bdi></span>
             </button>
             {#if peer.self}<span class="hint">{t('common.you')}</span>{/if}
             {#if peer.coordinator}<span

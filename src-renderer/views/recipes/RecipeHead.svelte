@@ -37,7 +37,7 @@
 <span class="head">
   <span class="icon"><Icon size={20} /></span>
   <span class="grid min-w-0">
-    <strong>{job === undefined ? t('recipes.ownCommand') : recipeTitle(job)}</strong>
+    <strong><bdi>{job === undefined ? t('recipes.ownCommand') : recipeTitle(job)}</bdi></strong>
     <span class="hint">{job === undefined ? t('recipes.ownCommandAbout') : recipeAbout(job)}</span>
   </span>
 </span>

@@ -95,7 +95,7 @@
   }}
 >
   <div class="card-head justify-between">
-    <h2 class="wrap-anywhere">{recipeTitle(job)}</h2>
+    <h2><bdi>{recipeTitle(job)}</bdi></h2>
     {#if job.by !== null}<span class="hint wrap-anywhere">{t('newJob.savedBy', { name: job.by.name })}</span>{/if}
   </div>
   <div class="card-body parts">

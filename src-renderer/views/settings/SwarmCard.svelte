@@ -22,7 +22,7 @@
     <div class="card-body">
       <dl class="facts">
         <dt>{t('common.name')}</dt>
-        <dd>{overview.swarm.name}</dd>
+        <dd><bdi>{overview.swarm.name}</bdi></dd>
         <dt>{t('common.identity')}</dt>
         <dd class="flex items-center gap-2">
           <code title={overview.swarm.id}>{shortId(overview.swarm.id)}</code><CopyButton
@@ -31,7 +31,9 @@
           />
         </dd>
         <dt>{t('common.thisMachine')}</dt>
-        <dd>{overview.self.name} <code class="hint" title={overview.self.id}>{shortId(overview.self.id)}</code></dd>
+        <dd>
+          <bdi>{overview.self.name}</bdi> <code class="hint" title={overview.self.id}>{shortId(overview.self.id)}</code>
+        </dd>
         <dt>{t('settings.reachedAt')}</dt>
         <dd>
           {#each overview.self.addresses as address (address)}<code class="block">{address}</code>{:else}{t(

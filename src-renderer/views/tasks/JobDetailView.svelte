@@ -125,7 +125,7 @@
       <div class="-ms-2 flex min-w-0 grow basis-60 items-center gap-1">
         <IconButton icon={ArrowLeft} label={t('common.allJobs')} onclick={() => app.router.go('tasks')} />
         <!-- A job without a name is called by its command, which may be a whole script. -->
-        <h1 class="me-2 line-clamp-2 wrap-anywhere" tabindex="-1" {title}>{title}</h1>
+        <h1 class="me-2 line-clamp-2 wrap-anywhere" tabindex="-1" {title}><bdi>{title}</bdi></h1>
         {#if job !== null && !isGone}<JobNeighbours {job} {chain} />{/if}
         {#if !isGone}<StaleChip of={app.job} />{/if}
       </div>

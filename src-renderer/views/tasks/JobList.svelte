@@ -162,7 +162,7 @@
                         title={job.command}
                         onclick={() => app.router.go('tasks', String(job.id))}
                       >
-                        <span class="id">{job.id}</span>{jobTitle(job)}
+                        <span class="id">{job.id}</span><bdi>{jobTitle(job)}</bdi>
                       </button>
                       {#if job.submitter.id !== self}<span class="hint truncate">
                           {t('jobs.fromMachine', { name: job.submitter.name })}

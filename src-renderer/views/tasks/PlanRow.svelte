@@ -61,7 +61,7 @@
       {#if problem === undefined}<CalendarClock size={16} />{:else}<TriangleAlert size={16} />{/if}
     </span>
     <span class="grid min-w-0 grid-cols-1">
-      <strong class="truncate font-medium" title={name}>{name}</strong>
+      <strong class="truncate font-medium" title={name}><bdi>{name}</bdi></strong>
       <span class="hint">{planTrigger(plan)}</span>
     </span>
   </button>

@@ -56,9 +56,9 @@
         onread={(read) => (preview = read)}
       />{/key}{/if}
   <div class="name">
-    {#if !isThere}<span>{file.name}</span>
+    {#if !isThere}<bdi>{file.name}</bdi>
     {:else}<button type="button" class="row-link" aria-expanded={isOpen} onclick={() => (opened = isOpen ? '' : key)}>
-        {file.name}
+        <bdi>{file.name}</bdi>
       </button>{/if}
     <span class="hint" title={input?.name}>
       {#if input !== undefined}<span class="origin">

@@ -6,6 +6,8 @@
   interface Props {
     title: string;
     onclose: () => void;
+    /** Asked when the user presses Escape or the close button. A browser lets a second Escape through in any case. */
+    mayClose?: () => boolean;
     children: Snippet;
     width?: 'narrow' | 'wide';
     /** Closing would stop work, so a click beside the dialog does not close it. Nor does it once anything has been entered. */
@@ -13,7 +15,7 @@
     /** Keeps the top edge in place when the content changes. */
     anchored?: boolean;
   }
-  const { title, onclose, children, width = 'narrow', busy = false, anchored = false }: Props = $props();
+  const { title, onclose, mayClose = () => true, children, width = 'narrow', busy = false, anchored = false }: Props = $props();
   let hasInput = false;
   let wasPressedBeside = false;
 
@@ -45,6 +47,7 @@
   aria-label={title}
   {@attach open}
   onclose={(event) => isOnDialog(event) && onclose()}
+  oncancel={(event) => isOnDialog(event) && !mayClose() && event.preventDefault()}
   oninputcapture={() => (hasInput = true)}
   onpointerdown={(event) => (wasPressedBeside = isOnDialog(event))}
   onclick={closeIfBeside}
@@ -56,7 +59,7 @@
         type="button"
         class="button button-quiet button-icon button-small"
         aria-label={t('common.close')}
-        onclick={onclose}
+        onclick={() => mayClose() && onclose()}
       >
         <X size={16} />
       </button>

@@ -17,18 +17,16 @@
   const meant = $derived(typedName(name, known));
   const isOwn = $derived(holdsLock(app, meant));
   const isTaken = $derived(!isOwn && locks.some((lock) => lock.name === meant && lock.status.kind !== 'free'));
+  let wanted = '';
 
   async function take(): Promise<void> {
-    const wanted = meant;
+    wanted = meant;
     if (isTaken) void requestLock(app, wanted, label.trim());
     else {
       await app.client.locks.acquire({ name: wanted, label: label.trim() });
       app.notices.good(t('locks.acquired', { name: wanted }), t('locks.acquiredHint'));
     }
     draft.value = null;
-    // Closing first takes the dialog out of the history, or Back would open it again.
-    onclose();
-    app.router.go('locks', wanted);
   }
 </script>
 
@@ -43,6 +41,7 @@
   }}
   failureTitle={({ code }) => (code === 'precondition-failed' ? t('locks.alreadyHeld') : t('locks.acquireFailed'))}
   run={take}
+  ondone={() => app.router.go('locks', wanted)}
   oncancel={() => (draft.value = null)}
   {onclose}
 >

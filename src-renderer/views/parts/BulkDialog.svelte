@@ -8,6 +8,7 @@
   import { SvelteMap } from 'svelte/reactivity';
   import { t } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
+  import { useApp } from '../../state/app.svelte.ts';
   import { failedOutcome, type BulkAction, type Outcome } from './bulk-action.ts';
 
   /** Confirms an action on several rows, then lists the outcome for each. */
@@ -34,7 +35,12 @@
   const icons = { working: Hourglass, done: CircleCheck, skipped: CircleMinus, failed: CircleX };
   const outcomes = new SvelteMap<Row['id'], Outcome>();
   const stopping = new AbortController();
-  onDestroy(() => stopping.abort());
+  const { notices } = useApp();
+  let isShown = true;
+  onDestroy(() => {
+    isShown = false;
+    stopping.abort();
+  });
   let phase = $state<'asking' | 'acting' | 'stopping' | 'ended'>('asking');
   let closeButton = $state<HTMLButtonElement>();
 
@@ -57,17 +63,36 @@
     );
     for (const { id } of [...withKind(), ...withKind('working')]) outcomes.set(id, rest);
     phase = 'ended';
+    if (!isShown) reportInNotice();
   }
 
-  /** The dialog stays open, to show what was done until then. */
-  function stop(): void {
+  const describeCounts = (): string =>
+    t('common.outcomeCounts', {
+      done: withKind('done').length,
+      total: opened.rows.length,
+      failed: withKind('failed').length,
+      skipped: withKind('skipped').length,
+    });
+
+  function reportInNotice(): void {
+    const message = t('app.outcomeOf', { title: opened.title, outcome: describeCounts() });
+    const [failed] = withKind('failed');
+    if (failed === undefined) notices.good(message);
+    else notices.bad({ code: 'task-failed', message, hint: `${nameOf(failed)}: ${outcomeOf(failed)?.text}` });
+  }
+
+  /** The first attempt to close stops the action. The dialog stays open, to show what was done until then. */
+  function mayClose(): boolean {
+    if (phase !== 'acting') return true;
     phase = 'stopping';
     stopping.abort();
+    return false;
   }
 </script>
 
-<Dialog title={opened.title} width={opened.rows.length > 1 ? 'wide' : 'narrow'} busy={phase === 'acting'} {onclose}>
-  {#if phase === 'asking'}{@render children?.()}{:else if phase === 'acting'}<p>{t('machines.keepOpen')}</p>{/if}
+<Dialog title={opened.title} width={opened.rows.length > 1 ? 'wide' : 'narrow'} busy={phase === 'acting'} {mayClose} {onclose}>
+  {#if phase === 'asking'}{@render children?.()}{:else if phase === 'acting'}<p>{t('machines.keepOpen')}</p>
+  {:else if phase === 'stopping'}<p class="caution" role="alert">{t('app.tooLateForBegun')}</p>{/if}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ul tabindex="0" aria-label={t('common.selection')}>
     {#each opened.rows as row (row.id)}
@@ -81,16 +106,11 @@
   </ul>
   <div class="flex flex-wrap items-center justify-end gap-2">
     <p role="status" class="me-auto">
-      {#if phase !== 'asking'}{t('common.outcomeCounts', {
-          done: withKind('done').length,
-          total: opened.rows.length,
-          failed: withKind('failed').length,
-          skipped: withKind('skipped').length,
-        })}{:else if withKind('skipped').length > 0}{t('machines.willBeSkipped', {
+      {#if phase !== 'asking'}{describeCounts()}{:else if withKind('skipped').length > 0}{t('machines.willBeSkipped', {
           count: withKind('skipped').length,
         })}{/if}
     </p>
-    <button type="button" class="button" bind:this={closeButton} onclick={phase === 'acting' ? stop : onclose}>
+    <button type="button" class="button" bind:this={closeButton} onclick={() => mayClose() && onclose()}>
       {phase === 'asking' ? t('machines.notNow') : phase === 'acting' ? t('common.stopHere') : t('common.close')}
     </button>
     {#if phase === 'asking'}<button

@@ -5,7 +5,9 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { repeatsName } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
+  import { rememberPage } from '../../state/remember-page.ts';
 
   interface Props {
     title: string;
@@ -19,9 +21,13 @@
     tone?: 'danger' | 'primary';
     failureTitle: string | ((failure: Failure) => string);
     /** Performs the action. If it throws, the failure is shown and the dialog stays open. */
-    run: () => Promise<void>;
+    run: (signal: AbortSignal) => Promise<void>;
+    /** Set it only if `run` stops when its signal aborts. It is shown when the user cancels the running action. */
+    stoppedNotice?: string;
+    /** Called after a success, unless the user has tried to cancel or has left the page. Navigate here, not in `run`. */
+    ondone?: () => void;
     onclose: () => void;
-    /** Called before `onclose` for the cancel button, but not for Escape or the close button. */
+    /** Called before `onclose` for the cancel button, but not for Escape, the close button or while the action runs. */
     oncancel?: () => void;
     children: Snippet;
     /** Content shown between the confirmation field and the buttons. */
@@ -35,28 +41,65 @@
     tone = 'danger',
     failureTitle,
     run,
+    stoppedNotice,
+    ondone,
     onclose,
     oncancel,
     children,
     after,
   }: Props = $props();
+  const app = useApp();
   let typed = $state('');
+  /** Whether the user has tried to cancel the running action. */
+  let isTooLate = $state(false);
+  const stopping = new AbortController();
   const operation = new Operation();
   const { busy, failure } = $derived(operation);
   const able = $derived(ready && !busy && (proof === undefined || repeatsName(typed, proof.text)));
 
   async function act(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (able && (await operation.run(run))) onclose();
+    if (!able) return;
+    // The dialog and its props may be gone when the action ends.
+    const asked = { title, ondone };
+    const isOnSamePage = rememberPage(app.router);
+    const hasSucceeded = await operation.run(runUnlessStopped, title);
+    const isAwaited = !isTooLate && isOnSamePage();
+    isTooLate = false;
+    if (!hasSucceeded || stopping.signal.aborted) return;
+    if (operation.isShown) onclose();
+    if (isAwaited) asked.ondone?.();
+    else app.notices.good(t('app.carriedOut', { title: asked.title }));
+  }
+
+  async function runUnlessStopped(): Promise<void> {
+    try {
+      await run(stopping.signal);
+    } catch (error) {
+      if (!stopping.signal.aborted) throw error;
+    }
+  }
+
+  /** The first attempt to cancel an action that cannot be stopped leaves the dialog open, to say so. */
+  function mayClose(): boolean {
+    if (!busy || isTooLate) return true;
+    if (stoppedNotice === undefined) {
+      isTooLate = true;
+      return false;
+    }
+    stopping.abort();
+    app.notices.good(stoppedNotice);
+    return true;
   }
 
   function cancel(): void {
-    oncancel?.();
+    if (!mayClose()) return;
+    if (!busy) oncancel?.();
     onclose();
   }
 </script>
 
-<Dialog {title} {busy} {onclose}>
+<Dialog {title} {busy} {mayClose} {onclose}>
   <form class="grid gap-4" onsubmit={(event) => void act(event)}>
     {@render children()}
     {#if proof}<label>
@@ -69,8 +112,9 @@
         {failure}
       />{/if}
     {@render after?.()}
+    {#if isTooLate}<p class="caution" role="alert">{t('app.tooLate')}</p>{/if}
     <div class="flex justify-end gap-2">
-      <button type="button" class="button" onclick={cancel}>{words.keep}</button>
+      <button type="button" class="button" onclick={cancel}>{isTooLate ? t('common.close') : words.keep}</button>
       <button type="submit" class="button button-{tone}" disabled={!able}>{busy ? words.acting : words.act}</button>
     </div>
   </form>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { english } from '../../../shared/language/message.ts';
   import { msg } from '../../../shared/language/msg.ts';
-  import { onDestroy, type Snippet } from 'svelte';
+  import type { Snippet } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -25,25 +25,15 @@
   ] as const;
   const app = useApp();
   const self = $derived(app.peers.view?.peers.find((peer) => peer.self));
-  const leaving = new AbortController();
   let force = $state(false);
-  /** The dialog also closes when its page disappears with the swarm. That must not cancel the call. */
-  let isMounted = true;
-  onDestroy(() => (isMounted = false));
 
-  async function run(): Promise<void> {
-    await leave(force, leaving.signal).catch((error: unknown) => {
+  async function run(signal: AbortSignal): Promise<void> {
+    await leave(force, signal).catch((error: unknown) => {
       force = hintsToForce.some((id) =>
         [translated(msg(id)), english(msg(id))].includes(english(failureOf(error).hint ?? '')),
       );
       throw error;
     });
-    app.router.go('overview');
-  }
-
-  function close(): void {
-    if (isMounted) leaving.abort();
-    onclose();
   }
 </script>
 
@@ -53,7 +43,9 @@
   words={{ keep: t('settings.stay'), act: force ? t('settings.leaveAnyway') : action, acting: t('settings.leaving') }}
   failureTitle={t('settings.leaveFailed')}
   {run}
-  onclose={close}
+  stoppedNotice={t('settings.leavingStopped')}
+  ondone={() => app.router.go('overview')}
+  {onclose}
 >
   {#if self}<CurrentStatus peer={self} />{/if}
   {@render children()}

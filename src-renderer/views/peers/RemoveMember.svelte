@@ -20,7 +20,6 @@
       throw error;
     });
     app.notices.good(t('machines.removed', { name: peer.name }), t('machines.removedHint'));
-    app.router.go('peers');
   }
 </script>
 
@@ -34,6 +33,7 @@
   }}
   failureTitle={t('machines.removeFailed', { name: peer.name })}
   run={remove}
+  ondone={() => app.router.go('peers')}
   {onclose}
 >
   <CurrentStatus {peer} />

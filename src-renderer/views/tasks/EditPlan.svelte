@@ -64,7 +64,7 @@
         });
         const next = plan.nextAt === null ? [] : [t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) })];
         app.notices.good(t('newJob.planSaved'), [...next, ...warnings].join(' '));
-        close();
+        if (operation.isShown) close();
       }),
     );
   }
@@ -78,7 +78,7 @@
       {problems.map(({ message }) => message).join(' ')}
     </p>{/if}
   <div class="ms-auto flex gap-3">
-    <button type="button" class="button" onclick={close}>{t('common.cancel')}</button>
+    <button type="button" class="button" disabled={operation.busy} onclick={close}>{t('common.cancel')}</button>
     <button type="submit" class="button button-primary" disabled={operation.busy}>{t('common.save')}</button>
   </div>
 {/snippet}

@@ -19,7 +19,6 @@
 
   async function remove(): Promise<void> {
     await app.client.tasks.remove({ selector: String(job.id), force });
-    app.router.go('tasks');
   }
 </script>
 
@@ -29,6 +28,7 @@
   words={{ keep: t('common.keepIt'), act: t('common.remove'), acting: t('common.removing') }}
   failureTitle={t('common.actionFailed')}
   run={remove}
+  ondone={() => app.router.go('tasks')}
   {onclose}
 >
   <p>{t('jobs.removeEffect')}</p>

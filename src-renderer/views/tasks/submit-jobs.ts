@@ -9,6 +9,7 @@ import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
 import type { Submission } from '../../../shared/contract/submission.ts';
+import { rememberPage } from '../../state/remember-page.ts';
 import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
 const defaults = { awaitsWriters: true, mayReadInPlace: true, canAsk: true };
@@ -20,12 +21,13 @@ export interface JobsToSubmit {
   readonly later?: JobSchedule | null | undefined;
 }
 
-/** Submits a job, a schedule or a workflow, shows a confirmation, and navigates to it. */
+/** Submits a job, a schedule or a workflow, shows a confirmation, and navigates to it unless the user has moved on. */
 export async function submitJobs(
   { client, notices, router }: Pick<App, 'client' | 'notices' | 'router'>,
   { name, later, ...wanted }: JobsToSubmit,
   filters: Readonly<Record<string, string>> = {},
 ): Promise<void> {
+  const isOnSamePage = rememberPage(router);
   const steps = await Promise.all(
     wanted.steps.map(async (step) => ({
       ...step,
@@ -37,7 +39,7 @@ export async function submitJobs(
   const { submission } = first;
   if (later) {
     await addPlan({ client, notices }, submission, later, first.name === '' ? undefined : { name, steps });
-    router.go('tasks');
+    if (isOnSamePage()) router.go('tasks');
     return;
   }
   const submitted = isWorkflow(steps) ? null : await submitJob(client.tasks, submission).catch(nullIfTooEarly);
@@ -47,7 +49,7 @@ export async function submitJobs(
       going ? t('newJob.stepsAlreadyRunning') : t('newJob.stepsSubmitted'),
       warnings.map(translated).join(' '),
     );
-    router.go('tasks');
+    if (isOnSamePage()) router.go('tasks');
   } else {
     const { job, taskCount, inputBytes, warnings } = submitted;
     notices.good(
@@ -57,7 +59,7 @@ export async function submitJobs(
         ...warnings,
       ].join(' '),
     );
-    router.go('tasks', String(job), filters);
+    if (isOnSamePage()) router.go('tasks', String(job), filters);
   }
 }
 

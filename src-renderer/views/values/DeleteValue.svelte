@@ -15,7 +15,6 @@
 
   async function remove(): Promise<void> {
     await app.client.kv.delete({ key, revision });
-    ondeleted();
   }
 </script>
 
@@ -24,6 +23,7 @@
   words={{ keep: t('common.leaveIt'), act: t('common.delete'), acting: t('common.working') }}
   failureTitle={({ code }) => (code === 'precondition-failed' ? t('values.somebodyWasFaster') : t('values.notDeleted'))}
   run={remove}
+  ondone={ondeleted}
   {onclose}
 >
   <p class="wrap-anywhere">{t('values.deleteWarning', { key })}</p>

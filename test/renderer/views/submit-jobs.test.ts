@@ -33,7 +33,7 @@ async function recordCalls(wanted: JobsToSubmit) {
       },
     },
     notices: { good: () => undefined },
-    router: { go: (...place: unknown[]) => calls.push(['go', ...place]) },
+    router: { route: { place: 'tasks', item: 'new' }, go: (...place: unknown[]) => calls.push(['go', ...place]) },
   };
   await submitJobs(app as unknown as Parameters<typeof submitJobs>[0], wanted);
   return calls;

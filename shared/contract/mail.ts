@@ -31,6 +31,8 @@ export const outgoingMessageSchema = z.object({
   id: z.number(),
   to: nodeRefSchema,
   box: z.string(),
+  /** The first 200 characters of the body, with an ellipsis if it is longer. */
+  preview: z.optional(z.string()),
   bytes: z.number(),
   at: wallTimeSchema,
   /** No delivery is attempted, usually because the recipient is not in the swarm. It resumes if the recipient joins again. */

@@ -1,6 +1,6 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
 import { failureOf } from '../../shared/contract/client.ts';
-import type { Failure } from '../../shared/domain/failure.ts';
+import { isOutage, type Failure } from '../../shared/domain/failure.ts';
 
 export interface WindowPortForward {
   readonly service: string;
@@ -39,6 +39,14 @@ export class WindowPortForwards {
     this.#open.get(service)?.abort();
     this.#open.delete(service);
     this.list = this.list.filter((one) => one.service !== service);
+  }
+
+  /** Forgets that a connection reached no instance, which is untrue once the service is available again. */
+  forgetUnavailability(service: string): void {
+    const forward = this.of(service);
+    const code = forward?.failure?.code;
+    if (forward === null || code === undefined) return;
+    if (code === 'peer-unreachable' || code === 'not-found' || isOutage(code)) this.#update({ ...forward, failure: null });
   }
 
   #update(port: WindowPortForward): void {

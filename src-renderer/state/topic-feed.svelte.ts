@@ -7,7 +7,6 @@ const shownMax = 500;
 /** As many as a node replays, since the latest posts may be the first to arrive. */
 const keptMax = 1_000;
 const retryMs = 2_000;
-const pastMs = 24 * 3_600_000;
 /** Posts arrive one at a time, and each render lays out the whole list. Those within this time share a render. */
 const renderDelayMs = 15;
 
@@ -29,7 +28,7 @@ export class TopicFeed {
     const { signal } = abort;
     while (!signal.aborted) {
       try {
-        for await (const news of await client.topics.subscribe({ topic, sinceMs: pastMs }, { signal })) {
+        for await (const news of await client.topics.subscribe({ topic, from: 0 }, { signal })) {
           this.failure = null;
           // Every subscription replays the history.
           if (news.type === 'listening') {

@@ -141,6 +141,8 @@ export const app = {
   'app.readyForJobs': 'Ready for jobs',
   'app.statusMachines': '{reachable} of {count} online',
   'app.paletteFiles': 'Files of jobs',
+  'app.replacesText': '“{name}” exists already. This would replace its text:',
+  'app.replace': 'Replace',
   'app.similarName': '“{similar}” exists already. “{name}” would be a separate one, since names must match exactly.',
   'app.useName': 'Use “{similar}”',
   'app.similarNames': '“{name}” and “{similar}” are not the same: names must match exactly, even in their capitals.',

@@ -15,6 +15,8 @@ export const dht = {
   'dht.localRecords': 'Records of this machine',
   'dht.noLocalRecords': 'This machine has no records yet',
   'dht.newRecord': 'New record',
+  'dht.edit': 'Edit',
+  'dht.editTitle': 'Edit “{name}”',
   'dht.emptyHint':
     'Store a record, and look it up by its name on any machine. You will see which machines keep it, and how it is found.',
   'dht.storedHereOnly': 'Saved on this machine. It is copied to the others when they can be reached.',

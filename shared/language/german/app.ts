@@ -144,6 +144,8 @@ export const app: Record<keyof typeof english, string> = {
   'app.readyForJobs': 'Bereit für Aufträge',
   'app.statusMachines': '{reachable} von {count} erreichbar',
   'app.paletteFiles': 'Dateien von Aufträgen',
+  'app.replacesText': '„{name}“ gibt es schon. Dieser Text würde ersetzt:',
+  'app.replace': 'Ersetzen',
   'app.similarName':
     '„{similar}“ gibt es schon. „{name}“ wäre davon unabhängig, denn Namen müssen genau übereinstimmen.',
   'app.useName': '„{similar}“ verwenden',

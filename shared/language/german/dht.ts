@@ -18,6 +18,8 @@ export const dht: Record<keyof typeof english, string> = {
   'dht.localRecords': 'Einträge dieses Rechners',
   'dht.noLocalRecords': 'Dieser Rechner hat noch keine Einträge',
   'dht.newRecord': 'Neuer Eintrag',
+  'dht.edit': 'Bearbeiten',
+  'dht.editTitle': '„{name}“ bearbeiten',
   'dht.emptyHint':
     'Leg einen Eintrag an und schlag ihn auf irgendeinem Rechner nach. Du siehst dann, welche Rechner ihn aufheben und wie er gefunden wird.',
   'dht.storedHereOnly': 'Auf diesem Rechner gespeichert. Die anderen bekommen eine Kopie, sobald sie erreichbar sind.',

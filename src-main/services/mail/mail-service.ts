@@ -16,6 +16,8 @@ import type { Mail } from './mail.ts';
 import { Mailboxes } from './mailboxes.ts';
 import { mailKey } from './mail-key.ts';
 
+const previewCharsMax = 200;
+
 export interface MailDependencies {
   readonly membership: MembershipSet;
   readonly mail: Mail;
@@ -105,7 +107,8 @@ function viewOf(context: MailContext, mailboxes: Mailboxes): Unrendered<MailView
     const obstacle = whyUndeliverable(context, letter);
     const reason = obstacle ?? context.peer?.mail.outgoing.reasonFor(letter) ?? '';
     const bytes = Buffer.byteLength(body);
-    return { id, to: machineOf(context, to), box, bytes, at, isGivenUp: obstacle !== null, reason };
+    const preview = body.length > previewCharsMax ? `${body.slice(0, previewCharsMax).toWellFormed()}…` : body;
+    return { id, to: machineOf(context, to), box, preview, bytes, at, isGivenUp: obstacle !== null, reason };
   });
   return { boxes: boxes.toSorted((left, right) => (left.name < right.name ? -1 : 1)), outbox };
 }

@@ -1,13 +1,16 @@
 <script lang="ts">
   import Mailbox from '@lucide/svelte/icons/mailbox';
+  import type { OutgoingMessage } from '../../../shared/contract/mail.ts';
   import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import MessageForm from '../parts/MessageForm.svelte';
   import ListPage from '../parts/ListPage.svelte';
   import BoxPane from './BoxPane.svelte';
   import Outbox from './Outbox.svelte';
+  import TakeBack from './TakeBack.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
@@ -16,17 +19,21 @@
   const names = $derived(boxes?.map(({ name }) => name) ?? []);
   const peers = $derived(app.peers.view?.peers ?? []);
   const selfId = $derived(app.overview.view?.self.id ?? '');
-  let to = $derived(selfId);
+  const machines = $derived({
+    label: t('mail.onMachine'),
+    initial: selfId,
+    choices: peers.map(({ id, name }) => ({ id, name: id === selfId ? `${name} ${t('common.you')}` : name })),
+  });
   const item = $derived(app.router.route.item);
   const opened = $derived(boxes?.find(({ name }) => name === item) ?? null);
+  let takingBack = $state.raw<OutgoingMessage | null>(null);
 
   $effect(() => app.followHere(app.mail, (client, signal) => client.mail.watch(undefined, { signal })));
 
-  async function send(box: string, body: string, key: string): Promise<void> {
+  async function send({ machine: to, name: box, text: body, key }: MessageDraft): Promise<void> {
     const { arrived } = await app.client.mail.send({ to, box, body, key, isLine: true });
     const name = peers.find(({ id }) => id === to)?.name ?? '';
-    if (to === selfId) app.router.go('mail', box);
-    else app.notices.good(arrived ? t('mail.arrived', { box, name }) : t('mail.sentLater', { name }));
+    if (to !== selfId) app.notices.good(arrived ? t('mail.arrived', { box, name }) : t('mail.sentLater', { name }));
   }
 </script>
 
@@ -59,17 +66,10 @@
       action={t('common.send')}
       to={{ label: t('mail.box'), example: 'orders', known: names, initial: item }}
       disabled={app.isObserver}
+      {machines}
       {send}
-    >
-      <label>
-        <span class="label">{t('mail.onMachine')}</span><select class="field" bind:value={to}>
-          {#each peers as { id, name } (id)}<option value={id}>
-              {name}
-              {id === selfId ? t('common.you') : ''}
-            </option>{/each}
-        </select>
-      </label>
-    </MessageForm>
+      onsent={({ name, machine }) => machine === selfId && app.router.go('mail', name)}
+    />
   {/snippet}
   {#snippet cells(box)}
     <td class="number">{formatNumber(box.messages)}</td>
@@ -80,5 +80,7 @@
   {#snippet pane(name)}
     <BoxPane {name} box={opened} />
   {/snippet}
-  {#if outbox.length > 0}<Outbox messages={outbox} />{/if}
+  {#if outbox.length > 0}<Outbox messages={outbox} ontakeback={(message) => (takingBack = message)} />{/if}
 </ListPage>
+
+{#if takingBack !== null}<TakeBack message={takingBack} onclose={() => (takingBack = null)} />{/if}

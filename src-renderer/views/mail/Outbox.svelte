@@ -4,11 +4,9 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
-  const { messages }: { messages: readonly OutgoingMessage[] } = $props();
+  const { messages, ontakeback }: { messages: readonly OutgoingMessage[]; ontakeback: (message: OutgoingMessage) => void } = $props();
   const app = useApp();
   const shownMax = 100;
-
-  const takeBack = (id: number): Promise<unknown> => app.notices.attempt(() => app.client.mail.withdraw({ id }));
 </script>
 
 <section class="card min-w-0" aria-labelledby="outbox-title">
@@ -21,16 +19,18 @@
     <table class="table">
       <thead>
         <tr>
-          <th scope="col">{t('mail.to')}</th><th scope="col">{t('mail.box')}</th><th scope="col">
+          <th scope="col">{t('mail.to')}</th><th scope="col">{t('mail.box')}</th><th scope="col">{t('send.text')}</th><th scope="col">
             {t('mail.sent')}
           </th><th scope="col">{t('mail.outboxReason')}</th><td></td>
         </tr>
       </thead>
       <tbody>
-        {#each messages.slice(0, shownMax) as { id, to, box, at, reason, isGivenUp } (id)}
+        {#each messages.slice(0, shownMax) as message (message.id)}
+          {const { id, to, box, preview, at, reason, isGivenUp } = $derived(message)}
           <tr>
             <td><bdi>{to.name}</bdi></td>
             <td><bdi>{box}</bdi></td>
+            <td class="w-1/3 max-w-0 truncate">{preview}</td>
             <td>{formatAgo(at, app.clock.wallTime)}</td>
             <td class={{ 'text-bad': isGivenUp }}>{reason === '' ? t('mail.onItsWay') : reason}</td>
             <td class="number">
@@ -38,7 +38,7 @@
                 type="button"
                 class="button button-quiet button-small"
                 aria-label={t('mail.withdrawMessage', { id })}
-                onclick={() => void takeBack(id)}
+                onclick={() => ontakeback(message)}
               >
                 {t('common.takeBack')}
               </button>

@@ -2,6 +2,7 @@
   import Mails from '@lucide/svelte/icons/mails';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import MessageForm from '../parts/MessageForm.svelte';
   import ListPage from '../parts/ListPage.svelte';
   import QueuePane from './QueuePane.svelte';
@@ -14,9 +15,8 @@
 
   $effect(() => app.followHere(app.queues, (client, signal) => client.queues.watch(undefined, { signal })));
 
-  async function send(queue: string, body: string, key: string): Promise<void> {
+  async function send({ name: queue, text: body, key }: MessageDraft): Promise<void> {
     await app.client.queues.put({ queue, messages: [{ body, key, isLine: true }] });
-    app.router.go('queues', queue);
   }
 </script>
 
@@ -51,6 +51,7 @@
       to={{ label: t('common.queue'), example: 'photos', known: names, initial: item }}
       disabled={!app.canDecide}
       {send}
+      onsent={({ name }) => app.router.go('queues', name)}
     />
   {/snippet}
   {#snippet cells(queue)}

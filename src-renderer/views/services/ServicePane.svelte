@@ -1,10 +1,12 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import type { Service } from '../../../shared/contract/services.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import MessageForm from '../parts/MessageForm.svelte';
   import CallAnswer from './CallAnswer.svelte';
   import ServicePort from './ServicePort.svelte';
@@ -20,10 +22,19 @@
   const lacksChoice = $derived(needsChoice && on === undefined);
   const tones = { available: 'good', skipped: 'warn', offline: 'bad' } as const;
   let answer = $state.raw<Awaited<ReturnType<SkeinClient['services']['call']>> | null>(null);
+  let callCount = 0;
+  const isAvailable = $derived(instances.some(({ status }) => status.kind === 'available'));
 
-  async function send(path: string, body: string): Promise<void> {
+  $effect(() => {
+    if (isAvailable) untrack(() => app.ports.forgetUnavailability(name));
+  });
+
+  async function send({ name: path, text: body }: MessageDraft): Promise<void> {
+    const call = ++callCount;
     answer = null;
-    answer = await app.client.services.call({ name, path, body, on });
+    const answered = await app.client.services.call({ name, path, body, on });
+    // The answer to an earlier call would pass for that to the latest.
+    if (call === callCount) answer = answered;
   }
 </script>
 

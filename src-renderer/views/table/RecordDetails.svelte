@@ -7,13 +7,20 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import MessageForm from '../parts/MessageForm.svelte';
   import LookupPath from './LookupPath.svelte';
   import RecordHolders from './RecordHolders.svelte';
 
+  interface Props {
+    name: string;
+    own: DhtRecordView | undefined;
+    save: (draft: MessageDraft) => Promise<void>;
+  }
   /** The records of one name. This machine's comes from its live view; the DHT announces no changes, so the others' are polled. */
-  const { name, own }: { name: string; own: DhtRecordView | undefined } = $props();
+  const { name, own, save }: Props = $props();
   const app = useApp();
   const found = new PolledValue((client) => client.table.get({ name }));
   const self = $derived(app.overview.view?.self.id);
@@ -36,7 +43,18 @@
       <p class="hint flex-1 wrap-anywhere">
         {t('dht.savedBy', { name: record.owner.name, when: formatAgo(record.at, app.clock.wallTime) })}
       </p>
-      {#if record === own && !app.isObserver}<button
+      {#if record === own && !app.isObserver}
+        <MessageForm
+          keptAs="edit-record"
+          title={t('dht.editTitle', { name })}
+          smallButton={t('dht.edit')}
+          action={t('common.save')}
+          to={{ initial: name }}
+          initialText={record.value}
+          mayBeEmpty
+          send={save}
+        />
+        <button
           type="button"
           class="button button-small button-icon button-danger"
           aria-label={t('common.removeNamed', { name })}

@@ -4,6 +4,7 @@
   import { typedName } from '../../format/names.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import ListPage from '../parts/ListPage.svelte';
   import MessageForm from '../parts/MessageForm.svelte';
   import FileProviders from './FileProviders.svelte';
@@ -16,6 +17,8 @@
   const records = $derived(app.records.view?.records ?? null);
   const names = $derived(records?.map(({ name }) => name) ?? []);
   const isChecksum = (text: string): boolean => /^[0-9a-f]{64}$/.test(text) && !names.includes(text);
+  const ownRecord = (name: string) => records?.find((record) => record.name === name);
+  const unusedName = $derived(item === null || isChecksum(item) || names.includes(item) ? null : item);
   let typed = $state('');
 
   $effect(() => app.followHere(app.records, (client, signal) => client.table.watch(undefined, { signal })));
@@ -25,10 +28,9 @@
     app.router.go('table', typedName(typed, names) || null);
   }
 
-  async function send(name: string, value: string): Promise<void> {
-    const { isPublished } = await saveRecord(app.client.table, name, value);
+  async function save({ name, text }: MessageDraft): Promise<void> {
+    const { isPublished } = await saveRecord(app.client.table, name, text);
     if (!isPublished) app.notices.good(t('dht.storedHereOnly'));
-    app.router.go('table', name);
   }
 </script>
 
@@ -64,9 +66,11 @@
       keptAs="record"
       title={t('dht.newRecord')}
       action={t('common.save')}
-      to={{ label: t('common.name'), example: 'menu', known: names, initial: item && !isChecksum(item) ? item : null }}
+      to={{ label: t('common.name'), example: 'menu', known: names, initial: unusedName }}
       disabled={app.isObserver}
-      {send}
+      replacedText={(name) => ownRecord(name)?.value}
+      send={save}
+      onsent={({ name }) => app.router.go('table', name)}
     />
   {/snippet}
   {#snippet cells({ value, at })}
@@ -76,7 +80,7 @@
   {#snippet pane(name)}
     <DetailPane title={name} label={t('dht.detailsOf', { name })} code onclose={() => app.router.go('table')}>
       {#if isChecksum(name)}<FileProviders hash={name} />
-      {:else}<RecordDetails {name} own={records?.find((record) => record.name === name)} />{/if}
+      {:else}<RecordDetails {name} own={ownRecord(name)} {save} />{/if}
     </DetailPane>
   {/snippet}
   {#if records?.length && item === null}<p class="hint">{t('dht.ownRecordsHint')}</p>{/if}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
+  import { isOutage } from '../../../shared/domain/failure.ts';
   import { topicOrders, topicOrderLabels, type TopicOrder } from '../../../shared/domain/topic-order.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -16,9 +17,9 @@
   const app = useApp();
   const feed = new TopicFeed();
   // svelte-ignore state_referenced_locally
-  const draft = new StoredValue<string>('sessionStorage', 'post', app.overview.view?.swarm?.id ?? '', name);
-  const body = $derived(draft.value ?? '');
-  let order = $state<TopicOrder>('sender');
+  const draft = new StoredValue<{ body: string; order: TopicOrder }>('sessionStorage', 'topic-post', app.overview.view?.swarm?.id ?? '', name);
+  const { body, order } = $derived(draft.value ?? { body: '', order: 'sender' as const });
+  const isPossible = (wanted: TopicOrder): boolean => wanted !== 'total' || app.canDecide;
   const operation = new Operation();
   let list = $state<HTMLElement | null>(null);
 
@@ -28,6 +29,13 @@
       if (open) void feed.follow(app.client, name);
     });
     return () => feed.stop();
+  });
+
+  // A failure that says that the majority is missing is untrue once it is back. The text stays in the form.
+  const canDecide = $derived(app.canDecide);
+  $effect(() => {
+    const failure = untrack(() => operation.failure);
+    if (canDecide && failure !== null && isOutage(failure.code)) operation.failure = null;
   });
 
   // Keeps the latest message in view unless the user has scrolled up.
@@ -64,7 +72,7 @@
     await operation.run(async () => {
       const sent = body;
       await app.client.topics.publish({ topic: name, body: sent, order });
-      if (draft.value === sent) draft.value = null;
+      if (draft.value?.body === sent) draft.value = { ...draft.value, body: '' };
     });
   }
 </script>
@@ -94,23 +102,25 @@
       <span class="label">{t('topics.publishPlaceholder')}</span><textarea
         class="field"
         rows="2"
-        bind:value={() => body, (text) => (draft.value = text)}></textarea>
+        bind:value={() => body, (text) => (draft.value = { body: text, order })}></textarea>
     </label>
     {#if operation.failure}<FailureCard title={t('topics.publishFailed')} failure={operation.failure} />{/if}
     <div class="flex flex-wrap items-end gap-2">
       <label class="grow">
-        <span class="label">{t('topics.order')}</span><select class="field" bind:value={order}>
-          {#each topicOrders as one (one)}<option value={one}>{translated(topicOrderLabels[one])}</option>{/each}
+        <span class="label">{t('topics.order')}</span><select class="field" bind:value={() => order, (chosen) => (draft.value = { body, order: chosen })}>
+          {#each topicOrders as one (one)}<option value={one} disabled={!isPossible(one)}>{translated(topicOrderLabels[one])}</option>{/each}
         </select>
       </label>
       <button
         type="submit"
         class="button button-primary"
-        disabled={app.isObserver || operation.busy || body.trim() === ''}
+        disabled={app.isObserver || operation.busy || !isPossible(order) || body.trim() === ''}
       >
-        {t('topics.tell')}
+        {operation.busy ? t('common.working') : t('topics.tell')}
       </button>
     </div>
+    {#if operation.busy && order === 'total'}<p class="hint" role="status">{t('topics.waitingForMajority')}</p>
+    {:else if !app.isObserver && !isPossible(order)}<p class="caution" role="status">{t('topics.totalNeedsMajority')}</p>{/if}
   </form>
 </DetailPane>
 

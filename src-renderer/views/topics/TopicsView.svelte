@@ -4,6 +4,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { MessageDraft } from '../../state/message-drafts.ts';
   import MessageForm from '../parts/MessageForm.svelte';
   import ListPage from '../parts/ListPage.svelte';
   import TopicPane from './TopicPane.svelte';
@@ -17,9 +18,8 @@
 
   $effect(() => app.followHere(app.topics, (client, signal) => client.topics.watch(undefined, { signal })));
 
-  async function send(topic: string, body: string): Promise<void> {
+  async function send({ name: topic, text: body }: MessageDraft): Promise<void> {
     await app.client.topics.publish({ topic, body });
-    app.router.go('topics', topic);
   }
 </script>
 
@@ -48,6 +48,7 @@
       to={{ label: t('topics.topic'), example: 'builds', known: names, initial: item }}
       disabled={app.isObserver}
       {send}
+      onsent={({ name }) => app.router.go('topics', name)}
     />
   {/snippet}
   {#snippet cells(topic)}

@@ -46,6 +46,14 @@
   const revision = $derived(entry?.revision ?? 0);
   const form = $derived(edit.value ?? { key: name, text: entry?.value ?? '', revision });
   const isOvertaken = $derived(!operation.busy && form.revision !== revision);
+  /** A write can bind a key only to the session of the machine that makes it. */
+  const withSession = $derived(entry?.endsWith != null && entry.endsWith.id === app.overview.view?.self.id);
+  const otherOwner = $derived(withSession ? null : (entry?.endsWith ?? null));
+  const saveLabel = $derived.by(() => {
+    if (operation.busy) return t('common.saving');
+    if (otherOwner !== null) return t('values.savePermanently');
+    return isOvertaken ? t('values.saveMine') : t('common.save');
+  });
   let deleting = $state<number | null>(null);
   const close = (): void => app.router.go('values', null, filters);
 
@@ -65,7 +73,7 @@
     const key = isNew ? form.key.trim() : name;
     const value = form.text;
     await operation.run(async () => {
-      const saved = await app.client.kv.compareAndSet({ key, value, revision });
+      const saved = await app.client.kv.compareAndSet({ key, value, revision, withSession });
       // What was typed meanwhile is the next edit.
       const text = edit.value?.text ?? value;
       edit.value = text === value ? null : { key, text, revision: saved.revision };
@@ -127,6 +135,9 @@
           </p>
           {#if entry}<LongText text={entry.value} />{/if}
         </div>{/if}
+      {#if otherOwner !== null && edit.value !== null}<p class="caution wrap-anywhere" role="status">
+          {t('values.becomesPermanent', { name: otherOwner.name })}
+        </p>{/if}
       {#if operation.failure}<FailureCard title={t('values.notSaved')} failure={operation.failure} />{/if}
       {#if !app.isObserver}
         <div class="flex flex-wrap items-center gap-2">
@@ -135,7 +146,7 @@
             class="button button-primary"
             disabled={!app.canDecide || operation.busy || edit.value === null || (isNew && form.key.trim() === '')}
           >
-            {operation.busy ? t('common.saving') : isOvertaken ? t('values.saveMine') : t('common.save')}
+            {saveLabel}
           </button>
           {#if edit.value !== null}<button type="button" class="button" disabled={operation.busy} onclick={discard}>
               {t('values.discard')}

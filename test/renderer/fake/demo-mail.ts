@@ -5,7 +5,7 @@ const minuteMs = 60_000;
 
 export function demoMail(variant: DemoVariant, now: number): MailView {
   if (variant === 'empty') return { boxes: [], outbox: [] };
-  const waiting = { isGivenUp: false, bytes: 210 };
+  const waiting = { isGivenUp: false, bytes: 210, preview: 'Two coffees and a tea for the meeting room, please' };
   return {
     boxes: [
       {

@@ -7,6 +7,7 @@ import { listServiceInstances } from '../services/calls/registry.ts';
 import { listedJobs } from '../services/common/name-resolution.ts';
 import { savedJobKey } from '../services/job-files/saved-jobs.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
+import { isReceivedText } from '../services/sending/received-texts.ts';
 import { unfinishedJobs } from '../services/swarm/start-over.ts';
 
 /** What the only member of a swarm gives up by joining another. */
@@ -24,7 +25,7 @@ export function describeLeftBehind(peer: RunningPeer): NonNullable<Unrendered<Pa
     ['left.queues', state.queues.list().length],
     ['left.topics', peer.topics.histories.size],
     ['left.records', peer.dhtRecords.list.size],
-    ['left.transfers', peer.sending.transfers.list().filter(({ forgotten }) => !forgotten).length],
+    ['left.transfers', peer.sending.transfers.list().filter((one) => !one.forgotten && !isReceivedText(one)).length],
     ['left.services', listServiceInstances(state).length],
   ] as const;
   const lost = counts.flatMap(([id, count]) => (count === 0 ? [] : [msg(id, { count })]));

@@ -9,6 +9,7 @@ import type { Sending } from '../services/sending/sending.ts';
 import { TransferInbox } from '../services/sending/transfer-inbox.ts';
 import { TransferOutbox } from '../services/sending/transfer-outbox.ts';
 import { TransferStore } from '../services/sending/transfer-store.ts';
+import { archivedFolders, lastArchivedMembership } from '../services/swarm/membership-archive.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 
@@ -17,8 +18,10 @@ export async function createSendingParts(
   { self, network, rpc, replica, home, membership, roleOf, nameOf }: StackWithJobs,
   { exchange, submissions, cloneDetector }: FileParts & MachineParts,
 ): Promise<Sending> {
+  const archive = await lastArchivedMembership(home);
   const transfers = await TransferStore.open({
     home: home.sending,
+    previousHome: archive === null ? undefined : archivedFolders(home, [archive], 'sending')[0],
     clock: systemClock,
     logger,
     changed: () => changes.changed(),

@@ -3,7 +3,7 @@ import { transferTextCharsMax } from '../../shared/domain/user-transfer.ts';
 import { t } from '../../shared/language/i18n.ts';
 import { abandonedAfterMs, type PickedEntry } from './chosen-files.ts';
 import { BrowserUpload, forgetUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
-import { newEntries } from './new-entries.ts';
+import { entriesAtNewPaths } from './new-entries.ts';
 import { StoredValue } from './stored-value.svelte.ts';
 
 interface Recipient {
@@ -52,7 +52,7 @@ export class SendDraft {
   add(chosen: readonly PickedEntry[], replaces = false): void {
     if (replaces) this.chosen = [];
     this.#addedAt = Date.now();
-    this.chosen = [...this.chosen, ...newEntries(this.chosen, chosen)];
+    this.chosen = [...this.chosen, ...entriesAtNewPaths(this.chosen, chosen)];
   }
 
   remove(one: PickedEntry): void {
@@ -81,7 +81,7 @@ export class SendDraft {
     } finally {
       this.#leaving.delete(leaving);
       this.text = joinTexts([text, this.text]);
-      this.chosen = [...chosen, ...newEntries(chosen, this.chosen)];
+      this.chosen = [...chosen, ...entriesAtNewPaths(chosen, this.chosen)];
       if (chosen.length > 0) this.#addedAt = Date.now();
     }
   }
@@ -95,7 +95,7 @@ export class SendDraft {
     }
     const refusal = refusalOf(chosen);
     if (refusal !== null) throw new FailureError(refusal);
-    const files = new BrowserUpload(newEntries([], chosen));
+    const files = new BrowserUpload(entriesAtNewPaths([], chosen));
     if (!(await this.#upload(node, id, files))) return false;
     await node.client.sending.send({ to: id, wait, content: { type: 'upload', upload: files.upload } });
     return true;

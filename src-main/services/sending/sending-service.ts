@@ -11,7 +11,7 @@ import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
-import { resolveMember, nodeRef } from '../common/name-resolution.ts';
+import { knownName, resolveMember, nodeRef } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { localProvenance } from '../common/provenance.ts';
 import { selectFiles } from '../files/inputs/file-selection.ts';
@@ -90,7 +90,8 @@ function viewOf({ membership, sending: { transfers } }: SendingDependencies): Un
   return {
     parcels: shown.map(({ shown: parcel }): Unrendered<UserTransfer> => ({
       ...parcel,
-      machine: nodeRef(membership, nodeId(parcel.machine.id)),
+      // The sender of a text may belong to an earlier swarm.
+      machine: { ...parcel.machine, name: knownName(membership, nodeId(parcel.machine.id)) ?? parcel.machine.name },
       names: parcel.names.map(readableName),
       paths: parcel.paths.map(readableName),
     })),

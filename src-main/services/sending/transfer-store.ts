@@ -1,6 +1,6 @@
 import type { UserTransfer } from '../../../shared/contract/sending.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
-import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import { isTransferFinished, needsUserAttention } from '../../../shared/domain/user-transfer.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import { records } from '../../formats/records.ts';
@@ -8,10 +8,11 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
 import { departedSince, type Departures } from '../../swarm/departures.ts';
+import { isReceivedText } from './received-texts.ts';
 
 /** The sender gives up after this long, and the recipient recognises a repeated request for as long. */
 export const transferMsMax = 7 * 24 * 3_600_000;
-/** How many ended transfers are remembered; the oldest are dropped first. */
+/** How many ended transfers are remembered; the oldest are dropped first. Unread texts stay, and the inbox limits them. */
 const endedMax = 200;
 
 type Change = Partial<Omit<Unrendered<UserTransfer>, 'id'>> & Partial<Omit<StoredTransfer, 'shown' | 'key'>>;
@@ -19,6 +20,8 @@ type Change = Partial<Omit<Unrendered<UserTransfer>, 'id'>> & Partial<Omit<Store
 export interface TransferStoreOptions {
   /** The folder that holds `parcels.json`. */
   readonly home: string;
+  /** That folder of the previous membership, whose received texts are taken over. */
+  readonly previousHome?: string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly changed: () => void;
@@ -42,11 +45,14 @@ export class TransferStore {
   /** Throws a FailureError on disk errors. */
   static async open(options: TransferStoreOptions): Promise<TransferStore> {
     const store = new TransferStore(options);
-    const { next = 1, always = [], departures = {}, parcels = [] } = (await store.#file.read()) ?? {};
+    const stored = await store.#file.read();
+    const { next = 1, always = [], departures = {} } = stored ?? {};
+    const parcels = stored?.parcels ?? (await readPreviousTexts(options));
     store.#departures = departures;
     for (const machine of always) store.#trustedSenders.add(machine);
     for (const transfer of parcels) store.#transfers.set(transfer.shown.id, transfer);
     store.#nextId = Math.max(next, 1, ...parcels.map(({ shown }) => shown.id + 1));
+    if (stored === null && parcels.length > 0) await store.#persist(0);
     return store;
   }
 
@@ -154,10 +160,16 @@ export class TransferStore {
 
   #prune(): void {
     const oldest = this.#options.clock.wall() - transferMsMax;
-    const ended = this.list().filter(({ shown }) => isTransferFinished(shown.state));
+    const ended = this.list().filter(({ shown }) => isTransferFinished(shown.state) && !needsUserAttention(shown));
     for (const [position, { shown }] of ended.entries())
       if (position >= endedMax || shown.at < oldest) this.#transfers.delete(shown.id);
   }
+}
+
+async function readPreviousTexts({ previousHome, logger }: TransferStoreOptions): Promise<readonly StoredTransfer[]> {
+  if (previousHome === undefined) return [];
+  const previous = await new StoredRecord(records.transfers, previousHome, { logger }).read();
+  return previous?.parcels.filter(isReceivedText) ?? [];
 }
 
 export const isTransferExpired = ({ shown }: StoredTransfer, now: WallTime): boolean => now - shown.at > transferMsMax;

@@ -5,7 +5,7 @@
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
-  import { bannerTransfers, formatTransferContent, formatTransferState } from './format-transfer.ts';
+  import { bannerTransfers, formatOfferedNames, formatTransferContent, formatTransferState } from './format-transfer.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   /** Shows incoming transfers on every page until the user has seen them. */
@@ -34,8 +34,9 @@
                 share={parcel.arrived / Math.max(1, parcel.bytes)}
                 widthPx={120}
               />{/if}
-            {formatTransferState(parcel)}
+            {formatTransferState(parcel, app.peers.view?.peers ?? [])}
           </p>{/if}
+        <p class="empty:hidden">{formatOfferedNames(parcel)}</p>
         {#if parcel.note !== ''}<p>{parcel.note}</p>{/if}
       </div>
       <TransferActions {parcel} closes />

@@ -7,6 +7,8 @@
   import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import LongText from '../parts/LongText.svelte';
   import { showFile } from '../parts/show-file.ts';
   import { formatTransferContent } from './format-transfer.ts';
   import { t } from '../../../shared/language/i18n.ts';
@@ -26,11 +28,18 @@
   );
   const received = $derived(window.skein !== undefined && parcel.incoming ? parcel.paths.slice(0, 5) : []);
   let busy = $state(false);
+  let isDeletingText = $state(false);
 
   async function act(work: () => Promise<unknown>): Promise<void> {
     busy = true;
     await app.notices.attempt(work);
     busy = false;
+  }
+
+  function dismiss(): void {
+    if (closes) void act(() => app.client.sending.see({ id }));
+    else if (parcel.incoming && parcel.text !== null) isDeletingText = true;
+    else void act(() => app.client.sending.forget({ id }));
   }
 </script>
 
@@ -98,12 +107,25 @@
       class="button button-quiet button-icon button-small"
       disabled={busy}
       aria-label={closes ? t('send.dismissTransfer', { what }) : t('send.removeTransfer', { what })}
-      onclick={() => void act(() => (closes ? app.client.sending.see({ id }) : app.client.sending.forget({ id })))}
+      onclick={dismiss}
     >
       <X size={14} />
     </button>
   {/if}
 </div>
+
+{#if isDeletingText}
+  <ConfirmDialog
+    title={t('send.removeTextTitle', { name: parcel.machine.name })}
+    words={{ keep: t('common.keepIt'), act: t('common.delete'), acting: t('common.working') }}
+    failureTitle={t('common.actionFailed')}
+    run={async () => void (await app.client.sending.forget({ id }))}
+    onclose={() => (isDeletingText = false)}
+  >
+    <div class="code-block"><LongText text={parcel.text ?? ''} /></div>
+    <p>{t('send.removeTextWarning')}</p>
+  </ConfirmDialog>
+{/if}
 
 <style>
   .actions {

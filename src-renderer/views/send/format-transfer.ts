@@ -1,3 +1,4 @@
+import type { Peer } from '../../../shared/contract/peers.ts';
 import type { UserTransfer } from '../../../shared/contract/sending.ts';
 import { isTransferFinished, describeTransferContent } from '../../../shared/domain/user-transfer.ts';
 import { formatBytes } from '../../format/bytes.ts';
@@ -40,8 +41,16 @@ export function formatTransferContent(parcel: UserTransfer): string {
   return parcel.nameCount <= 1 ? first : t('common.listWithMore', { shown: first, count: parcel.nameCount - 1 });
 }
 
+/** Names all that a request offers, as far as the node lists it. Empty if `formatTransferContent` says as much. */
+export function formatOfferedNames(parcel: UserTransfer): string {
+  const { incoming, state, names, nameCount } = parcel;
+  if (!incoming || state !== 'asked' || nameCount <= 1) return '';
+  const shown = names.map((name) => formatTransferContent({ ...parcel, names: [name], nameCount: 1 })).join(', ');
+  return nameCount === names.length ? shown : t('common.listWithMore', { shown, count: nameCount - names.length });
+}
+
 /** Describes a transfer's state, from this user's side. */
-export function formatTransferState(parcel: UserTransfer): string {
+export function formatTransferState(parcel: UserTransfer, peers: readonly Pick<Peer, 'id' | 'state'>[]): string {
   const { incoming, machine, state, text, paths } = parcel;
   switch (state) {
     case 'reading':
@@ -51,7 +60,9 @@ export function formatTransferState(parcel: UserTransfer): string {
     case 'asked':
       return incoming ? t('send.waitsForYou') : t('send.awaitingAcceptance', { name: machine.name });
     case 'coming':
-      return formatBytesProgress(parcel.arrived, parcel.bytes, parcel.bytesPerSecond);
+      return peers.some((peer) => peer.id === machine.id && peer.state !== 'online')
+        ? t('send.senderAway', { name: machine.name, progress: formatBytesProgress(parcel.arrived, parcel.bytes, 0) })
+        : formatBytesProgress(parcel.arrived, parcel.bytes, parcel.bytesPerSecond);
     case 'done':
       if (!incoming) return text === null ? t('send.taken') : t('send.itIsThere');
       return paths[0] === undefined ? t('send.came') : t('send.savedIn', { folder: folderOf(paths[0]) });

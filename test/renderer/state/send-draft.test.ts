@@ -71,6 +71,13 @@ test('a second file of the same name is sent beside the first', async () => {
   expect(uploaded).toEqual(['a.txt', 'a (2).txt']);
 });
 
+test('a second file with the same name, size and date is sent too, but the same path only once', () => {
+  const draft = new SendDraft();
+  for (const text of ['one', 'two']) draft.add(pickedFiles([new File([text], 'scan.txt', { lastModified: 1 })]));
+  for (const place of ['/home/ada/a.txt', '/home/ada/a.txt']) draft.add([chosenFromPath(place)]);
+  expect(draft.chosen.map(({ name }) => name)).toEqual(['scan.txt', 'scan (2).txt', 'a.txt']);
+});
+
 test('a git repository from a browser is refused before anything is uploaded', async () => {
   const { draft, form, node, uploaded } = setUp();
   draft.add(picked('HEAD', 'ref', 'code/library/.git/HEAD'));

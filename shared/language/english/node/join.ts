@@ -92,7 +92,7 @@ export const join = {
   'left.queues': 'queues ({count})',
   'left.topics': 'topics ({count})',
   'left.records': 'records in the hash table ({count})',
-  'left.transfers': 'the list of sent and received files and texts ({count})',
+  'left.transfers': 'the list of transfers, except received texts ({count})',
   'left.services': 'services ({count})',
   'join.hasCompany': 'This machine is in a swarm with other machines.',
 } as const;

@@ -15,7 +15,7 @@ export const transfer = {
   'transfer.inboxFull': 'Too many transfers are already waiting there.',
   'transfer.sendLater': 'Send it later.',
   'transfer.senderQuotaFull': '{max} transfers from this machine are already waiting there.',
-  'transfer.sendAfterAnswers': 'Send it after those have been accepted or declined.',
+  'transfer.sendAfterAnswers': 'Send it when the person there has read the texts and answered the requests.',
   'transfer.noSpace': 'There is not enough disk space for {bytes}.',
   'transfer.freeSpaceAndAccept': 'Free some space, then accept it again.',
   'transfer.ownMachine': 'That is this machine.',

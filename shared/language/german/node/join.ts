@@ -96,7 +96,7 @@ export const join: Record<keyof typeof english, string> = {
   'left.queues': 'Warteschlangen ({count})',
   'left.topics': 'Themen ({count})',
   'left.records': 'Einträge in der Hashtabelle ({count})',
-  'left.transfers': 'die Liste gesendeter und empfangener Dateien und Texte ({count})',
+  'left.transfers': 'die Liste der Übertragungen außer empfangenen Texten ({count})',
   'left.services': 'Dienste ({count})',
   'join.hasCompany': 'Dieser Rechner ist mit anderen Rechnern in einem Schwarm.',
 };

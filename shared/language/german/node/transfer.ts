@@ -17,7 +17,7 @@ export const transfer: Record<keyof typeof english, string> = {
   'transfer.inboxFull': 'Dort warten schon zu viele Dinge.',
   'transfer.sendLater': 'Schick es später.',
   'transfer.senderQuotaFull': 'Dort warten schon {max} Dinge von hier.',
-  'transfer.sendAfterAnswers': 'Schick es, wenn jemand sie angesehen hat.',
+  'transfer.sendAfterAnswers': 'Schick es, wenn dort jemand die Texte gelesen und die Anfragen beantwortet hat.',
   'transfer.noSpace': 'Die Platte hat gerade keinen Platz für {bytes}.',
   'transfer.freeSpaceAndAccept': 'Schaff etwas Platz und nimm es dann noch einmal an.',
   'transfer.ownMachine': 'Das ist dieser Rechner.',

@@ -15,7 +15,15 @@
     /** Keeps the top edge in place when the content changes. */
     anchored?: boolean;
   }
-  const { title, onclose, mayClose = () => true, children, width = 'narrow', busy = false, anchored = false }: Props = $props();
+  const {
+    title,
+    onclose,
+    mayClose = () => true,
+    children,
+    width = 'narrow',
+    busy = false,
+    anchored = false,
+  }: Props = $props();
   let hasInput = false;
   let wasPressedBeside = false;
 

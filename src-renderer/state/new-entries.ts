@@ -14,29 +14,37 @@ const fold = (name: string): string => name.normalize().toLowerCase();
 /** What a drop adds to earlier ones, leaving out all that look like one of those. */
 export function newEntries(earlier: readonly PickedEntry[], dropped: readonly PickedEntry[]): readonly PickedEntry[] {
   const known = new Set(earlier.map(identityOf));
-  return withFreeNames(earlier, dropped.filter((entry) => !known.has(identityOf(entry))));
+  return withFreeNames(
+    earlier,
+    dropped.filter((entry) => !known.has(identityOf(entry))),
+  );
 }
 
 /** Leaves out only what has the path of an earlier entry. Two uploads may differ although they look the same. */
-export function entriesAtNewPaths(earlier: readonly PickedEntry[], dropped: readonly PickedEntry[]): readonly PickedEntry[] {
+export function entriesAtNewPaths(
+  earlier: readonly PickedEntry[],
+  dropped: readonly PickedEntry[],
+): readonly PickedEntry[] {
   const known = new Set(earlier.map(({ place }) => place));
-  return withFreeNames(earlier, dropped.filter(({ place }) => place === null || !known.has(place)));
+  return withFreeNames(
+    earlier,
+    dropped.filter(({ place }) => place === null || !known.has(place)),
+  );
 }
 
 /** Uploads share a folder, so one whose name is taken gets a number, as in “a (2).jpg”. */
 function withFreeNames(earlier: readonly PickedEntry[], added: readonly PickedEntry[]): readonly PickedEntry[] {
   const names = new Set(earlier.map(({ name }) => fold(name)));
-  return added
-    .map((entry) => {
-      if (entry.place !== null) return entry;
-      let { name } = entry;
-      for (let number = 2; names.has(fold(name)); number += 1)
-        name = entry.name.replace(entry.isFolder ? /$/ : /(?<=.)(\.[^.]*)?$/, ` (${number})$&`);
-      names.add(fold(name));
-      return {
-        ...entry,
-        name,
-        parts: entry.parts.map(({ path, file }) => ({ path: name + path.slice(entry.name.length), file })),
-      };
-    });
+  return added.map((entry) => {
+    if (entry.place !== null) return entry;
+    let { name } = entry;
+    for (let number = 2; names.has(fold(name)); number += 1)
+      name = entry.name.replace(entry.isFolder ? /$/ : /(?<=.)(\.[^.]*)?$/, ` (${number})$&`);
+    names.add(fold(name));
+    return {
+      ...entry,
+      name,
+      parts: entry.parts.map(({ path, file }) => ({ path: name + path.slice(entry.name.length), file })),
+    };
+  });
 }

@@ -46,7 +46,8 @@ export class WindowPortForwards {
     const forward = this.of(service);
     const code = forward?.failure?.code;
     if (forward === null || code === undefined) return;
-    if (code === 'peer-unreachable' || code === 'not-found' || isOutage(code)) this.#update({ ...forward, failure: null });
+    if (code === 'peer-unreachable' || code === 'not-found' || isOutage(code))
+      this.#update({ ...forward, failure: null });
   }
 
   #update(port: WindowPortForward): void {

@@ -17,8 +17,10 @@ export const app = {
   'app.closeDetails': 'Close details',
   'app.onCommandLine': 'On the command line:',
   'app.outcomeUnknown': 'It is not known whether this took effect',
-  'app.tooLate': 'It is too late to cancel: this is already under way. If you close the dialog, a notice will tell you how it ended.',
-  'app.tooLateForBegun': 'What has begun cannot be stopped. If you close the dialog, a notice will tell you how it ended.',
+  'app.tooLate':
+    'It is too late to cancel: this is already under way. If you close the dialog, a notice will tell you how it ended.',
+  'app.tooLateForBegun':
+    'What has begun cannot be stopped. If you close the dialog, a notice will tell you how it ended.',
   'app.carriedOut': '“{title}” was carried out.',
   'app.outcomeOf': '“{title}”: {outcome}',
   'app.interrupted': 'This was interrupted',

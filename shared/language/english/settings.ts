@@ -54,7 +54,8 @@ export const settings = {
   'settings.theSwarmsName': 'the swarm’s name',
   'settings.stay': 'Stay',
   'settings.leaveAnyway': 'Leave and lose them',
-  'settings.leavingStopped': 'This machine stays, unless it had already passed on its files. Then it is too late to cancel.',
+  'settings.leavingStopped':
+    'This machine stays, unless it had already passed on its files. Then it is too late to cancel.',
   'settings.leaving': 'Passing on files…',
   'settings.leaveFailed': 'This machine has not left',
   'settings.leaveLabel': 'Leave',

@@ -30,7 +30,8 @@ export const values = {
   'values.keyNotFound': 'There is no key of this name.',
   'values.changedMeanwhile': '{name} changed it while you typed. It is now:',
   'values.deletedMeanwhile': 'The key was deleted while you typed. Saving creates it again.',
-  'values.becomesPermanent': 'Only {name} can keep this value temporary. If you save it here, it stays when {name} goes offline.',
+  'values.becomesPermanent':
+    'Only {name} can keep this value temporary. If you save it here, it stays when {name} goes offline.',
   'values.savePermanently': 'Save permanently',
   'values.saveMine': 'Save mine',
   'values.discard': 'Discard',

@@ -19,8 +19,10 @@ export const app: Record<keyof typeof english, string> = {
   'app.closeDetails': 'Einzelheiten schließen',
   'app.onCommandLine': 'Auf der Kommandozeile:',
   'app.outcomeUnknown': 'Es ist nicht bekannt, ob das wirksam wurde',
-  'app.tooLate': 'Zum Abbrechen ist es zu spät: Das läuft schon. Wenn du den Dialog schließt, sagt dir eine Meldung, wie es ausging.',
-  'app.tooLateForBegun': 'Was schon begonnen hat, lässt sich nicht anhalten. Wenn du den Dialog schließt, sagt dir eine Meldung, wie es ausging.',
+  'app.tooLate':
+    'Zum Abbrechen ist es zu spät: Das läuft schon. Wenn du den Dialog schließt, sagt dir eine Meldung, wie es ausging.',
+  'app.tooLateForBegun':
+    'Was schon begonnen hat, lässt sich nicht anhalten. Wenn du den Dialog schließt, sagt dir eine Meldung, wie es ausging.',
   'app.carriedOut': '„{title}“ wurde ausgeführt.',
   'app.outcomeOf': '„{title}“: {outcome}',
   'app.interrupted': 'Das wurde unterbrochen',

@@ -32,7 +32,8 @@ export const mail: Record<keyof typeof english, string> = {
   'mail.onItsWay': 'Unterwegs.',
   'mail.withdrawMessage': 'Nachricht {id} zurücknehmen',
   'mail.withdrawTitle': 'Nachricht an {name} zurücknehmen',
-  'mail.withdrawWarning': 'Sie wird gelöscht und erreicht das Postfach „{box}“ nie. Das lässt sich nicht rückgängig machen.',
+  'mail.withdrawWarning':
+    'Sie wird gelöscht und erreicht das Postfach „{box}“ nie. Das lässt sich nicht rückgängig machen.',
   'mail.withdrawFailed': 'Die Nachricht wurde nicht zurückgenommen',
   'mail.onMachine': 'Auf dem Rechner',
   'mail.arrived': 'Die Nachricht liegt im Postfach „{box}“ auf {name}.',

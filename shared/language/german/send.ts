@@ -46,7 +46,8 @@ export const send: Record<keyof typeof english, string> = {
   'send.senderAway': '{name} ist offline: Die Übertragung geht weiter, sobald der Rechner zurück ist ({progress})',
   'send.markAllRead': 'Alle Texte als gelesen markieren',
   'send.removeTextTitle': 'Text von {name} löschen',
-  'send.removeTextWarning': 'Er ist auf diesem Rechner nirgends sonst gespeichert. Das lässt sich nicht rückgängig machen.',
+  'send.removeTextWarning':
+    'Er ist auf diesem Rechner nirgends sonst gespeichert. Das lässt sich nicht rückgängig machen.',
   'send.waitsForYou': 'Wartet auf dich',
   'send.awaitingAcceptance': '{name} wird gefragt',
   'send.taken': 'Angenommen',

@@ -58,7 +58,8 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.theSwarmsName': 'den Namen des Schwarms ein',
   'settings.stay': 'Bleiben',
   'settings.leaveAnyway': 'Verlassen und aufgeben',
-  'settings.leavingStopped': 'Dieser Rechner bleibt, außer er hatte seine Dateien schon übergeben. Dann ist es zum Abbrechen zu spät.',
+  'settings.leavingStopped':
+    'Dieser Rechner bleibt, außer er hatte seine Dateien schon übergeben. Dann ist es zum Abbrechen zu spät.',
   'settings.leaving': 'Dateien werden übergeben …',
   'settings.leaveFailed': 'Dieser Rechner ist nicht ausgetreten',
   'settings.leaveLabel': 'Verlassen',

@@ -32,7 +32,8 @@ export const values: Record<keyof typeof english, string> = {
   'values.keyNotFound': 'Es gibt keinen Schlüssel mit diesem Namen.',
   'values.changedMeanwhile': '{name} hat ihn geändert, während du getippt hast. Er lautet jetzt:',
   'values.deletedMeanwhile': 'Der Schlüssel wurde gelöscht, während du getippt hast. Speichern legt ihn neu an.',
-  'values.becomesPermanent': 'Nur auf {name} bleibt dieser Wert vorübergehend. Wenn du ihn hier speicherst, bleibt er auch, wenn {name} offline geht.',
+  'values.becomesPermanent':
+    'Nur auf {name} bleibt dieser Wert vorübergehend. Wenn du ihn hier speicherst, bleibt er auch, wenn {name} offline geht.',
   'values.savePermanently': 'Dauerhaft speichern',
   'values.saveMine': 'Meinen speichern',
   'values.discard': 'Verwerfen',

@@ -4,7 +4,10 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
-  const { messages, ontakeback }: { messages: readonly OutgoingMessage[]; ontakeback: (message: OutgoingMessage) => void } = $props();
+  const {
+    messages,
+    ontakeback,
+  }: { messages: readonly OutgoingMessage[]; ontakeback: (message: OutgoingMessage) => void } = $props();
   const app = useApp();
   const shownMax = 100;
 </script>
@@ -19,7 +22,9 @@
     <table class="table">
       <thead>
         <tr>
-          <th scope="col">{t('mail.to')}</th><th scope="col">{t('mail.box')}</th><th scope="col">{t('send.text')}</th><th scope="col">
+          <th scope="col">{t('mail.to')}</th><th scope="col">{t('mail.box')}</th><th scope="col">
+            {t('send.text')}
+          </th><th scope="col">
             {t('mail.sent')}
           </th><th scope="col">{t('mail.outboxReason')}</th><td></td>
         </tr>

@@ -90,7 +90,13 @@
   }
 </script>
 
-<Dialog title={opened.title} width={opened.rows.length > 1 ? 'wide' : 'narrow'} busy={phase === 'acting'} {mayClose} {onclose}>
+<Dialog
+  title={opened.title}
+  width={opened.rows.length > 1 ? 'wide' : 'narrow'}
+  busy={phase === 'acting'}
+  {mayClose}
+  {onclose}
+>
   {#if phase === 'asking'}{@render children?.()}{:else if phase === 'acting'}<p>{t('machines.keepOpen')}</p>
   {:else if phase === 'stopping'}<p class="caution" role="alert">{t('app.tooLateForBegun')}</p>{/if}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->

@@ -5,7 +5,12 @@
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
-  import { bannerTransfers, formatOfferedNames, formatTransferContent, formatTransferState } from './format-transfer.ts';
+  import {
+    bannerTransfers,
+    formatOfferedNames,
+    formatTransferContent,
+    formatTransferState,
+  } from './format-transfer.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   /** Shows incoming transfers on every page until the user has seen them. */

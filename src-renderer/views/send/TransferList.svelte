@@ -8,13 +8,20 @@
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
-  import { formatOfferedNames, formatTransferContent, formatTransferState, listedTransfers } from './format-transfer.ts';
+  import {
+    formatOfferedNames,
+    formatTransferContent,
+    formatTransferState,
+    listedTransfers,
+  } from './format-transfer.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   /** Lists recent and ongoing transfers, both sent and received. */
   const app = useApp();
   const parcels = $derived(listedTransfers(app.sending.view?.parcels ?? []));
-  const unread = $derived((app.sending.view?.parcels ?? []).filter((parcel) => parcel.text !== null && needsUserAttention(parcel)));
+  const unread = $derived(
+    (app.sending.view?.parcels ?? []).filter((parcel) => parcel.text !== null && needsUserAttention(parcel)),
+  );
 
   const markAllRead = (): Promise<unknown> =>
     app.notices.attempt(() => Promise.all(unread.map(({ id }) => app.client.sending.see({ id }))));
@@ -22,8 +29,11 @@
 
 {#if parcels.length > 0}
   <section class="card" aria-labelledby="lately-title">
-    <div class="card-head"><h2 id="lately-title">{t('send.lately')}</h2>
-      {#if unread.length > 0}<button type="button" class="button button-small" onclick={() => void markAllRead()}>{t('send.markAllRead')}</button>{/if}
+    <div class="card-head">
+      <h2 id="lately-title">{t('send.lately')}</h2>
+      {#if unread.length > 0}<button type="button" class="button button-small" onclick={() => void markAllRead()}>
+          {t('send.markAllRead')}
+        </button>{/if}
     </div>
     <ul class="divided">
       {#each parcels as parcel (parcel.id)}

@@ -17,7 +17,12 @@
   const app = useApp();
   const feed = new TopicFeed();
   // svelte-ignore state_referenced_locally
-  const draft = new StoredValue<{ body: string; order: TopicOrder }>('sessionStorage', 'topic-post', app.overview.view?.swarm?.id ?? '', name);
+  const draft = new StoredValue<{ body: string; order: TopicOrder }>(
+    'sessionStorage',
+    'topic-post',
+    app.overview.view?.swarm?.id ?? '',
+    name,
+  );
   const { body, order } = $derived(draft.value ?? { body: '', order: 'sender' as const });
   const isPossible = (wanted: TopicOrder): boolean => wanted !== 'total' || app.canDecide;
   const operation = new Operation();
@@ -107,8 +112,13 @@
     {#if operation.failure}<FailureCard title={t('topics.publishFailed')} failure={operation.failure} />{/if}
     <div class="flex flex-wrap items-end gap-2">
       <label class="grow">
-        <span class="label">{t('topics.order')}</span><select class="field" bind:value={() => order, (chosen) => (draft.value = { body, order: chosen })}>
-          {#each topicOrders as one (one)}<option value={one} disabled={!isPossible(one)}>{translated(topicOrderLabels[one])}</option>{/each}
+        <span class="label">{t('topics.order')}</span><select
+          class="field"
+          bind:value={() => order, (chosen) => (draft.value = { body, order: chosen })}
+        >
+          {#each topicOrders as one (one)}<option value={one} disabled={!isPossible(one)}>
+              {translated(topicOrderLabels[one])}
+            </option>{/each}
         </select>
       </label>
       <button
@@ -120,7 +130,9 @@
       </button>
     </div>
     {#if operation.busy && order === 'total'}<p class="hint" role="status">{t('topics.waitingForMajority')}</p>
-    {:else if !app.isObserver && !isPossible(order)}<p class="caution" role="status">{t('topics.totalNeedsMajority')}</p>{/if}
+    {:else if !app.isObserver && !isPossible(order)}<p class="caution" role="status">
+        {t('topics.totalNeedsMajority')}
+      </p>{/if}
   </form>
 </DetailPane>
 

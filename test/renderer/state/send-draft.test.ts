@@ -6,7 +6,11 @@ import { SendDraft } from '../../../src-renderer/state/send-draft.svelte.ts';
 const ben = { id: 'ben', wait: false };
 
 const picked = (name: string, text: string, webkitRelativePath = '') =>
-  pickedFiles([Object.defineProperty(new File([text], name), 'webkitRelativePath', { value: webkitRelativePath })]);
+  pickedFiles([
+    Object.defineProperty(new File([text], name, { lastModified: 1 }), 'webkitRelativePath', {
+      value: webkitRelativePath,
+    }),
+  ]);
 
 /** A form with a text and a file, and a node whose uploads last until `gate` is settled. */
 function setUp() {
@@ -73,7 +77,7 @@ test('a second file of the same name is sent beside the first', async () => {
 
 test('a second file with the same name, size and date is sent too, but the same path only once', () => {
   const draft = new SendDraft();
-  for (const text of ['one', 'two']) draft.add(pickedFiles([new File([text], 'scan.txt', { lastModified: 1 })]));
+  for (const text of ['one', 'two']) draft.add(picked('scan.txt', text));
   for (const place of ['/home/ada/a.txt', '/home/ada/a.txt']) draft.add([chosenFromPath(place)]);
   expect(draft.chosen.map(({ name }) => name)).toEqual(['scan.txt', 'scan (2).txt', 'a.txt']);
 });

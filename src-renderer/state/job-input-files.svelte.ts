@@ -30,6 +30,8 @@ export class JobInputFiles {
   names = $state.raw<readonly string[]>([]);
   /** The hidden files and folders that are left out. */
   hidden = $state.raw<readonly string[]>([]);
+  /** A drop is listed in `chosen`, but is not yet part of `taken`. A job that started now would lack it. */
+  isAdding = $state(false);
   /** The first upload, whose folder also gets the later ones. */
   #upload: string | null = null;
   isReused = $state(false);
@@ -66,6 +68,7 @@ export class JobInputFiles {
     if (added.length === 0) return this.taken;
     this.chosen = [...earlier, ...added];
     this.failure = null;
+    this.isAdding = true;
     try {
       const ready = await (added.every(({ place }) => place !== null)
         ? this.#locate(node.client)
@@ -76,6 +79,7 @@ export class JobInputFiles {
       this.names = files;
       this.hidden = hidden;
       this.coming = null;
+      this.isAdding = false;
       this.#takenAt = Date.now();
       return (this.taken = ready);
     } catch (error) {
@@ -85,6 +89,7 @@ export class JobInputFiles {
       if (earlier.length === 0) this.#upload = null;
       this.chosen = earlier;
       this.coming = null;
+      this.isAdding = false;
       return null;
     }
   }
@@ -138,7 +143,7 @@ export class JobInputFiles {
     this.coming?.giveUp();
     this.chosen = this.names = this.hidden = [];
     this.#generation += 1;
-    this.isReused = false;
+    this.isReused = this.isAdding = false;
     this.coming = this.taken = this.failure = this.#upload = this.#lastTake = null;
   }
 }

@@ -385,7 +385,7 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   if (draft.name.trim().length > nameMax) add('name', t('newJob.nameTooLong', { max: nameMax }));
   if (draft.cwd === '') add('cwd', t('newJob.folderRequired'));
   else if (!isAbsolute(draft.cwd)) add('cwd', t('newJob.absolutePathRequired'));
-  if (draft.files.coming !== null) add('globs', t('newJob.uploadPending'));
+  if (draft.files.isAdding) add('globs', t('newJob.uploadPending'));
   else if (draft.each === 'files' && splitLines(draft.globs).length === 0) add('globs', t('newJob.filesRequired'));
   if (draft.each === 'lines' && linesOf(draft.lines).length === 0) add('lines', t('newJob.linesRequired'));
   if (draft.each === 'lines' && linesOf(draft.lines).length > 100_000)

@@ -63,10 +63,10 @@ export class TrialRun {
     }
   }
 
-  /** Closes the trial, and cancels it if it is still running. */
-  leave(client: SkeinClient): void {
+  /** Closes the trial, and cancels it if it is still running. If that fails, this rejects and the trial stays open. */
+  async leave(client: SkeinClient): Promise<void> {
     const id = this.job?.id ?? null;
-    if (id !== null && !this.isOver) client.tasks.cancel({ selector: String(id) }).catch(() => undefined);
+    if (id !== null && !this.isOver) await client.tasks.cancel({ selector: String(id) });
     this.clear();
   }
 

@@ -1,7 +1,8 @@
 <script lang="ts">
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import type { KnownProgram } from '../../../shared/contract/known-programs.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
 
   /** Names the programs of a recipe that Skein cannot get. With `unlessInstalled`, only those that no machine has. */
@@ -14,7 +15,7 @@
     const { client } = app.connection;
     const { programs: used = [] } = job;
     if (client === null || online === undefined || used.length === 0) return [];
-    const known = await client.peers.knownPrograms().catch(() => []);
+    const known = await client.peers.knownPrograms();
     const manual = known.filter(({ name, homepage }) => used.includes(name) && homepage !== undefined);
     if (!unlessInstalled || manual.length === 0) return manual;
     const programs = manual.map(({ name }) => name);
@@ -37,4 +38,6 @@
       </a>
     </p>
   {/each}
+{:catch error}
+  <p class="hint text-bad">{translated(failureOf(error).message)}</p>
 {/await}

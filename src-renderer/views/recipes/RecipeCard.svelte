@@ -25,6 +25,7 @@
     recipeTitle,
     skippedFiles,
     type ParsedRecipe,
+    type RecipeInput,
     type RecipeMatch,
   } from './recipes.ts';
 
@@ -49,7 +50,7 @@
   let showsMore = $state(false);
   let allowDamaged = $state(false);
   let resultsFolder = $state('');
-  const resultsIn = $derived(resultsFolder.trim() || undefined);
+  const resultsIn = $derived(resultsFolder || undefined);
   let wantsHelp = $state(false);
   /** The files outside the folder that another machine has asked for, and that the user has agreed to send. */
   let allowed = $state.raw<readonly string[]>([]);
@@ -85,8 +86,14 @@
   /** Whether the job must be kept from the machines that are awake, where it would fail. */
   const mayQueue = $derived(sleeping.length > 0 && (lacksProgram || offer?.isRequired === true));
   const isReady = $derived(
-    !busy && app.savedJobFiles.coming === null && preview !== null && !(watches && watched.trim() === ''),
+    !busy && !app.savedJobFiles.isAdding && preview !== null && !(watches && watched === ''),
   );
+  const input = $derived({ folder, values: { ...values }, files, allowed, resultsIn });
+  /** What the user agrees to by pressing the button. */
+  const terms = $derived(JSON.stringify([preview?.taskCount, offer?.name, offer?.size, download, withheld, lacksProgram]));
+  /** The input that `preview` is about. */
+  let previewed: RecipeInput | null = null;
+  let haveTermsChanged = $state(false);
 
   $effect(() => {
     void [available, checks];
@@ -96,7 +103,7 @@
     check(client, abort.signal).catch((error: unknown) => {
       // Another folder for the results is often the remedy.
       if (!abort.signal.aborted) {
-        preview = null;
+        preview = previewed = null;
         failure = failureOf(error);
         showsMore = true;
       }
@@ -105,37 +112,55 @@
   });
 
   async function check(client: SkeinClient, signal?: AbortSignal): Promise<void> {
-    const read = await readRecipe(client, job, { folder, values, files, allowed, resultsIn }, signal);
+    const asked = input;
+    const read = await readRecipe(client, job, asked, signal);
+    if (asked !== input) return;
     parsed = read;
     const [first] = read.steps;
-    if (first !== undefined) preview = await client.tasks.preview(first.submission, signal && { signal });
+    const answer = first === undefined ? null : await client.tasks.preview(first.submission, signal && { signal });
+    if (asked !== input) return;
+    preview = answer;
+    previewed = asked;
     failure = null;
+  }
+
+  /** Brings the preview up to date with the fields. Returns whether the card had shown the same terms before. */
+  async function confirmTerms(): Promise<boolean> {
+    const seen = terms;
+    if (previewed !== input) await check(app.client);
+    return previewed === input && terms === seen;
   }
 
   async function start(event: Event, on?: string[]): Promise<void> {
     event.preventDefault();
     busy = true;
-    if (withheld.length > 0) allowed = [...allowed, ...withheld];
+    haveTermsChanged = false;
     try {
-      const input = { folder, values, files, allowed, resultsIn, download: download && on === undefined, on };
-      const watch = watches ? await readWatch(app.client, job, { ...input, folder: watched }) : null;
-      const now = await readRecipe(app.client, job, {
-        ...input,
-        resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd ?? resultsIn,
-      });
-      if (watch !== null) await addPlan(app, ...watch);
-      await app.questions.around(app.client, now.steps, async (steps) => {
-        const answered = { ...now, steps };
-        await submitJobs(app, allowDamaged ? allowingDamage(answered) : answered, { tab: 'progress' });
-        rememberChoices(job, values);
-        app.savedJobFiles.clear();
-      });
+      if (await confirmTerms()) await submit(on);
+      else haveTermsChanged = true;
     } catch (error) {
-      // Only now may the node know of files that need the user's consent.
-      if (isProject) await check(app.client).catch(() => undefined);
-      if (withheld.length === 0) failure = failureOf(error);
+      // Only now may the node know of files that need the user's consent. Asking for it takes the place of the error.
+      const needsConsent = isProject && (await check(app.client).then(() => withheld.length > 0, () => false));
+      if (!needsConsent) failure = failureOf(error);
     }
     busy = false;
+  }
+
+  async function submit(on: string[] | undefined): Promise<void> {
+    if (withheld.length > 0) allowed = [...allowed, ...withheld];
+    const agreed = { ...input, download: download && on === undefined, on };
+    const watch = watches ? await readWatch(app.client, job, { ...agreed, folder: watched }) : null;
+    const now = await readRecipe(app.client, job, {
+      ...agreed,
+      resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd ?? agreed.resultsIn,
+    });
+    if (watch !== null) await addPlan(app, ...watch);
+    await app.questions.around(app.client, now.steps, async (steps) => {
+      const answered = { ...now, steps };
+      await submitJobs(app, allowDamaged ? allowingDamage(answered) : answered, { tab: 'progress' });
+      rememberChoices(job, agreed.values);
+      app.savedJobFiles.clear();
+    });
   }
 </script>
 
@@ -190,6 +215,7 @@
       oncheck={() => (checks += 1)}
     />
   {:else if failure === null}<p class="hint">{t('recipes.checkingMachines')}</p>{/if}
+  {#if haveTermsChanged}<p class="caution" role="alert">{t('recipes.termsChanged')}</p>{/if}
   {#if lacksProgram}<ManualInstall {job} />{/if}
   {#if offer?.isRequired === false}
     <CheckBox

@@ -5,7 +5,7 @@
   import { untrack } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
+  import { failureError, type Failure } from '../../../shared/domain/failure.ts';
   import { describePlanTrigger } from '../../../shared/domain/plan.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -29,17 +29,23 @@
   /** Picked files, which replace those that the job's patterns match. */
   const files = $derived(app.savedJobFiles);
   const folder = $derived(files.taken?.folder ?? ownFolder);
+  const input = $derived({
+    folder,
+    values: { ...values },
+    files: matchRecipes([job], files.names)[0]?.files ?? files.names,
+  });
+  /** Only for display: it lags behind the fields. */
   let read = $state.raw<ParsedRecipe | null>(null);
   let failure = $state.raw<Failure | null>(null);
   let allowDamaged = $state(false);
   const operation = new Operation();
   let forgetting = $state(false);
-  const recipe = $derived(read !== null && allowDamaged ? allowingDamage(read) : read);
   const takesFiles = $derived(read?.steps.some(({ submission }) => submission.each?.type === 'files') === true);
 
   $effect(() => {
     const client = app.connection.client;
-    const wanted = { folder, values: { ...values }, files: matchRecipes([job], files.names)[0]?.files ?? files.names };
+    const wanted = input;
+    operation.failure = null;
     if (client === null || folder === '') return;
     const abort = new AbortController();
     const timer = setTimeout(() => {
@@ -47,7 +53,7 @@
         (answer) => {
           if (abort.signal.aborted) return;
           read = answer;
-          failure = operation.failure = null;
+          failure = null;
         },
         (error: unknown) => {
           if (abort.signal.aborted) return;
@@ -62,16 +68,23 @@
     };
   });
 
-  async function submit({ name, steps, later }: ParsedRecipe): Promise<void> {
-    await operation.run(() =>
-      app.questions.around(app.client, steps, async (answered) => {
-        await submitJobs(app, { name, steps: answered, later });
-        files.clear();
-      }),
-    );
+  async function readPresentValues(): Promise<ParsedRecipe> {
+    if (folder === '') throw failureError('bad-input', t('newJob.folderRequired'));
+    const recipe = await readRecipe(app.client, job, input);
+    return allowDamaged ? allowingDamage(recipe) : recipe;
   }
 
-  function edit({ steps: [only], later }: ParsedRecipe): void {
+  async function submit(): Promise<void> {
+    const { name, steps, later } = await readPresentValues();
+    await app.questions.around(app.client, steps, async (answered) => {
+      await submitJobs(app, { name, steps: answered, later });
+      files.clear();
+    });
+  }
+
+  async function edit(): Promise<void> {
+    const { steps, later } = await readPresentValues();
+    const [only] = steps;
     if (only === undefined) return;
     app.draft.fill(only.submission, later);
     app.draft.adoptFiles(files, ownFolder);
@@ -91,7 +104,7 @@
   aria-label={recipeTitle(job)}
   onsubmit={(event) => {
     event.preventDefault();
-    if (recipe !== null) void submit(recipe);
+    void operation.run(submit);
   }}
 >
   <div class="card-head justify-between">
@@ -134,7 +147,7 @@
       <summary class="disclosure hint cursor-pointer py-1">{t('recipes.whatItRuns')}</summary>
       <div class="grid grid-cols-1 gap-1"><RecipeCommands steps={read?.steps ?? []} /></div>
     </details>
-    {#if failure}<p class="text-bad" role="alert">
+    {#if failure && !operation.failure}<p class="text-bad" role="alert">
         {translated(failure.message)}
         {translated(failure.hint ?? '')}
       </p>{/if}
@@ -143,11 +156,11 @@
       <button
         type="submit"
         class="button button-primary"
-        disabled={operation.busy || read === null || files.coming !== null}
+        disabled={operation.busy || files.isAdding}
       >
         <Play size={15} />{operation.busy ? t('newJob.submitting') : t('newJob.run')}
       </button>
-      {#if read?.steps.length === 1}<button type="button" class="button" onclick={() => recipe && edit(recipe)}>
+      {#if read?.steps.length === 1}<button type="button" class="button" onclick={() => void app.notices.attempt(edit)}>
           <Pencil size={15} />{t('newJob.changeMore')}
         </button>{/if}
       {#if job.by !== null}<button type="button" class="button button-quiet" onclick={() => (forgetting = true)}>

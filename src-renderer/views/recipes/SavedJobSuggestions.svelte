@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { matchRecipes, recipeAbout, recipeTitle } from './recipes.ts';
@@ -14,10 +15,9 @@
   $effect(() => {
     const { client } = app.connection;
     if (client === null || !isAsked) return;
-    // Errors are ignored, since the suggestions are optional.
     client.jobFiles.saved().then(
       ({ jobs }) => (saved = jobs),
-      () => undefined,
+      (error: unknown) => app.notices.bad(failureOf(error)),
     );
   });
 

@@ -143,7 +143,7 @@ export async function readWatch(
   job: SavedJob,
   input: RecipeInput,
 ): Promise<[Submission, JobSchedule]> {
-  const { path: folder } = await client.files.look({ path: input.folder.trim() });
+  const { path: folder } = await client.files.look({ path: input.folder });
   const [step] = (await readRecipe(client, job, { ...input, folder })).steps;
   if (step === undefined) throw new Error(`${job.name} has no step`);
   const extensions = [...acceptedExtensions(job)].join(',');

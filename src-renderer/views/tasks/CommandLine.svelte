@@ -19,9 +19,8 @@
   const operation = new Operation();
 
   $effect(() => {
-    const home = app.places?.home ?? '';
-    line.cwd = folder.trim().replace(/^~(?=[/\\]|$)/, () => home) || home;
-    line.project = folder.trim() === '' ? undefined : { workdir: '.' };
+    line.cwd = folder || (app.places?.home ?? '');
+    line.project = folder === '' ? undefined : { workdir: '.' };
   });
   $effect(() => {
     void line.submission;

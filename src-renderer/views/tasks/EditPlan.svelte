@@ -30,8 +30,8 @@
     const { client } = app.connection;
     if (client === null) return;
     const abort = new AbortController();
-    client.plans.show({ selector }, { signal: abort.signal }).then(
-      (answer) => {
+    Promise.all([client.plans.show({ selector }, { signal: abort.signal }), app.findPlaces()]).then(
+      ([answer]) => {
         if (abort.signal.aborted) return;
         if (draft.planId !== answer.plan.id) fillWithPlan(draft, answer);
         stored = answer;

@@ -3,11 +3,13 @@
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Folder } from '../../../shared/contract/files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
+  import { withHomeExpanded } from '../../format/home-path.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import FolderChooser from './FolderChooser.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
+    /** The path that the text stands for: without surrounding spaces, and with the home folder in place of `~`. */
     value: string;
     label: string;
     /** The placeholder: the folder that is used if the field is left empty. */
@@ -26,14 +28,26 @@
   const files = $derived(folder?.entries.filter((entry) => !entry.folder).length ?? 0);
   const folders = $derived((folder?.entries.length ?? 0) - files);
 
+  let typed = $state('');
+  const pathOf = (text: string): string => withHomeExpanded(text.trim(), app.places?.home);
+
+  function enter(text: string): void {
+    typed = text;
+    value = pathOf(text);
+  }
+
+  // The home folder may become known only after the path was entered.
+  $effect(() => {
+    const path = withHomeExpanded(value, app.places?.home);
+    if (path !== value) value = path;
+  });
+
   // The path is checked once typing has paused, so that a half-typed path shows no error.
   $effect(() => {
-    const path = value.trim();
+    const path = value;
     let left = false;
-    if (path === '') {
-      folder = failure = null;
-      return;
-    }
+    folder = failure = null;
+    if (path === '') return;
     const timer = setTimeout(() => void look(path, () => left), typingMs);
     return () => {
       left = true;
@@ -70,7 +84,7 @@
     <input
       id="{id}-path"
       class="field field-code"
-      bind:value
+      bind:value={() => (pathOf(typed) === value ? typed : value), enter}
       aria-invalid={invalid || failure !== null}
       aria-describedby="{id}-said"
       list="{id}-recent"

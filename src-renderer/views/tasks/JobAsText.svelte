@@ -17,6 +17,7 @@
   const isFile = $derived(app.router.route.filters['as'] === 'file');
   const command = $derived(submitCommandLine(draft.submission, draft.plan));
   const list = $derived(listFileName(draft.submission));
+  const formJob = $derived({ submission: draft.submission, ...(draft.plan === null ? {} : { later: draft.plan }) });
   let text = $state(untrack(() => draft.steps?.text ?? ''));
   /** Whether the user is editing the text. The form then follows the text, rather than the other way round. */
   let isTyped = $state(false);
@@ -26,14 +27,15 @@
   $effect(() => {
     const client = app.connection.client;
     if (!isFile || client === null || (draft.steps !== null && !isTyped)) return;
-    const { submission, plan } = draft;
+    const job = formJob;
     const typed = isTyped ? text : null;
-    const isEmpty = submission.argv.length === 0;
     const abort = new AbortController();
     const timer = setTimeout(() => {
-      if (typed !== null) void take(client, typed, abort.signal);
-      else if (isEmpty) text = '';
-      else void write(client, { submission, ...(plan === null ? {} : { later: plan }) }, abort.signal);
+      const { signal } = abort;
+      const syncing = typed === null ? write(client, job, signal) : take(client, typed, signal);
+      syncing.catch((error: unknown) => {
+        if (!signal.aborted) failure = failureOf(error);
+      });
     }, quietMs);
     return () => {
       clearTimeout(timer);
@@ -41,45 +43,54 @@
     };
   });
 
-  async function write(
-    client: SkeinClient,
-    job: Parameters<SkeinClient['jobFiles']['write']>[0],
-    signal: AbortSignal,
-  ): Promise<void> {
-    try {
-      const written = await client.jobFiles.write(job, { signal });
-      if (signal.aborted) return;
-      text = written.text;
-      failure = null;
-    } catch (error) {
-      if (!signal.aborted) failure = failureOf(error);
-    }
+  /** The text that the form was last filled from. */
+  let taken = '';
+
+  async function write(client: SkeinClient, job: typeof formJob, signal?: AbortSignal): Promise<void> {
+    const isEmpty = job.submission.argv.length === 0;
+    const written = isEmpty ? '' : (await client.jobFiles.write(job, signal && { signal })).text;
+    if (signal?.aborted) return;
+    text = written;
+    taken = '';
+    failure = null;
   }
 
-  let taken = '';
-  async function take(client: SkeinClient, typed: string, signal: AbortSignal): Promise<void> {
-    if (typed === taken || typed.trim() === '') return;
-    try {
-      const folder = draft.cwd || (app.places?.home ?? '');
-      const {
-        name,
-        steps,
-        later,
-        warnings: mistakes = [],
-      } = await client.jobFiles.read({ text: typed, folder }, { signal });
-      const [first] = steps;
-      if (signal.aborted || first === undefined) return;
-      taken = typed;
-      warnings = mistakes;
+  async function take(client: SkeinClient, typed: string, signal?: AbortSignal): Promise<void> {
+    if (typed === taken || typed.trim() === '') {
       failure = null;
-      if (first.name !== '') draft.steps = { text: typed, name, steps, later };
-      else draft.fill(first.submission, later);
+      return;
+    }
+    const folder = draft.cwd || (app.places?.home ?? '');
+    const read = await client.jobFiles.read({ text: typed, folder }, signal && { signal });
+    const { name, steps, later } = read;
+    const [first] = steps;
+    if (signal?.aborted || first === undefined || typed !== text || typed === taken) return;
+    taken = typed;
+    warnings = read.warnings ?? [];
+    failure = null;
+    if (first.name !== '') draft.steps = { text: typed, name, steps, later };
+    else draft.fill(first.submission, later);
+  }
+
+  /** Fills the form from the typed text now, without waiting for a pause. Throws if that text is no valid job. */
+  export async function takeTyped(): Promise<void> {
+    if (isFile && isTyped) await take(app.client, text);
+  }
+
+  /** The text follows the form again, unless it has a mistake that the user may want to correct. */
+  async function finishTyping(): Promise<void> {
+    const typed = text;
+    try {
+      if (isTyped) await take(app.client, typed);
+      if (typed === text) isTyped = false;
     } catch (error) {
-      if (!signal.aborted) failure = failureOf(error);
+      failure = failureOf(error);
     }
   }
 
   async function save(): Promise<void> {
+    if (isTyped) await takeTyped();
+    else if (draft.steps === null) await write(app.client, formJob);
     const name = draft.steps?.name || draft.name.trim();
     if (name === '')
       return void app.notices.bad({
@@ -87,9 +98,9 @@
         message: t('newJob.nameMissing'),
         hint: t('newJob.nameMissingHint'),
       });
-    const saved = await app.notices.attempt(() => app.client.jobFiles.save({ name, text }));
-    warnings = saved?.warnings ?? [];
-    if (saved !== null) app.notices.good(t('newJob.saved', { name }), t('newJob.savedHint'));
+    const saved = await app.client.jobFiles.save({ name, text });
+    warnings = saved.warnings ?? [];
+    app.notices.good(t('newJob.saved', { name }), t('newJob.savedHint'));
   }
 
   async function open(file: File | undefined): Promise<void> {
@@ -100,6 +111,7 @@
     app.router.filter('as', 'file');
     isTyped = true;
     text = read;
+    await finishTyping();
   }
 </script>
 
@@ -122,7 +134,7 @@
         aria-label={t('newJob.jobText')}
         bind:value={text}
         oninput={() => (isTyped = true)}
-        onblur={() => (isTyped = failure !== null)}
+        onblur={() => void finishTyping()}
         rows={Math.min(24, Math.max(6, text.split('\n').length))}
         placeholder={"command: cwebp {file} -o {stem}.webp\neach-file: '*.png'\noutput: '{stem}.webp'"}
         spellcheck="false"
@@ -157,7 +169,7 @@
           type="button"
           class="button button-small"
           disabled={text.trim() === ''}
-          onclick={() => void save()}
+          onclick={() => void app.notices.attempt(save)}
         >
           <Bookmark size={14} />{t('newJob.saveForAll')}
         </button>{/if}

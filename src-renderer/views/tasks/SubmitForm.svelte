@@ -23,6 +23,7 @@
   const problems = $derived(draft.problems);
   const isLater = $derived(draft.steps ? draft.steps.later !== undefined : draft.when !== 'now');
 
+  let asText = $state.raw<JobAsText>();
   let tryButton = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
@@ -32,10 +33,13 @@
   });
 
   async function submit(): Promise<void> {
-    tried = true;
-    if ((problems.length > 0 && draft.steps === null) || operation.busy) return;
-    const steps = draft.steps?.steps ?? [{ name: '', submission: draft.submission }];
-    await operation.run(() => app.questions.around(app.client, steps, submitDraft));
+    await operation.run(async () => {
+      await asText?.takeTyped();
+      tried = true;
+      if (problems.length > 0 && draft.steps === null) return;
+      const steps = draft.steps?.steps ?? [{ name: '', submission: draft.submission }];
+      await app.questions.around(app.client, steps, submitDraft);
+    });
   }
 
   async function submitDraft(steps: JobsToSubmit['steps']): Promise<void> {
@@ -51,22 +55,21 @@
   }
 
   /** Runs one task as a trial, to show what the command does before hundreds have run. */
-  function tryOne(): void {
+  async function tryOne(): Promise<void> {
+    await asText?.takeTyped();
     tried = true;
-    if (problems.length > 0) return;
+    if (problems.length > 0 || draft.steps !== null) return;
     const { name, command, submission } = draft;
-    app.trial.leave(app.client);
+    await app.trial.leave(app.client);
     // Every member sees a job's name, but not its arguments.
     const trialName = t('newJob.trialName', { name: name.trim() || publicProgramOf(command.trim()) }).slice(0, 120);
-    void app.notices.attempt(() =>
-      app.questions.around(app.client, [{ submission }], ([answered]) =>
-        app.trial.run(app.client, trialName, answered.submission),
-      ),
+    await app.questions.around(app.client, [{ submission }], ([answered]) =>
+      app.trial.run(app.client, trialName, answered.submission),
     );
   }
 
-  function closeTrial(): void {
-    app.trial.leave(app.client);
+  async function closeTrial(): Promise<void> {
+    await app.trial.leave(app.client);
     tryButton?.focus();
   }
 
@@ -97,7 +100,7 @@
         title={t('newJob.trialTooltip')}
         data-stops
         bind:this={tryButton}
-        onclick={tryOne}
+        onclick={() => void app.notices.attempt(tryOne)}
       >
         <FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}
       </button>{/if}
@@ -138,7 +141,7 @@
       {#if app.trial.job && draft.steps === null}<TrialCard
           {draft}
           isAwaited={() => document.activeElement === tryButton}
-          onclose={closeTrial}
+          onclose={() => void app.notices.attempt(closeTrial)}
         />{/if}
       {#if draft.steps === null}
         <section class="card" aria-labelledby="placement-title">
@@ -146,7 +149,7 @@
           <div class="card-body"><SubmitPreview {draft} /></div>
         </section>
       {/if}
-      <JobAsText {draft} />
+      <JobAsText bind:this={asText} {draft} />
     </div>
   </form>
 </div>

@@ -68,7 +68,7 @@ test('a trial runs only the first element, without dependencies or a results que
     true,
     false,
   ]);
-  trial.leave(client);
+  await trial.leave(client);
   expect([trial.job, calls.length]).toEqual([null, 1]);
 });
 
@@ -77,7 +77,7 @@ test('a trial that is left while it runs is cancelled, and its state is cleared'
   const trial = new TrialRun();
   const running = trial.run(client, 'Trial: pack', whole);
   await expect.poll(() => trial.state).toBe('running');
-  trial.leave(client);
+  await trial.leave(client);
   await running;
   expect(calls.at(-1)).toEqual(['cancel', { selector: '82' }]);
   expect([trial.job, trial.made, trial.failure]).toEqual([null, undefined, null]);
@@ -88,4 +88,16 @@ test('a trial that cannot start reports why', async () => {
   const trial = new TrialRun();
   await trial.run(fakeNode({ state: 'waiting', submit }).client, 'Trial: pack', whole);
   expect(english([trial.isOver, trial.failure?.message])).toEqual([true, 'Nothing matches *.txt.']);
+});
+
+test('a trial that could not be cancelled stays open, and says why', async () => {
+  const { client } = fakeNode({ state: 'running' });
+  const trial = new TrialRun();
+  const running = trial.run(client, 'Trial: pack', whole);
+  await expect.poll(() => trial.state).toBe('running');
+  const offline = { tasks: { cancel: () => Promise.reject(new Error('No answer.')) } } as unknown as SkeinClient;
+  await expect(trial.leave(offline)).rejects.toThrow('No answer.');
+  expect(trial.job).toEqual({ id: 82 });
+  trial.clear();
+  await running;
 });

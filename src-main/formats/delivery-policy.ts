@@ -33,7 +33,7 @@ export const deliveryPolicySchema = z.object({
   stateFolder: ifValid(z.string()),
   /** A result that `--output` names replaces a file that was not sent. */
   replacesNamedOutputs: flag,
-  /** An earlier result that nobody has edited is replaced. Otherwise it is renamed, as in releases up to 0.8. */
+  /** An earlier result that nobody has edited is replaced. Otherwise it is renamed, as for uploaded files and in releases up to 0.8. */
   replacesEarlierResults: flag,
   /** Lines that tasks add to a shared input are added to the user's file, although the command line shows no append. */
   mergesAddedLines: flag,

@@ -27,7 +27,7 @@ export interface FileFacts {
   readonly returnsCreatedFiles?: boolean;
   /** In a project: the file was not sent, and `--output` names it. */
   readonly isExpectedOutput?: boolean;
-  /** False for a job that was stored by a release up to 0.8. */
+  /** False for a job that was stored by a release up to 0.8, or whose files a browser has uploaded. */
   readonly replacesEarlierResults?: boolean;
 
   /** The task only added lines, which can be added here too. */
@@ -178,7 +178,7 @@ export const resultRules: readonly Rule[] = [
     fate: act('replace'),
   },
   {
-    when: 'the file is such an earlier result, and the job or its schedule was created before Skein 0.9',
+    when: 'the file is such an earlier result, and the job’s files were dropped into a browser, or the job or its schedule was created before Skein 0.9',
     holds: (facts) => facts.producer !== undefined,
     fate: act('set-aside'),
   },

@@ -4,8 +4,9 @@ import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { filesOfItem, type TaskInputs } from './submission-plan.ts';
+import { filesOfItem, type SubmissionPlan, type TaskInputs } from './submission-plan.ts';
 import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 import { composed } from '../../../../os/composed-names.ts';
 
@@ -31,6 +32,10 @@ export function inputBytesOf(inputs: Files): number {
   const messages = inputs.items.flatMap(({ input }) => input ?? []);
   return [...files.values(), ...messages].reduce((sum, { bytes }) => sum + bytes, 0);
 }
+
+/** Whether the results go to another folder than the inputs come from, or are joined from pieces. The originals then stay as they are. */
+export const isApartFromInputs = async ({ job, splits }: SubmissionPlan): Promise<boolean> =>
+  splits !== undefined || (await realFolder(job.folder.root)) !== (await realFolder(job.resultsFolder));
 
 /** A file or link that is new, has changed, or is no longer selected. */
 export interface Difference {

@@ -13,10 +13,10 @@ import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { existingPartOf } from '../../../files/paths/existence.ts';
 import { identityOf } from '../../../files/paths/folder-identity.ts';
 import { mountPointOf } from '../../../files/paths/mount-points.ts';
-import { realFolder } from '../../../files/paths/real-path.ts';
 import type { Destination } from '../../../files/results/placing/destination.ts';
 import { linkedInputs } from '../../../files/results/placing/linked-inputs.ts';
 import { missingDiskOf, recordDisks } from '../check/missing-disks.ts';
+import { isApartFromInputs } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
@@ -80,10 +80,13 @@ export async function storeSubmission(
   });
   const sentFrom = await sourcesOfInputs(plan);
   const isSingle = submission.each.type === 'once' && plan.taskCount === 1;
+  // All uploads have the same results folder, so an earlier result of the same name may be that of other files.
+  // The runs of a schedule, which carries its answers, are for the same files.
+  const keepsEarlierResults = peer.jobUploads.contains(submission.cwd) && submission.answers === undefined;
   const policy = deliveryPolicyOf(plan, {
     apply: rules.apply,
     overwrite: submission.overwrite === true,
-    isApartFromInputs: plan.splits !== undefined || sentFrom?.folder !== (await realFolder(folder)),
+    isApartFromInputs: await isApartFromInputs(plan),
     mergesSameEdits: submission.isSharded === true,
     holdsInputs: holdsInputs(plan),
     placesFailedResults: mode.placesFailedResults,
@@ -91,8 +94,12 @@ export async function storeSubmission(
     isOnTerminal: isOnTerminal === true,
     isList: !isSingle,
     hasResultQueue: submission.resultsTo !== undefined,
-    // Results that were too large to travel are too large to keep in every version.
-    exceptions: { ...submission.delivery, ...(workspace?.resultsStayed === true && { replacesEarlierResults: true }) },
+    exceptions: {
+      ...(keepsEarlierResults && { replacesEarlierResults: false }),
+      ...submission.delivery,
+      // Results that were too large to travel are too large to keep in every version.
+      ...(workspace?.resultsStayed === true && { replacesEarlierResults: true }),
+    },
   });
   const order = await peer.ledger.ordinals.next();
   await Promise.all([

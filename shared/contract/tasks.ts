@@ -149,6 +149,8 @@ export const tasks = {
       offer: z.optional(downloadOfferSchema),
       /** Files outside `cwd` that another member has found the job to need. They must be named in `inputs`. */
       withheld: z.optional(z.array(z.string())),
+      /** Whether the inputs that the tasks delete or rename would be deleted or renamed here too. */
+      changesOriginals: z.optional(z.boolean()),
       /** Why no machine can run the job now; absent if one can. */
       obstacle: z.optional(textSchema),
       /** The steps that remove the obstacle. */
@@ -333,10 +335,10 @@ export const tasks = {
   failures: procedure.input(z.object({ selector: selectorSchema })).output(failureSummarySchema),
   /**
    * Lists files that a job wrote but did not return. For a job of this machine that returns no files: the first few
-   * files that its tasks created or changed (now deleted with the task folders), and output patterns that would return
-   * them.
+   * files that its tasks created or changed (now deleted with the task folders), output patterns that would return
+   * them, and the first inputs that the tasks deleted or renamed there.
    */
   unaskedFiles: procedure
     .input(z.object({ selector: selectorSchema }))
-    .output(z.object({ files: z.array(z.string()), patterns: z.array(z.string()) })),
+    .output(z.object({ files: z.array(z.string()), patterns: z.array(z.string()), deleted: z.optional(z.array(z.string())) })),
 };

@@ -417,6 +417,14 @@ export const swarmRecords = {
     ifDamaged: 'ignore',
     isHint: true,
   }),
+  deletedInputs: defineRecord({
+    file: 'attempts/*/deleted-inputs.json',
+    about: 'inputs that an attempt deleted, in a job that returns no files',
+    format: json(leftoverPaths),
+    bytesMax: 256 * KiB,
+    ifDamaged: 'ignore',
+    isHint: true,
+  }),
   keptResults: keptSet('kept-results/*', 'results retained for a submitter that is offline', () => ({
     kind: 'results',
   })),

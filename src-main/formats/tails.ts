@@ -19,6 +19,8 @@ export const tailSchema = z.object({
   stdout: orElse(tailText, null),
   stderr: orElse(tailText, null),
   left: leftoverPaths,
+  /** The inputs that the attempt deleted in a folder that was discarded. Releases up to 0.9 do not send them. */
+  deleted: z.optional(leftoverPaths),
   /** Whether a full disk has cut off the end of a stream, which `totalBytes` does not count. Absent if that is unknown. */
   isCutOff: ifValid(z.boolean()),
 });

@@ -17,8 +17,10 @@ export class TrialRun {
   job = $state.raw<{ readonly id: number | null } | null>(null);
   readonly detail = new LiveView<JobDetail>();
   readonly output = new TaskOutput();
-  /** The files that the trial created: undefined until known, null if there are none. */
+  /** The files that the trial created or deleted: undefined until known, null if there are none. */
   made = $state.raw<UncollectedFiles | null | undefined>(undefined);
+  /** False for a whole folder: the worker keeps its copy, and does not report what a trial has changed in it. */
+  seesFiles = $state(true);
   failure = $state.raw<Failure | null>(null);
   /** The submission that was tried, to detect whether the form has changed since. */
   #submissionJson = $state('');
@@ -43,17 +45,18 @@ export class TrialRun {
     this.job = { id: null };
     this.#submissionJson = JSON.stringify(toTrialSubmission(submission));
     try {
-      const { job } = await submitJob(
+      const { job, runsInWorkspace = false } = await submitJob(
         client.tasks,
         { ...toTrialSubmission(submission), name, mayReadInPlace: true, canAsk: true },
         { signal },
       );
       if (signal.aborted) return;
       this.job = { id: job };
+      this.seesFiles = !runsInWorkspace;
       const selector = String(job);
       void this.detail.follow((until) => client.tasks.watchOne({ selector }, { signal: until }));
       await this.output.follow(client.tasks.readOutput, { selector, attempt: undefined, only: undefined });
-      if (!signal.aborted) this.made = await pollUncollectedFiles(client, selector, signal);
+      if (!signal.aborted && this.seesFiles) this.made = await pollUncollectedFiles(client, selector, signal);
     } catch (error) {
       if (signal.aborted) return;
       this.failure = failureOf(error);
@@ -83,7 +86,8 @@ export class TrialRun {
 
 function toTrialSubmission(submission: Submission): Submission {
   const { name: _name, after: _after, stopAfter: _stop, resultsTo: _queue, newOnly: _new, ...rest } = submission;
-  const { outputFolder: _folder, overwrite: _overwrite, timeoutUsual: _usual, atOnce: _atOnce, ...job } = rest;
+  const { outputFolder: _folder, overwrite: _overwrite, apply: _apply, ...undelivered } = rest;
+  const { timeoutUsual: _usual, atOnce: _atOnce, ...job } = undelivered;
   // High priority, because the user is waiting.
   return { ...job, firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
 }

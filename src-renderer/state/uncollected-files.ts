@@ -6,7 +6,7 @@ const pollDelaysMs = [0, 1_000, 5_000];
 
 export type UncollectedFiles = Awaited<ReturnType<SkeinClient['tasks']['unaskedFiles']>>;
 
-/** The files that an ended job's tasks created or changed but did not return; null if there are none. */
+/** The files that an ended job's tasks created, changed or deleted to no effect; null if there are none. */
 export async function pollUncollectedFiles(
   client: SkeinClient,
   selector: string,
@@ -16,7 +16,7 @@ export async function pollUncollectedFiles(
     await waitFor(afterMs, signal);
     signal.throwIfAborted();
     const answer = await client.tasks.unaskedFiles({ selector }, { signal });
-    if (answer.files.length > 0) return answer;
+    if (answer.files.length > 0 || (answer.deleted ?? []).length > 0) return answer;
   }
   return null;
 }

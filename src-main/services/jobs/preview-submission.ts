@@ -12,7 +12,7 @@ import { previewEnvironment } from './submit/check/job-environment.ts';
 import { requireResultsDisk } from './submit/check/missing-disks.ts';
 import { surveyPrograms } from './submit/check/program-survey.ts';
 import { planWarnings } from './submit/plan/plan-warnings.ts';
-import { filesOfPlan } from './submit/plan/planned-files.ts';
+import { filesOfPlan, isApartFromInputs } from './submit/plan/planned-files.ts';
 import { type SubmissionPlan } from './submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from './submit/plan/task-values.ts';
 import { previewQueueMessages } from './submit/select/claimed-messages.ts';
@@ -85,6 +85,7 @@ export async function preview(
           : undefined,
       };
     }),
+    changesOriginals: plan.job.rules.apply && !(await isApartFromInputs(plan)),
     offer,
     withheld: plan.withheld,
     obstacle: unschedulable?.reason ?? obstacle?.reason,

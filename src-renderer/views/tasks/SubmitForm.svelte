@@ -24,6 +24,7 @@
   const isLater = $derived(draft.steps ? draft.steps.later !== undefined : draft.when !== 'now');
 
   let asText = $state.raw<JobAsText>();
+  let changesOriginals = $state<boolean>();
   let tryButton = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
@@ -140,13 +141,14 @@
     <div class="side">
       {#if app.trial.job && draft.steps === null}<TrialCard
           {draft}
+          {changesOriginals}
           isAwaited={() => document.activeElement === tryButton}
           onclose={() => void app.notices.attempt(closeTrial)}
         />{/if}
       {#if draft.steps === null}
         <section class="card" aria-labelledby="placement-title">
           <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
-          <div class="card-body"><SubmitPreview {draft} /></div>
+          <div class="card-body"><SubmitPreview {draft} onpreview={(preview) => (changesOriginals = preview?.changesOriginals)} /></div>
         </section>
       {/if}
       <JobAsText bind:this={asText} {draft} />

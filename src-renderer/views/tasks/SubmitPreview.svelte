@@ -16,8 +16,14 @@
   import FolderAnswers from './FolderAnswers.svelte';
 
   type Preview = Awaited<ReturnType<SkeinClient['tasks']['preview']>>;
-  /** `isBrief` leaves out the tasks. */
-  const { draft, isBrief = false }: { draft: SubmitDraft; isBrief?: boolean } = $props();
+  interface Props {
+    draft: SubmitDraft;
+    /** Leaves out the tasks. */
+    isBrief?: boolean;
+    /** Gets the preview of the form's present values, and null while there is none. */
+    onpreview?: (preview: Preview | null) => void;
+  }
+  const { draft, isBrief = false, onpreview }: Props = $props();
   const app = useApp();
   const quietMs = 350;
   let shown = $state.raw<{ preview: Preview } | { question: Question } | { failure: Failure } | null>(null);
@@ -28,6 +34,7 @@
     const submission = draft.submission;
     const client = app.connection.client;
     void app.questions.revision;
+    onpreview?.(null);
     if (draft.problems.length > 0 || client === null) {
       shown = null;
       return;
@@ -57,6 +64,7 @@
     const { folders } = await client.files.answers(undefined, { signal }).catch(() => ({ folders: [] }));
     if (signal.aborted) return;
     shown = outcome;
+    if ('preview' in outcome) onpreview?.(outcome.preview);
     remembered = folders.find(({ folder }) => folder === submission.cwd);
   }
 

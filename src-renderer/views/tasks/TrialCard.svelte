@@ -3,6 +3,7 @@
   import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
   import { kindOfState } from '../../../shared/contract/task-status.ts';
+  import CheckBox from '../../components/CheckBox.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { withoutAnsi } from '../../format/ansi.ts';
   import { formatNumber } from '../../format/bytes.ts';
@@ -16,9 +17,11 @@
     draft: SubmitDraft;
     /** Whether the user is still waiting for the trial rather than editing the form. The card is then kept in view. */
     isAwaited: () => boolean;
+    /** Whether the real run would delete the originals that its tasks delete; undefined until the node has said so. */
+    changesOriginals: boolean | undefined;
     onclose: () => void;
   }
-  const { draft, isAwaited, onclose }: Props = $props();
+  const { draft, isAwaited, changesOriginals, onclose }: Props = $props();
   const app = useApp();
   const { trial } = app;
   /** Only the last lines are shown, since errors are at the end. The job's page has the whole output. */
@@ -27,8 +30,10 @@
   const task = $derived(trial.detail.view?.tasks[0]);
   const lines = $derived(trial.output.lines.slice(-linesMax));
   const patterns = $derived(trial.made?.patterns ?? []);
+  const deleted = $derived(trial.made?.deleted ?? []);
   const isAsked = $derived(patterns.some((pattern) => draft.bringsBack(pattern)));
   const bringsAll = $derived(draft.outputs.trim() === '' && !draft.noOutput);
+  const mayKeepOriginals = $derived(changesOriginals !== false || draft.copied.apply === false);
   let card = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
@@ -65,11 +70,12 @@
           {t('newJob.trialLastLines', { count: formatNumber(trial.output.lines.length) })}
         </p>{/if}
       {#if trial.state === 'succeeded'}
-        {#if trial.made === undefined}<p class="hint">{t('newJob.trialFindingFiles')}</p>
+        {#if !trial.seesFiles}<p>{t('newJob.trialSeesNoFiles')}</p>
+        {:else if trial.made === undefined}<p class="hint">{t('newJob.trialFindingFiles')}</p>
         {:else if trial.made === null}<p>
             {trial.output.lines.length === 0 ? t('newJob.trialNoOutput') : t('newJob.trialNoFiles')}
           </p>
-        {:else}
+        {:else if trial.made.files.length > 0}
           <p>
             {t('newJob.trialFiles')} <strong>{formatNameSummary(trial.made.files, 6)}</strong>.
             {isAsked ? '' : bringsAll ? t('newJob.trialOutputsAutomatic') : t('newJob.trialOutputsExplicit')}
@@ -87,6 +93,20 @@
                 <code>{pattern}</code>
               </button>
             {/each}
+          </div>
+        {/if}
+        {#if deleted.length > 0}
+          <div class="caution grid gap-2">
+            <p class="wrap-anywhere" role="status">
+              {t('newJob.trialDeleted', { names: formatNameSummary(deleted, 6) })}
+              {#if changesOriginals === true}<strong>{t('newJob.runDeletesOriginals')}</strong>
+              {:else if changesOriginals === false}{t('newJob.runKeepsOriginals')}{/if}
+            </p>
+            {#if mayKeepOriginals}<CheckBox
+                checked={draft.copied.apply === false}
+                text={t('newJob.keepOriginals')}
+                onchange={(keeps) => (draft.copied.apply = keeps ? false : undefined)}
+              />{/if}
           </div>
         {/if}
       {/if}

@@ -32,7 +32,7 @@
   }
 </script>
 
-{#if unasked !== null}
+{#if unasked !== null && unasked.files.length > 0}
   {const { files, patterns } = $derived(unasked)}
   <div class="caution unasked">
     <p>

@@ -6,7 +6,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { records } from '../../../formats/records.ts';
 import { leftoverPathsMax } from '../../../formats/tails.ts';
 import { StoredRecord } from '../../../store/record.ts';
-import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import type { Difference } from '../task-changes/change-set.ts';
 import type { AttemptFolder } from './attempt-folder.ts';
 
 /** Leftover files are reported only for this many tasks, the first to succeed. */
@@ -19,18 +19,33 @@ export const leftoverSampleTasks = 20;
 export const isInLeftoverSample = (index: number, succeeded: number): boolean =>
   index < leftoverSampleTasks || succeeded < leftoverSampleTasks;
 
-/**
- * Records, next to the output text, the files that a process created or changed but nobody requested, since they are
- * about to be deleted. Returns whether there are any.
- */
-export async function recordLeftoverFiles(folder: AttemptFolder, written: readonly SelectedEntry[]): Promise<boolean> {
-  const paths = written.flatMap(({ type, path }) => (type === 'file' ? readableName(path) : []));
-  if (paths.length === 0) return false;
-  await new StoredRecord(records.leftoverFiles, folder.root).write(paths.sort().slice(0, leftoverPathsMax));
-  return true;
+/** What a task has done in a folder that is discarded. */
+export interface DiscardedChanges {
+  /** The files that it created or changed. */
+  readonly left: string[];
+  readonly deleted: string[];
 }
 
-/** Returns an empty list if nothing was recorded. */
-export async function readLeftoverFiles(folder: AttemptFolder): Promise<readonly string[]> {
-  return (await new StoredRecord(records.leftoverFiles, folder.root).read()) ?? [];
+/**
+ * Records, next to the output text, the changes of a process that nobody requested, since its folder is about to be
+ * deleted. Returns whether there are any.
+ */
+export async function recordLeftoverFiles(folder: AttemptFolder, changes: Difference): Promise<boolean> {
+  const left = [...changes.created, ...changes.edited].flatMap(({ type, path }) => (type === 'file' ? path : []));
+  const { deleted } = changes;
+  if (left.length > 0) await new StoredRecord(records.leftoverFiles, folder.root).write(firstNames(left));
+  if (deleted.length > 0) await new StoredRecord(records.deletedInputs, folder.root).write(firstNames(deleted));
+  return left.length + deleted.length > 0;
+}
+
+const firstNames = (paths: readonly string[]): string[] =>
+  paths.toSorted().slice(0, leftoverPathsMax).map(readableName);
+
+/** Returns empty lists if nothing was recorded. */
+export async function readLeftoverFiles(folder: AttemptFolder): Promise<DiscardedChanges> {
+  const [left, deleted] = await Promise.all([
+    new StoredRecord(records.leftoverFiles, folder.root).read(),
+    new StoredRecord(records.deletedInputs, folder.root).read(),
+  ]);
+  return { left: left ?? [], deleted: deleted ?? [] };
 }

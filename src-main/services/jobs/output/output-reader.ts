@@ -24,7 +24,7 @@ import {
 } from '../../files/task-folders/attempt-folder.ts';
 import { deletedBytes } from '../../files/task-folders/deleted-output.ts';
 import type { TailStore } from '../../files/results/transport/tail-store.ts';
-import { readLeftoverFiles } from '../../files/task-folders/leftover-files.ts';
+import { readLeftoverFiles, type DiscardedChanges } from '../../files/task-folders/leftover-files.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { Exchange } from '../../common/exchange.ts';
 import { LongPolls, type OutputPoll } from './long-polls.ts';
@@ -129,10 +129,11 @@ export class OutputReader {
   }
 
   /** The paths of files that an attempt of a local job created but no output pattern matched. */
-  async uncollectedFiles(attempt: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): Promise<readonly string[]> {
+  async uncollectedFiles(attempt: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): Promise<DiscardedChanges> {
     const tail = await this.#options.tails.get(attempt);
+    if (tail) return { left: tail.left, deleted: tail.deleted ?? [] };
     // Attempts that ran on this machine have no retained tail.
-    return tail?.left ?? readLeftoverFiles(attemptFolder(this.#options.attemptsHome, attempt));
+    return readLeftoverFiles(attemptFolder(this.#options.attemptsHome, attempt));
   }
 
   /** Reads from the machine that ran the attempt, or what it has passed on. Throws a FailureError if it cannot be reached. */

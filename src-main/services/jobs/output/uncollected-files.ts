@@ -21,14 +21,14 @@ export interface UncollectedFilesDependencies {
 }
 
 /**
- * For a job that returns no files: the first files that its tasks created or changed, and output patterns that would
- * match them.
+ * For a job that returns no files: the first files that its tasks created or changed, output patterns that would
+ * match them, and the first inputs that they deleted.
  */
 export async function findUncollectedFiles(
   peer: UncollectedFilesDependencies,
   job: Job,
-): Promise<{ files: string[]; patterns: string[] }> {
-  if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [] };
+): Promise<{ files: string[]; patterns: string[]; deleted: string[] }> {
+  if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [], deleted: [] };
   const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, leftoverSampleTasks, 'succeeded');
   const manifest = await peer.manifests.read(job.manifest);
   const isNumbered = namesInBraces(job.spec.argv).includes('index');
@@ -38,17 +38,19 @@ export async function findUncollectedFiles(
     return isNumbered ? { ...item, number: item.index } : item;
   };
 
-  const filesByTask = await Promise.all(
+  const changesByTask = await Promise.all(
     tasks.map(async ({ index, attempts }) => {
       const attempt = decidingNumber({ attempts });
-      const paths = await peer.outputReader.uncollectedFiles({ job: job.id, index, attempt });
-      return paths.map((path) => ({ path, pattern: suggestOutputPattern(path, placeholderValuesOf(index)) }));
+      const { left, deleted } = await peer.outputReader.uncollectedFiles({ job: job.id, index, attempt });
+      const files = left.map((path) => ({ path, pattern: suggestOutputPattern(path, placeholderValuesOf(index)) }));
+      return { files, deleted };
     }),
   );
-  const files = filesByTask.flat();
+  const files = changesByTask.flatMap((changes) => changes.files);
   return {
     files: files.slice(0, patternsMax).map(({ path }) => path),
     patterns: [...new Set(files.map(({ pattern }) => pattern))].slice(0, patternsMax),
+    deleted: [...new Set(changesByTask.flatMap(({ deleted }) => deleted))].slice(0, patternsMax),
   };
 }
 

@@ -158,7 +158,7 @@ export class TailSender {
 
   async #read({ key, folder }: EndedAttempt): Promise<KeyedTail> {
     if (folder === null) return { key, stdout: noText, stderr: noText, left: [], isCutOff: false };
-    const [stdout, stderr, left, dropped] = await Promise.all([
+    const [stdout, stderr, { left, deleted }, dropped] = await Promise.all([
       this.#textOf(folder.stdout),
       this.#textOf(folder.stderr),
       readLeftoverFiles(folder),
@@ -166,9 +166,10 @@ export class TailSender {
     ]);
     // A stream's file is created with its first byte. With no files at all, it is unknown whether the process ran or
     // its folder was deleted.
-    const isUnknown = stdout === noText && stderr === noText && left.length === 0;
+    const isUnknown = stdout === noText && stderr === noText && left.length + deleted.length === 0;
     if (isUnknown) return { key, stdout: null, stderr: null, left };
-    return { key, stdout, stderr, left, isCutOff: dropped === null ? undefined : dropped.stdout + dropped.stderr > 0 };
+    const isCutOff = dropped === null ? undefined : dropped.stdout + dropped.stderr > 0;
+    return { key, stdout, stderr, left, ...(deleted.length > 0 && { deleted }), isCutOff };
   }
 
   async #textOf(path: string): Promise<TailText | null> {

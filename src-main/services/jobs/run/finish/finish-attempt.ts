@@ -68,11 +68,11 @@ export async function finishAttempt(
   return { ...end, isQuiet: hasPrintedNothing && !hasLeftovers && work.spec.setup === undefined };
 }
 
-/** Returns whether the task has written any files. An error only costs the user a hint. */
+/** Returns whether the task has written or deleted any files. An error only costs the user a hint. */
 async function noteDiscardedFiles(folder: TaskFolder, context: FinishContext): Promise<boolean> {
   try {
     const changes = await folder.diff({ patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false });
-    return await recordLeftoverFiles(context.folder, [...changes.created, ...changes.edited]);
+    return await recordLeftoverFiles(context.folder, changes);
   } catch (error) {
     context.logger.debug('could not record the files that a task created', { reason: String(error) });
     return false;

@@ -23,17 +23,18 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-it('lists the files that a task created or changed, ignoring inputs whose modification time alone changed', async () => {
+it('lists the files that a task created, changed or deleted, ignoring inputs whose modification time alone changed', async () => {
   const folder = attemptFolder(root, { job: jobId(1), index: 0, attempt: 1 });
   const write = (name: string, text: string): Promise<void> => writeFile(join(folder.work, name), text);
   await mkdir(folder.work, { recursive: true });
-  const names = ['read', 'touched', 'rewritten', 'longer'];
+  const names = ['read', 'touched', 'rewritten', 'longer', 'gone'];
   for (const name of names) await write(name, `as ${name} was`);
   const store = unwrapResult(await openContentStore(join(root, 'store')));
   const hold = store.hold();
   const selecting = { statReader: testFileStats, cwd: folder.work, includesFolderContents: true, filesMax: 10 };
   const { entries } = unwrapResult(await selectFiles(names, selecting));
   const inputs = await storeEntries(entries, store, { hold });
+  await rm(join(folder.work, 'gone'));
   const later = new Date(Date.now() + 3_600_000);
   await utimes(join(folder.work, 'touched'), later, later);
   await write('rewritten', 'AS REWRITTEN WAS');
@@ -42,9 +43,9 @@ it('lists the files that a task created or changed, ignoring inputs whose modifi
   await write('made', '');
   const outputs = { patterns: [], ifUnmatched: 'ignore', followsLinksOutside: false } as const;
   const changes = await changesInNewFolder(folder.work, { inputs, outputs, startedAt: 0, store });
-  expect(await recordLeftoverFiles(folder, [...changes.created, ...changes.edited])).toBe(true);
+  expect(await recordLeftoverFiles(folder, changes)).toBe(true);
   hold.release();
-  expect(await readLeftoverFiles(folder)).toEqual(['longer', 'made', 'rewritten']);
+  expect(await readLeftoverFiles(folder)).toEqual({ left: ['longer', 'made', 'rewritten'], deleted: ['gone'] });
 });
 
 it('checks the first tasks for leftover files however late they finish, and later ones until enough have succeeded', () => {

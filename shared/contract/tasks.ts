@@ -222,7 +222,9 @@ export const tasks = {
   /** The `changedInputs` that `retry` would report, without retrying. */
   previewRetry: procedure
     .input(z.object({ selector: selectorSchema }))
-    .output(z.object({ changedInputs: changedInputsSchema })),
+    .output(z.object({ changedInputs: changedInputsSchema,
+      /** The latest job that was submitted for this job's failed tasks, with `failedOf`. */
+      rerunAs: z.optional(z.number()) })),
   /** Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. */
   arrange: procedure
     .input(

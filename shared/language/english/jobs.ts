@@ -220,6 +220,8 @@ export const jobs = {
   'jobs.outputGone': 'The output is no longer available.',
   'jobs.neverStarted': 'The task never started.',
   'jobs.unconfirmed': 'Out of contact',
+  'jobs.rerunAs': 'Continued in job {job}',
+  'jobs.changesUnknown': 'Skein could not check whether your files have changed: {reason}',
   'jobs.runFailedAgain': 'Run {count} with the current files',
   'jobs.belongsTo': 'This job belongs to {name}.',
   'jobs.nameWithOwner': '{name} (from {owner})',

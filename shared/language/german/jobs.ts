@@ -223,6 +223,8 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.outputGone': 'Die Ausgabe ist nicht mehr verfügbar.',
   'jobs.neverStarted': 'Die Aufgabe hat nie begonnen.',
   'jobs.unconfirmed': 'Ohne Kontakt',
+  'jobs.rerunAs': 'Fortgesetzt in Auftrag {job}',
+  'jobs.changesUnknown': 'Skein konnte nicht prüfen, ob sich deine Dateien geändert haben: {reason}',
   'jobs.runFailedAgain': '{count} mit aktuellen Dateien starten',
   'jobs.belongsTo': 'Dieser Auftrag gehört {name}.',
   'jobs.nameWithOwner': '{name} (von {owner})',

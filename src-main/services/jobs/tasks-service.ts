@@ -108,6 +108,8 @@ export function createTasksService(
       if (error instanceof AllUpToDateError) peer.plans.recordUpToDate(error);
       throw error;
     });
+    const earlier = input.failedOf === undefined ? null : peer.replica.state().tasks.job(jobId(input.failedOf));
+    if (earlier !== null) await peer.submissions.recordRerun(earlier.manifest, answer.job);
     if (!peer.jobUploads.contains(input.cwd)) await recentFolders.markUsed(resolve(input.cwd));
     return answer;
   };
@@ -162,7 +164,9 @@ export function createTasksService(
     previewRetry: async ({ selector }) => {
       const peer = requirePeer(holder);
       const { job, index } = resolveSelector(peer, selector, { toChange: true });
-      return { changedInputs: await changedInputs(peer, job.id, index) };
+      const { rerunAs } = (await peer.submissions.read(job.manifest)) ?? {};
+      const isRerunKept = rerunAs !== undefined && peer.replica.state().tasks.job(jobId(rerunAs)) !== null;
+      return { changedInputs: await changedInputs(peer, job.id, index), ...(isRerunKept && { rerunAs }) };
     },
     arrange: async (input) => arrangeJob(requirePeer(holder), input),
     asked: async ({ selector }) => {

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import ArrowRight from '@lucide/svelte/icons/arrow-right';
   import Copy from '@lucide/svelte/icons/copy-plus';
   import FilePen from '@lucide/svelte/icons/file-pen';
   import Pause from '@lucide/svelte/icons/pause';
@@ -7,9 +8,11 @@
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import Trash from '@lucide/svelte/icons/trash';
   import { untrack } from 'svelte';
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import type { Submission } from '../../../shared/contract/submission.ts';
   import { submitJob } from '../../../shared/contract/submit-job.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
   import { hiddenText } from '../../../shared/domain/hidden-command.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
@@ -40,6 +43,11 @@
   let awaitingUpload = $state.raw<Submission | null>(null);
   /** The input files that changed since submission, and that a retry gets in their old state. */
   let changedInputs = $state.raw<readonly string[]>([]);
+  /** Why it is unknown whether files have changed. They may have, so the button for that is offered. */
+  let checkFailure = $state.raw<Failure | null>(null);
+  /** The job that has run the failed tasks with later files. */
+  let rerunAs = $state<number>();
+  const offersCurrentFiles = $derived(changedInputs.length > 0 || checkFailure !== null);
   let isAskingWhichFiles = $state(false);
   const mayRunFailed = $derived(isOwn && ended && unfinished > 0);
   /** Tells an admin whose job they have changed. */
@@ -48,18 +56,23 @@
   async function findChangedInputs(): Promise<void> {
     const asked = selector;
     const preview = await app.client.tasks.previewRetry({ selector: asked });
-    if (asked === selector) changedInputs = preview.changedInputs?.paths ?? [];
+    if (asked !== selector) return;
+    changedInputs = preview.changedInputs?.paths ?? [];
+    rerunAs = preview.rerunAs;
+    checkFailure = null;
   }
 
-  /** Files are corrected in another program, so this also runs when the user returns. Retry reports any error. */
+  /** Files are corrected in another program, so this also runs when the user returns. */
   function lookForChanges(): void {
-    if (mayRunFailed) findChangedInputs().catch(() => undefined);
+    if (mayRunFailed) findChangedInputs().catch((error: unknown) => (checkFailure = failureOf(error)));
   }
 
   $effect(() => {
     void [selector, mayRunFailed];
     changedInputs = [];
-    untrack(lookForChanges);
+    checkFailure = null;
+    rerunAs = undefined;
+    if (app.connection.client !== null) untrack(lookForChanges);
   });
 
   /** Asks first if the retry would get other files than the user has now. */
@@ -76,6 +89,7 @@
   }
 
   async function runAgain(changes: Pick<Submission, 'failedOf'> = {}): Promise<void> {
+    isAskingWhichFiles = false;
     await app.notices.attempt(async () => {
       const { submission, isUpload } = await app.client.tasks.asked({ selector });
       if (submission === null) throw new Error(t('jobs.runAgainNotSubmitter'));
@@ -91,7 +105,6 @@
         for (const warning of current.warnings) app.notices.good(translated(warning));
       }
     });
-    isAskingWhichFiles = false;
   }
 
   async function submit(submission: Submission): Promise<void> {
@@ -153,16 +166,21 @@
       </button>{/if}
     {#if unfinished > 0}<button
         type="button"
-        class={['button ms-1', { 'button-primary': changedInputs.length === 0 }]}
+        class={['button ms-1', { 'button-primary': !offersCurrentFiles && rerunAs === undefined }]}
         title={t('jobs.retryTooltip')}
         onclick={() => void app.notices.attempt(checkAndRetry)}
       >
         <RotateCcw size={15} />{t('jobs.retryUnfinished', { count: unfinished })}
       </button>{/if}
-    {#if changedInputs.length > 0}<button
+    {#if rerunAs !== undefined}<a class="button button-primary ms-1" href="#/tasks/{rerunAs}">
+        {t('jobs.rerunAs', { job: rerunAs })}<ArrowRight size={15} />
+      </a>
+    {:else if offersCurrentFiles}<button
         type="button"
         class="button button-primary ms-1"
-        title={t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })}
+        title={checkFailure === null
+          ? t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })
+          : t('jobs.changesUnknown', { reason: translated(checkFailure.message) })}
         onclick={() => void runAgain({ failedOf: job.id })}
       >
         <FilePen size={15} />{t('jobs.runFailedAgain', { count: unfinished })}

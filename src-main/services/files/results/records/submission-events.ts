@@ -34,6 +34,7 @@ export const prefixes = {
   inJobFolder: 'in-job-folder ',
   unsettled: 'unsettled ',
   settled: 'settled ',
+  rerunAs: 'rerun-as ',
   appendBegun: 'append-begun ',
   appendEnded: 'append-ended ',
 } as const;
@@ -151,6 +152,7 @@ function applyJobEvent(history: LiveHistory, event: string): void {
     if (cut !== undefined) history.splits = history.splits?.map((split) => (split.first === cut.first ? cut : split));
   }
   if (event.startsWith(prefixes.ledger)) history.inLedger = event.slice(prefixes.ledger.length);
+  if (event.startsWith(prefixes.rerunAs)) history.rerunAs = Number(event.slice(prefixes.rerunAs.length));
   if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
   if (event === 'folder-created') history.existing = history.folder;
   if (event === 'retried' && history.waiting.size === 0) history.existing = history.existingAtFirst;

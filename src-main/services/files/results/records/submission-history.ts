@@ -52,6 +52,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly ended: boolean;
   /** The job's progress when it was last copied into the ledger. */
   readonly inLedger?: string;
+  /** The latest job that was submitted for this job's failed tasks. */
+  readonly rerunAs?: number;
 }
 
 /** The same, as `SubmissionRecords` holds it. Only that class and `submission-events.ts` change it. */
@@ -84,6 +86,7 @@ export interface LiveHistory extends SubmissionRecord {
   ownsHold?: boolean;
   ended: boolean;
   inLedger?: string;
+  rerunAs?: number;
 }
 
 export const newHistory = (record: SubmissionRecord): LiveHistory => ({

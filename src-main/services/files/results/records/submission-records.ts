@@ -288,6 +288,14 @@ export class SubmissionRecords {
     return this.#record(manifest, 'retried', { sync: false });
   }
 
+  /** Takes effect in memory even if the write fails: the new job is submitted, and only the link to it would be lost. */
+  async recordRerun(manifest: ContentHash, job: number): Promise<void> {
+    const history = await this.#historyOf(manifest);
+    if (history === null) return;
+    history.rerunAs = job;
+    await succeeds(this.#append(manifest, `${prefixes.rerunAs}${job}`, { sync: false }));
+  }
+
   /** Not synced: losing this event in a crash only repeats the copy. */
   recordInLedger(manifest: ContentHash, progress: string): Promise<void> {
     return this.#record(manifest, prefixes.ledger + progress, { sync: false });

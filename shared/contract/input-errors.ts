@@ -34,8 +34,9 @@ export function formatFieldPath(path: readonly PropertyKey[]): Text {
 export interface ValidationIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
   readonly message: string;
-  /** For a value that is too big: its type, and the limit. */
+  /** For a value that is too big or too small: its type, and the limit. */
   readonly origin?: string;
+  readonly minimum?: number | bigint;
   readonly maximum?: number | bigint;
 }
 
@@ -45,16 +46,27 @@ export const extractValidationIssues = (data: unknown): readonly ValidationIssue
 
 /** Builds the failure for an input that violates the contract, listing the first few issues as “field: problem”. */
 export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
-  const lines = issues.slice(0, 3).map(({ path = [], message, origin, maximum }) => {
+  const lines = issues.slice(0, 3).map((issue) => {
+    const { path = [], message } = issue;
     const names = path.map((part) => (typeof part === 'object' ? part.key : part));
     const field = formatFieldPath(names);
     const hasLabel = names[0] === 'each' || String(names[0]) in fieldLabels;
-    // The window's wording of this message leaves out the field, which has another name on the screen.
-    if (!hasLabel && origin === 'string' && maximum !== undefined)
-      return msg('input.fieldTooLong', { field, count: Number(maximum) });
-    return phrase`${field}: ${storedText(message)}`;
+    // The message of a time has its limit in seconds.
+    const isTime = String(names.at(-1)).endsWith('Ms') && issue.origin === 'number';
+    return (hasLabel || isTime ? null : entryMessage(field, issue)) ?? phrase`${field}: ${storedText(message)}`;
   });
   return { code: 'bad-input', message: joined(lines, '; '), hint: msg('input.correctAndRetry') };
+}
+
+/** The mistakes that can be typed into a form. The window's wording leaves out the field, which has another name on the screen. */
+function entryMessage(field: Text, { message, origin, minimum, maximum }: ValidationIssue): Text | null {
+  if (origin === 'string' && maximum !== undefined) return msg('input.fieldTooLong', { field, count: Number(maximum) });
+  if (origin === 'string' && minimum === 1) return msg('input.fieldEmpty', { field });
+  if (origin === 'number' && maximum !== undefined) return msg('input.fieldTooLarge', { field, count: Number(maximum) });
+  if (origin === 'number' && minimum !== undefined) return msg('input.fieldTooSmall', { field, count: Number(minimum) });
+  if (message === english(msg('input.mustBeWholeNumber'))) return msg('input.fieldNotWhole', { field });
+  if (message === english(msg('input.mustBeNumber'))) return msg('input.fieldNotNumber', { field });
+  return null;
 }
 
 const fieldLabel = (name: string): Text =>

@@ -407,8 +407,9 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
     const { kind } = jobFields[name];
     const given = draft.copied[name];
     if (kind.type !== 'count' || typeof given !== 'number') continue;
-    const { least } = kind;
+    const { least, most } = kind;
     if (!(Number.isInteger(given) && given >= least)) add(name, t('newJob.invalidInteger', { min: least }));
+    else if (given > most) add(name, t('newJob.outOfRange', { min: least, max: most }));
   }
   if (draft.memory.trim() !== '' && (parseByteSize(draft.memory) ?? 0) < taskMemoryMin)
     add('memory', t('newJob.invalidSize'));

@@ -23,6 +23,7 @@
   ];
   let role = $state<Role>('worker');
   let machines = $state(1);
+  let machinesField = $state.raw<HTMLInputElement>();
   let ttlMs = $state(10 * minuteMs);
   /** The id of the invitation that is shown; empty while the options form is. */
   let shown = $state('');
@@ -106,7 +107,7 @@
       <div class="choices">
         <label>
           <span class="label">{t('settings.howManyMachines')}</span>
-          <input class="field" type="number" min="1" max={invitationMachinesMax} bind:value={machines} />
+          <input class="field" type="number" min="1" max={invitationMachinesMax} required bind:this={machinesField} bind:value={machines} />
         </label>
         <label>
           <span class="label">{t('settings.goodFor')}</span>
@@ -117,7 +118,7 @@
       </div>
       <p class="hint">{t('settings.invitationHint')}</p>
       <div>
-        <button type="button" class="button button-primary" disabled={operation.busy} onclick={() => void invite()}>
+        <button type="button" class="button button-primary" disabled={operation.busy} onclick={() => machinesField?.reportValidity() && void invite()}>
           {operation.busy ? t('settings.makingIt') : t('settings.makeAnInvitation')}
         </button>
       </div>

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod/mini';
-import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
+import { badInputFailure, formatFieldPath } from '../../../shared/contract/input-errors.ts';
+import { translated } from '../../../shared/language/i18n.ts';
 import { english } from '../../../shared/language/message.ts';
 import { validationMessage } from '../../../src-main/api/validation-messages.ts';
 
@@ -36,6 +37,20 @@ describe('validation messages for invalid input', () => {
     [{ name: 'a' }, ''],
   ])('%j: %s', (input, words) => {
     expect(complaint(input)).toBe(words);
+  });
+});
+
+describe('a mistake that can be typed into a form', () => {
+  it.each([
+    [{ name: '' }, 'An entry is missing.'],
+    [{ name: 'a', machines: null }, 'A number is missing.'],
+    [{ name: 'a', machines: 1.5 }, 'A number has decimals: it must be a whole number.'],
+    [{ name: 'a', slots: 9 }, 'A number is too large: it may be at most 8.'],
+    [{ name: 'a', slots: -1 }, 'A number is too small: it must be at least 0.'],
+  ])('%j names its field for programs, but not in the window', (input, inWindow) => {
+    const { error } = schema.safeParse(input, { error: (issue) => english(validationMessage(issue)) });
+    const { message } = badInputFailure(error?.issues ?? []);
+    expect([english(message), translated(message)]).toEqual([complaint(input), inWindow]);
   });
 });
 

@@ -12,6 +12,11 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'stored.nobodyGivesRealHome':
     'refused by {machines}: --real-home needs full rights, which an owner gives in Settings',
   'input.cancelledByCaller': 'The request was cancelled.',
+  'input.fieldEmpty': 'An entry is missing.',
+  'input.fieldNotNumber': 'A number is missing.',
+  'input.fieldNotWhole': 'A number has decimals: it must be a whole number.',
+  'input.fieldTooSmall': 'A number is too small: it must be at least {count}.',
+  'input.fieldTooLarge': 'A number is too large: it may be at most {count}.',
   'input.fieldTooLong': 'An entry is too long: it may have at most {count} characters.',
   'input.internalError': 'The request failed because of an error in Skein itself.',
   'coordination.unexpectedAnswer': 'The request got an unexpected answer, because of an error in Skein itself.',

@@ -1,0 +1,185 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
+import { RealWindow } from './real-window.ts';
+
+const soon = { timeout: 60_000 };
+
+describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { timeout: 120_000 }, () => {
+  let root: string;
+  let person: string;
+  let browser: Browser;
+  let node: NodeProcess;
+  let window: RealWindow;
+
+  async function folderWith(name: string, files: Readonly<Record<string, string>>): Promise<string> {
+    const folder = join(person, name);
+    await mkdir(folder);
+    for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text);
+    return folder;
+  }
+
+  const folderField = () => window.page.getByLabel('Folder on this machine', { exact: true });
+  const shownJob = (): string | undefined => /#\/tasks\/(\d+)/.exec(window.page.url())?.[1];
+
+  /** Waits until the window shows a job, and that job has ended. Returns its state. */
+  async function outcomeOfShownJob(): Promise<string> {
+    await expect.poll(shownJob, soon).toBeDefined();
+    const job = async () => (await node.api.tasks.show({ selector: shownJob() ?? '' })).view.job;
+    await expect.poll(async () => (await job()).status.kind, soon).toMatch(/succeeded|failed/);
+    return (await job()).state;
+  }
+
+  async function fillLongForm(command: string, folder: string): Promise<void> {
+    await window.go('#/tasks/new');
+    await window.page.getByRole('textbox', { name: 'Command' }).fill(command);
+    await folderField().fill(folder);
+  }
+
+  async function addOption(search: string): Promise<void> {
+    await window.click('Add option');
+    await window.page.keyboard.type(search);
+    await window.press('Enter');
+  }
+
+  async function dropNote(text: string) {
+    await window.go('#/tasks/start');
+    const note = { name: 'note.memo', mimeType: 'text/plain', buffer: Buffer.from(text) };
+    await window.page.getByLabel('Files for the job').setInputFiles(note);
+    const card = window.page.getByRole('form', { name: 'stamp' });
+    await card.getByText('1 file').waitFor();
+    return card;
+  }
+
+  beforeAll(async () => {
+    root = await mkdtemp(join(tmpdir(), 'skein-job-forms-'));
+    person = join(root, 'person');
+    await mkdir(person);
+    const ui = await buildRenderer();
+    const environment = { HOME: person, XDG_CONFIG_HOME: '' };
+    node = new NodeProcess({ name: 'studio', home: join(root, 'studio'), environment, flags: ['--ui', ui] });
+    [browser] = await Promise.all([openBrowser(), node.start()]);
+    await node.api.swarm.create({ name: 'Workshop' });
+    await node.api.jobFiles.save({ name: 'tidy', text: "command: rm {file}\neach-file: '*.tmp'\n" });
+    await node.api.jobFiles.save({
+      name: 'stamp',
+      text: [
+        "command: sh -c '(cat {file}; echo ${word}) > {stem}.stamped'",
+        "each-file: '*.memo'",
+        "output: '{stem}.stamped'",
+        'fields: { word: draft }',
+      ].join('\n'),
+    });
+    window = await RealWindow.open(browser, node.address);
+    await window.sees('Activity');
+  }, 240_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    await node?.stop();
+    await rm(root, { recursive: true, force: true, maxRetries: 5 });
+  });
+
+  it('a saved job runs in the folder that was entered just before Enter', async () => {
+    const earlier = await folderWith('earlier', { 'a.tmp': 'a' });
+    const meant = await folderWith('meant', { 'b.tmp': 'b' });
+    await window.go('#/tasks/saved?job=tidy');
+    await folderField().fill(earlier);
+    await window.sees('1 file');
+    await folderField().fill('~/meant');
+    await window.press('Enter');
+    await expect.poll(() => readdir(meant), soon).toEqual([]);
+    expect(await readdir(earlier)).toEqual(['a.tmp']);
+  });
+
+  it('a recipe runs with the value that was entered just before Enter', async () => {
+    const card = await dropNote('first\n');
+    await card.getByLabel('word').fill('final');
+    await window.press('Enter');
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    expect(await readFile(join(person, 'Downloads', 'Skein', 'note.stamped'), 'utf8')).toBe('first\nfinal\n');
+  });
+
+  it('a second drop with the same names keeps the results of the first', async () => {
+    await window.click(/^Run$/, await dropNote('second\n'));
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    const results = join(person, 'Downloads', 'Skein');
+    const texts = await Promise.all((await readdir(results)).map((name) => readFile(join(results, name), 'utf8')));
+    expect(texts.toSorted()).toEqual(['first\nfinal\n', 'second\ndraft\n']);
+    await window.sees(/note \(job \d+\)\.stamped/);
+    await window.inspect('second-drop');
+  });
+
+  it('the long form runs the job file that was typed just before, and nothing if that has a mistake', async () => {
+    const folder = await folderWith('typed', {});
+    await fillLongForm('touch earlier', folder);
+    await window.click(/^File$/);
+    const text = window.page.getByRole('textbox', { name: 'The job as text' });
+    await expect.poll(() => text.inputValue(), soon).toContain('touch earlier');
+    await text.fill('command: [');
+    await window.press('Control+Enter');
+    await window.sees('The job did not start');
+    await text.fill('command: touch meant');
+    await window.press('Control+Enter');
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    expect(await readdir(folder)).toEqual(['meant']);
+  });
+
+  it('“Keep my files as they are” holds for a whole folder, which may be given with ~', async () => {
+    const folder = await folderWith('calc', { 'sum.txt': 'mine\n' });
+    await fillLongForm('echo theirs > sum.txt', '~/calc');
+    await addOption('project');
+    await addOption('Keep my files');
+    await window.click(/^Run$/);
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    expect(await readFile(join(folder, 'sum.txt'), 'utf8')).toBe('mine\n');
+    expect((await readdir(folder)).toSorted()).toEqual([`sum (job ${shownJob()}).txt`, 'sum.txt']);
+  });
+
+  it('a trial says that the real run deletes the originals, and offers to keep them', async () => {
+    const folder = await folderWith('logs', { 'a.txt': 'a', 'b.txt': 'b' });
+    await fillLongForm('gzip {file}', folder);
+    await window.page.getByRole('textbox', { name: 'Each file' }).fill('*.txt');
+    await window.click('Try with one');
+    await window.sees('It deleted or renamed its copy of a.txt.');
+    await window.sees('“Run” does the same to your originals.');
+    await window.inspect('trial-deletes');
+    await window.page.getByRole('region', { name: 'Trial run' }).getByText('Keep my files as they are').click();
+    await window.sees('“Run” leaves your originals in place.');
+    await window.click(/^Run$/);
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    expect((await readdir(folder)).toSorted()).toEqual(['a.txt', 'a.txt.gz', 'b.txt', 'b.txt.gz']);
+  });
+
+  it('offers a corrected script although the job’s results raise a question, and then links to the new job', async () => {
+    const cwd = await folderWith('script', { 'check.sh': 'test $1 = good && echo ok > $1.out\n' });
+    const submission = { argv: ['sh', 'check.sh', '{line}'], cwd, each: { type: 'lines' as const, lines: ['good', 'bad'] } };
+    const { job } = await node.api.tasks.submit(submission);
+    await window.go(`#/tasks/${job}`);
+    await window.sees('Retry 1 task');
+    await expect.poll(() => readdir(cwd), soon).toContain('good.out');
+    expect((await node.api.tasks.questions({ ...submission, canAsk: true })).questions).toHaveLength(1);
+    expect(await node.api.tasks.previewRetry({ selector: String(job) })).toEqual({});
+
+    await writeFile(join(cwd, 'check.sh'), 'echo ok > $1.out\n');
+    await window.page.evaluate(`dispatchEvent(new Event('focus'))`);
+    await window.click('Run 1 with the current files');
+    await window.click(/only/i, window.page.getByRole('dialog'));
+    await expect.poll(() => readdir(cwd), soon).toContain('bad.out');
+    const rerun = shownJob();
+    await window.go(`#/tasks/${job}`);
+    const link = window.page.getByRole('link', { name: `Continued in job ${rerun}` });
+    expect(await link.getAttribute('href')).toBe(`#/tasks/${rerun}`);
+    expect(await window.page.getByRole('button', { name: 'with the current files' }).count()).toBe(0);
+    await window.inspect('continued-job');
+  });
+
+  it('caused no console error', () => {
+    expect(window.consoleErrors).toEqual([]);
+  });
+});

@@ -295,6 +295,7 @@ export const jobs = {
   'jobs.otherFailures': '{count, plural, one {# more task has} other {# more tasks have}} failed for other reasons.',
   'jobs.moreRemarks': '{count, plural, one {# more note} other {# more notes}}',
   'jobs.fewerRemarks': 'Show less',
+  'jobs.causeOn': 'On {names}: {cause}',
   'jobs.itemsFailed': 'Failed: {names}',
   'jobs.assignedByEach': 'Each machine takes its own share of the tasks.',
   'jobs.assignedByCoordinator': 'The coordinator assigns the tasks. {policy}.',

@@ -303,6 +303,7 @@ export const jobs: Record<keyof typeof english, string> = {
     '{count, plural, one {# weitere Aufgabe ist} other {# weitere Aufgaben sind}} aus anderen Gründen fehlgeschlagen.',
   'jobs.moreRemarks': '{count, plural, one {# weiterer Hinweis} other {# weitere Hinweise}}',
   'jobs.fewerRemarks': 'Weniger zeigen',
+  'jobs.causeOn': 'Auf {names}: {cause}',
   'jobs.itemsFailed': 'Fehlgeschlagen: {names}',
   'jobs.assignedByEach': 'Jeder Rechner nimmt sich seinen Anteil der Aufgaben.',
   'jobs.assignedByCoordinator': 'Der Koordinator teilt die Aufgaben zu. {policy}.',

@@ -15,8 +15,11 @@ export function describeCause(cause: FailureCause, isAboutFiles: boolean): { hea
   const where = isSaid ? '' : ` ${t('jobs.onMachines', { names: formatNameSummary(machines, 4) })}`;
   // A program that a signal has ended cannot say why, whatever it wrote last.
   const killed = exit !== undefined && exit.code > ownExitCodeMax ? [exit.outcome] : [];
-  if (isAboutFiles && nameCount === 1)
-    return { headline: describeFileFailure(names.join(), exit?.isUnreadable), remarks: [text + where, ...killed] };
+  if (isAboutFiles && nameCount === 1) {
+    // The machine comes first, because the cause may end with advice.
+    const remark = isSaid ? text : t('jobs.causeOn', { names: formatNameSummary(machines, 4), cause: text });
+    return { headline: describeFileFailure(names.join(), exit?.isUnreadable), remarks: [remark, ...killed] };
+  }
 
   const shown = names.map((label) => taskName({ index: 0, label }));
   const items =

@@ -119,7 +119,7 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     const folder = await folderWith('typed', {});
     await fillLongForm('touch earlier', folder);
     await window.click(/^File$/);
-    const text = window.page.getByRole('textbox', { name: 'The job as text' });
+    const text = window.page.getByRole('textbox', { name: 'The job as a text' });
     await expect.poll(() => text.inputValue(), soon).toContain('touch earlier');
     await text.fill('command: [');
     await window.press('Control+Enter');
@@ -169,7 +169,7 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     await writeFile(join(cwd, 'check.sh'), 'echo ok > $1.out\n');
     await window.page.evaluate(`dispatchEvent(new Event('focus'))`);
     await window.click('Run 1 with the current files');
-    await window.click(/only/i, window.page.getByRole('dialog'));
+    await window.click(/named files/, window.page.getByRole('dialog'));
     await expect.poll(() => readdir(cwd), soon).toContain('bad.out');
     const rerun = shownJob();
     await window.go(`#/tasks/${job}`);

@@ -60,6 +60,12 @@ describe('the summary of a job', () => {
     expect(linesBeside(cause, '  line 3\nno such column')).toBe('  line 3\nno such column');
   });
 
+  it('names the machine before the cause of one file, which may end with advice', () => {
+    const text = 'the file is damaged; “Allow damaged files” converts it anyway';
+    const cause = { text, firstTask: 0, taskCount: 1, names: ['a.mp4'], nameCount: 1, machines: [node] };
+    expect(describeCause(cause, true).remarks).toEqual([`On desk: ${text}`]);
+  });
+
   it('gives an age in one unit', () => {
     expect([59_900, 61_000, 7_100_000].map(formatRoughAge)).toEqual(['59 s', '1 min', '1 h']);
   });

@@ -62,8 +62,10 @@ export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
 function entryMessage(field: Text, { message, origin, minimum, maximum }: ValidationIssue): Text | null {
   if (origin === 'string' && maximum !== undefined) return msg('input.fieldTooLong', { field, count: Number(maximum) });
   if (origin === 'string' && minimum === 1) return msg('input.fieldEmpty', { field });
-  if (origin === 'number' && maximum !== undefined) return msg('input.fieldTooLarge', { field, count: Number(maximum) });
-  if (origin === 'number' && minimum !== undefined) return msg('input.fieldTooSmall', { field, count: Number(minimum) });
+  if (origin === 'number' && maximum !== undefined)
+    return msg('input.fieldTooLarge', { field, count: Number(maximum) });
+  if (origin === 'number' && minimum !== undefined)
+    return msg('input.fieldTooSmall', { field, count: Number(minimum) });
   if (message === english(msg('input.mustBeWholeNumber'))) return msg('input.fieldNotWhole', { field });
   if (message === english(msg('input.mustBeNumber'))) return msg('input.fieldNotNumber', { field });
   return null;

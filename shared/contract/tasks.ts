@@ -220,11 +220,13 @@ export const tasks = {
     }),
   ),
   /** The `changedInputs` that `retry` would report, without retrying. */
-  previewRetry: procedure
-    .input(z.object({ selector: selectorSchema }))
-    .output(z.object({ changedInputs: changedInputsSchema,
+  previewRetry: procedure.input(z.object({ selector: selectorSchema })).output(
+    z.object({
+      changedInputs: changedInputsSchema,
       /** The latest job that was submitted for this job's failed tasks, with `failedOf`. */
-      rerunAs: z.optional(z.number()) })),
+      rerunAs: z.optional(z.number()),
+    }),
+  ),
   /** Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. */
   arrange: procedure
     .input(
@@ -342,5 +344,7 @@ export const tasks = {
    */
   unaskedFiles: procedure
     .input(z.object({ selector: selectorSchema }))
-    .output(z.object({ files: z.array(z.string()), patterns: z.array(z.string()), deleted: z.optional(z.array(z.string())) })),
+    .output(
+      z.object({ files: z.array(z.string()), patterns: z.array(z.string()), deleted: z.optional(z.array(z.string())) }),
+    ),
 };

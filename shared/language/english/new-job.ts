@@ -197,7 +197,8 @@ export const newJob = {
   'newJob.trialDeleted': 'It deleted or renamed its copy of {names}.',
   'newJob.runDeletesOriginals': '“Run” does the same to your originals.',
   'newJob.runKeepsOriginals': '“Run” leaves your originals in place.',
-  'newJob.trialSeesNoFiles': 'With a whole folder, a trial does not show which files the command makes, changes or deletes.',
+  'newJob.trialSeesNoFiles':
+    'With a whole folder, a trial does not show which files the command makes, changes or deletes.',
   'newJob.trialOutdated': 'The job has changed since.',
   'newJob.trialSucceededHint': 'The trial’s files were deleted with its folder. “Run” starts the whole job.',
   'newJob.trialFailedHint': 'Nothing else has run. Change the job, and try again.',

@@ -34,7 +34,8 @@ export const recipes = {
   'recipes.watchedFolder': 'Folder to watch',
   'recipes.skipped': 'Leaves out: {names}',
   'recipes.watchedResults': 'All results then go to this folder instead.',
-  'recipes.termsChanged': 'Nothing has started: your last change affects what will happen. Check this card, and start again.',
+  'recipes.termsChanged':
+    'Nothing has started: your last change affects what will happen. Check this card, and start again.',
   'recipes.queueFor': 'Run later on {names}',
   'recipes.waitsFor': 'Can wait for {names} to wake up',
   'recipes.filesWait': 'Your files wait until this machine is in a swarm.',

@@ -204,7 +204,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.trialDeleted': 'Der Befehl hat seine Kopie von {names} gelöscht oder umbenannt.',
   'newJob.runDeletesOriginals': '„Ausführen“ macht dasselbe mit deinen Originalen.',
   'newJob.runKeepsOriginals': '„Ausführen“ lässt deine Originale, wo sie sind.',
-  'newJob.trialSeesNoFiles': 'Mit einem ganzen Ordner zeigt ein Probelauf nicht, welche Dateien der Befehl anlegt, ändert oder löscht.',
+  'newJob.trialSeesNoFiles':
+    'Mit einem ganzen Ordner zeigt ein Probelauf nicht, welche Dateien der Befehl anlegt, ändert oder löscht.',
   'newJob.trialOutdated': 'Der Auftrag wurde seither geändert.',
   'newJob.trialSucceededHint':
     'Die Dateien des Probelaufs sind mit seinem Ordner verschwunden. „Ausführen“ startet den ganzen Auftrag.',

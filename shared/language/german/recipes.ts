@@ -36,7 +36,8 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.watchedFolder': 'Zu überwachender Ordner',
   'recipes.skipped': 'Lässt aus: {names}',
   'recipes.watchedResults': 'Alle Ergebnisse kommen dann in diesen Ordner.',
-  'recipes.termsChanged': 'Noch wurde nichts gestartet: Deine letzte Änderung wirkt sich auf den Ablauf aus. Prüfe diese Karte und starte erneut.',
+  'recipes.termsChanged':
+    'Noch wurde nichts gestartet: Deine letzte Änderung wirkt sich auf den Ablauf aus. Prüfe diese Karte und starte erneut.',
   'recipes.queueFor': 'Später auf {names} ausführen',
   'recipes.waitsFor': 'Kann warten, bis {names} wieder da ist',
   'recipes.filesWait': 'Deine Dateien warten, bis dieser Rechner in einem Schwarm ist.',

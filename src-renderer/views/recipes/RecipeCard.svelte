@@ -85,12 +85,12 @@
   const sleepingNames = $derived(formatNameSummary(sleeping.map(({ name }) => name)));
   /** Whether the job must be kept from the machines that are awake, where it would fail. */
   const mayQueue = $derived(sleeping.length > 0 && (lacksProgram || offer?.isRequired === true));
-  const isReady = $derived(
-    !busy && !app.savedJobFiles.isAdding && preview !== null && !(watches && watched === ''),
-  );
+  const isReady = $derived(!busy && !app.savedJobFiles.isAdding && preview !== null && !(watches && watched === ''));
   const input = $derived({ folder, values: { ...values }, files, allowed, resultsIn });
   /** What the user agrees to by pressing the button. */
-  const terms = $derived(JSON.stringify([preview?.taskCount, offer?.name, offer?.size, download, withheld, lacksProgram]));
+  const terms = $derived(
+    JSON.stringify([preview?.taskCount, offer?.name, offer?.size, download, withheld, lacksProgram]),
+  );
   /** The input that `preview` is about. */
   let previewed: RecipeInput | null = null;
   let haveTermsChanged = $state(false);
@@ -140,7 +140,12 @@
       else haveTermsChanged = true;
     } catch (error) {
       // Only now may the node know of files that need the user's consent. Asking for it takes the place of the error.
-      const needsConsent = isProject && (await check(app.client).then(() => withheld.length > 0, () => false));
+      const needsConsent =
+        isProject &&
+        (await check(app.client).then(
+          () => withheld.length > 0,
+          () => false,
+        ));
       if (!needsConsent) failure = failureOf(error);
     }
     busy = false;

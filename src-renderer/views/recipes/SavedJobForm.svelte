@@ -153,11 +153,7 @@
       </p>{/if}
     {#if operation.failure}<FailureCard title={t('newJob.submitFailed')} failure={operation.failure} />{/if}
     <div class="flex flex-wrap items-center gap-2">
-      <button
-        type="submit"
-        class="button button-primary"
-        disabled={operation.busy || files.isAdding}
-      >
+      <button type="submit" class="button button-primary" disabled={operation.busy || files.isAdding}>
         <Play size={15} />{operation.busy ? t('newJob.submitting') : t('newJob.run')}
       </button>
       {#if read?.steps.length === 1}<button type="button" class="button" onclick={() => void app.notices.attempt(edit)}>

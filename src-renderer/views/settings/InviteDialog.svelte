@@ -107,7 +107,15 @@
       <div class="choices">
         <label>
           <span class="label">{t('settings.howManyMachines')}</span>
-          <input class="field" type="number" min="1" max={invitationMachinesMax} required bind:this={machinesField} bind:value={machines} />
+          <input
+            class="field"
+            type="number"
+            min="1"
+            max={invitationMachinesMax}
+            required
+            bind:this={machinesField}
+            bind:value={machines}
+          />
         </label>
         <label>
           <span class="label">{t('settings.goodFor')}</span>
@@ -118,7 +126,12 @@
       </div>
       <p class="hint">{t('settings.invitationHint')}</p>
       <div>
-        <button type="button" class="button button-primary" disabled={operation.busy} onclick={() => machinesField?.reportValidity() && void invite()}>
+        <button
+          type="button"
+          class="button button-primary"
+          disabled={operation.busy}
+          onclick={() => machinesField?.reportValidity() && void invite()}
+        >
           {operation.busy ? t('settings.makingIt') : t('settings.makeAnInvitation')}
         </button>
       </div>

@@ -148,7 +148,9 @@
       {#if draft.steps === null}
         <section class="card" aria-labelledby="placement-title">
           <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
-          <div class="card-body"><SubmitPreview {draft} onpreview={(preview) => (changesOriginals = preview?.changesOriginals)} /></div>
+          <div class="card-body">
+            <SubmitPreview {draft} onpreview={(preview) => (changesOriginals = preview?.changesOriginals)} />
+          </div>
         </section>
       {/if}
       <JobAsText bind:this={asText} {draft} />

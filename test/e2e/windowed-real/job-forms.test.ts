@@ -158,7 +158,11 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
 
   it('offers a corrected script although the job’s results raise a question, and then links to the new job', async () => {
     const cwd = await folderWith('script', { 'check.sh': 'test $1 = good && echo ok > $1.out\n' });
-    const submission = { argv: ['sh', 'check.sh', '{line}'], cwd, each: { type: 'lines' as const, lines: ['good', 'bad'] } };
+    const submission = {
+      argv: ['sh', 'check.sh', '{line}'],
+      cwd,
+      each: { type: 'lines' as const, lines: ['good', 'bad'] },
+    };
     const { job } = await node.api.tasks.submit(submission);
     await window.go(`#/tasks/${job}`);
     await window.sees('Retry 1 task');

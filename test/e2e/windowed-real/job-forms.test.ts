@@ -69,10 +69,10 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     await node.api.jobFiles.save({
       name: 'stamp',
       text: [
-        "command: sh -c '(cat {file}; echo ${word}) > {stem}.stamped'",
+        "command: sh -c '(cat {file}; echo {word}) > {stem}.stamped'",
         "each-file: '*.memo'",
         "output: '{stem}.stamped'",
-        'fields: { word: draft }',
+        'fields: { word: { default: draft } }',
       ].join('\n'),
     });
     window = await RealWindow.open(browser, node.address);

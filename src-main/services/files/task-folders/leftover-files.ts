@@ -22,8 +22,8 @@ export const isInLeftoverSample = (index: number, succeeded: number): boolean =>
 /** What a task has done in a folder that is discarded. */
 export interface DiscardedChanges {
   /** The files that it created or changed. */
-  readonly left: string[];
-  readonly deleted: string[];
+  readonly left: readonly string[];
+  readonly deleted: readonly string[];
 }
 
 /**

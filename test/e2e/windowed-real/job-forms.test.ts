@@ -111,7 +111,7 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     const results = join(person, 'Downloads', 'Skein');
     const texts = await Promise.all((await readdir(results)).map((name) => readFile(join(results, name), 'utf8')));
     expect(texts.toSorted()).toEqual(['first\nfinal\n', 'second\ndraft\n']);
-    await window.sees(/note \(job \d+\)\.stamped/);
+    await window.sees(/note \(from job \d+\)\.stamped/);
     await window.inspect('second-drop');
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     await window.click(/^Run$/);
     expect(await outcomeOfShownJob()).toBe('succeeded');
     expect(await readFile(join(folder, 'sum.txt'), 'utf8')).toBe('mine\n');
-    expect((await readdir(folder)).toSorted()).toEqual([`sum (job ${shownJob()}).txt`, 'sum.txt']);
+    expect((await readdir(folder)).toSorted()).toEqual([`sum (from job ${shownJob()}).txt`, 'sum.txt']);
   });
 
   it('a trial says that the real run deletes the originals, and offers to keep them', async () => {

@@ -45,7 +45,16 @@ export const files = {
       }),
     ),
   /** The remembered answers about which files travel, for every folder that has some. */
-  answers: procedure.output(z.object({ folders: z.array(folderAnswersSchema) })),
+  answers: procedure.output(
+    z.object({
+      folders: z.array(
+        z.extend(folderAnswersSchema, {
+          /** The folder no longer exists, or its disk is not attached. */
+          isMissing: z.optional(z.boolean()),
+        }),
+      ),
+    }),
+  ),
   /**
    * Remembers answers for a folder. They replace earlier answers about the same subjects. Fails with `precondition-failed` for the
    * answer that a wide folder, such as Downloads, travels whole.

@@ -3,6 +3,7 @@ import * as z from 'zod/mini';
 import { jobDependenciesMax, dependencyConditions } from '../domain/job-dependencies.ts';
 import { missedRunPolicies, planRunStates, planStates } from '../domain/plan.ts';
 import { fencedFields, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { answersSchema, questionSchema } from './questions.ts';
 import { submissionSchema } from './submission.ts';
 
 /** The maximum number of steps in a workflow. */
@@ -72,6 +73,8 @@ export const planSchema = z.object({
   state: z.enum(planStates),
   /** Why the schedule or watch cannot run now; absent if it can. */
   problem: z.optional(textSchema),
+  /** The question for which its job could not be submitted. `plans.answer` answers it. */
+  question: z.optional(questionSchema),
   /** Null while the plan is paused and after it has finished. */
   nextAt: z.nullable(wallTimeSchema),
   missed: z.enum(missedRunPolicies),
@@ -178,6 +181,11 @@ export const plans = {
     .output(z.object({ job: z.number(), steps: z.optional(z.array(planSchema)) })),
   /** Processes the failed files of a watched folder again, as they are now. */
   retry: procedure.input(z.extend(selected, fencedFields)).output(z.object({ retried: z.number() })),
+  /**
+   * Answers the plan's `question`, and submits a run that waits for that. The plan keeps the answers, and they are remembered for the
+   * folder too, except that a wide folder travels. Fails with `precondition-failed` if they are not about its present question.
+   */
+  answer: procedure.input(z.extend(selected, { answers: answersSchema })).output(planSchema),
   /** Removes the plan. Jobs that are already running continue. */
   remove: procedure.input(z.extend(selected, fencedFields)).output(planSchema),
 };

@@ -110,6 +110,8 @@ export const taskQuestionSchema = z.object({
   isWide: z.boolean(),
   /** The folder for which the answer is remembered. */
   root: z.string(),
+  /** The user's home folder, which `text` writes as `~`. */
+  home: z.optional(z.string()),
   /** Says who wants what, in a sentence. */
   text: textSchema,
   /** The command that allows it, when run in `root`. */

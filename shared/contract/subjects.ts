@@ -40,7 +40,7 @@ export function answersToFolder({ items, offersOnDemand }: Question, choice: Fol
 export const sendsWholeFolder = ({ subject, travels }: Answer): boolean => subject.type === 'folder' && travels;
 
 /** Whether the answers hold only for the submission that raised the question. They are then given by `withWholeFolder`. */
-export const holdsOnce = ({ isWide }: Question, answers: readonly Answer[]): boolean =>
+export const holdsOnce = ({ isWide }: Pick<Question, 'isWide'>, answers: readonly Answer[]): boolean =>
   isWide === true && answers.some(sendsWholeFolder);
 
 export const withWholeFolder = <Step extends { readonly submission: Submission }>(step: Step): Step => ({

@@ -57,6 +57,8 @@ export const summarySchema = z.object({
   questions: z.array(z.object({ from: z.string(), program: z.string(), command: z.string() })),
   /** The questions about files for which this machine's jobs wait. */
   taskQuestions: z.optional(z.array(z.object({ id: z.string(), job: z.number(), text: textSchema }))),
+  /** The same for its schedules, watches and workflow steps. */
+  planQuestions: z.optional(z.array(z.object({ plan: z.number(), name: z.string(), text: textSchema }))),
   arrivals: z.array(z.object({ id: z.number(), from: z.string(), content: textSchema, text: z.string() })),
   /** The outgoing transfers that were declined or have failed. */
   unsent: z.array(
@@ -145,6 +147,7 @@ export function summarize({
       command: command.slice(0, textCharsMax),
     })),
     taskQuestions: (overview.taskQuestions ?? []).map(({ id, job, text }) => ({ id, job, text })),
+    planQuestions: (overview.planQuestions ?? []).map(({ plan, name, question }) => ({ plan, name, text: question.reason })),
     arrivals: transfers.filter(needsUserAttention).map((transfer) => ({
       id: transfer.id,
       from: transfer.machine.name,

@@ -7,7 +7,7 @@ import { diskUsageSchema } from './disk.ts';
 import { machineStatusSchema } from './machine-status.ts';
 import { consentRequestSchema, pauseSchema, versionSkewSchema } from './peers.ts';
 import { recovery } from './recovery.ts';
-import { taskQuestionSchema } from './questions.ts';
+import { questionSchema, taskQuestionSchema } from './questions.ts';
 import { jobStatusSchema } from './task-status.ts';
 import { jobSchema } from './job-views.ts';
 
@@ -147,6 +147,8 @@ export const overviewSchema = z.object({
   questions: z.optional(z.array(consentRequestSchema)),
   /** The questions about files for which this machine's jobs wait. */
   taskQuestions: z.optional(z.array(taskQuestionSchema)),
+  /** The same for its schedules, watches and workflow steps that are not paused. */
+  planQuestions: z.optional(z.array(z.object({ plan: z.number(), name: z.string(), question: questionSchema }))),
   /** Pairing requests that await the local user, whether to admit another machine or to join its swarm. */
   requests: z.array(pairingRequestSchema),
   /** Machines that could join this swarm, or admit this machine to theirs. Empty if this machine may not decide that. */

@@ -3,6 +3,7 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
+import type { FolderAnswers } from '../../../shared/contract/questions.ts';
 import { FailureError, failureError, usageError } from '../../../shared/domain/failure.ts';
 import { compareText, jobId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -13,6 +14,7 @@ import { succeeds } from '../common/succeeds.ts';
 import { expandDropped } from './inputs/dropped-files.ts';
 import type { JobUploads } from './inputs/job-uploads.ts';
 import type { RecentFolders } from './inputs/recent-folders.ts';
+import { statIfPresent } from './paths/existence.ts';
 import type { RememberedAnswers } from './projects/remembered-answers.ts';
 import type { TaskQuestions } from './view/task-questions.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
@@ -36,7 +38,7 @@ export function createFilesService(
     look: async ({ path }) => listFolder(path),
     expand: async ({ folder, paths }) =>
       expandDropped(absolutePath(folder), paths, requirePeer(holder).store.statReader),
-    answers: async () => ({ folders: [...(await requirePeer(holder).answers.all())] }),
+    answers: async () => ({ folders: await Promise.all((await requirePeer(holder).answers.all()).map(markIfMissing)) }),
     storeAnswers: async ({ folder, answers }) => {
       await requirePeer(holder).answers.add(absolutePath(folder), answers);
       await requirePeer(holder).taskQuestions.settleBySecrets(absolutePath(folder), answers);
@@ -72,6 +74,12 @@ export function createFilesService(
       return {};
     },
   };
+}
+
+async function markIfMissing(entry: FolderAnswers): Promise<FolderAnswers & { isMissing?: boolean }> {
+  // A folder that may not be read is still there.
+  const isMissing = (await statIfPresent(entry.folder).catch(() => undefined)) === null;
+  return isMissing ? { ...entry, isMissing } : entry;
 }
 
 async function listFolder(input: string): Promise<Folder> {

@@ -1,9 +1,10 @@
 /** Finds the questions that a submission still has, for `tasks.questions` and for plans, which must ask before they run. */
-import type { Question } from '../../../shared/contract/questions.ts';
+import type { FolderAnswers, Question } from '../../../shared/contract/questions.ts';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { gitRulesFor } from '../files/inputs/git-rules.ts';
+import { realFolder } from '../files/paths/real-path.ts';
 import { planOnly } from './preview-submission.ts';
 import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
@@ -14,6 +15,7 @@ import { scopeOf } from './submit/questions/folder-question.ts';
 import { stayingSecrets } from './submit/questions/secret-question.ts';
 import { selectWholeFolder } from './submit/questions/whole-folder.ts';
 import { selectInputs } from './submit/select/input-files.ts';
+import { projectRootOf } from './submit/select/project-files.ts';
 import { locateSubmission } from './submit/stages/resolve-submission.ts';
 import type { TasksDependencies } from './tasks-dependencies.ts';
 import { requireAbsolute } from '../common/require-absolute.ts';
@@ -24,6 +26,12 @@ export async function openQuestions(
 ): Promise<Unrendered<Question>[]> {
   const error = await findOpenQuestion(peer, { ...submission, canAsk: true });
   return error === null ? [] : [error.question];
+}
+
+/** The answers that make questions needless for a job that is submitted in `cwd`. */
+export async function rememberedFor({ answers }: TasksDependencies, cwd: string): Promise<FolderAnswers> {
+  const folder = await realFolder(await projectRootOf({ cwd }));
+  return { folder, answers: [...(await answers.of(folder))], paths: [...(await answers.pathsOf(folder))] };
 }
 
 /** The submission with its folder's answers, for a plan that will run when nobody can be asked. Throws an OpenQuestionError. */

@@ -25,7 +25,7 @@ import { readInterleavedOutput } from './output/interleaved-output.ts';
 import { FailureSummaries } from './output/failure-summary.ts';
 import { lastErrors } from './output/last-errors.ts';
 import { findUncollectedFiles } from './output/uncollected-files.ts';
-import { openQuestions } from './open-questions.ts';
+import { openQuestions, rememberedFor } from './open-questions.ts';
 import { planOnly, preview } from './preview-submission.ts';
 import { showFailures } from './show-failures.ts';
 import { showJob, type ShowInput } from './show-job.ts';
@@ -120,6 +120,10 @@ export function createTasksService(
     findProject: async ({ cwd }) => {
       requireAbsolute(cwd);
       return { root: await findProjectRoot(cwd) };
+    },
+    answers: async ({ cwd }) => {
+      requireAbsolute(cwd);
+      return rememberedFor(requirePeer(holder), cwd);
     },
     inputWanted: ({ job }, call) => stdinRequests(requirePeer(holder), jobId(job), call.signal),
     feed: async ({ job, offset, base64, ended }) => {

@@ -53,6 +53,7 @@ export function editOf(before: StoredPlan, planned: Planned): Parameters<PlanSto
       state: state === 'over' ? 'active' : state,
       nextAt: isSameRule || state === 'paused' ? before.shown.nextAt : shown.nextAt,
       watch: isWatch ? watch : undefined,
+      question: undefined,
       runs: runs.map((run) => (run.state === 'refused' ? { ...run, isOutdated: true } : run)),
     },
   };

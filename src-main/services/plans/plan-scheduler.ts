@@ -1,4 +1,5 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
+import type { Answer } from '../../../shared/contract/questions.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import { FailureError, usageError, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
@@ -7,11 +8,13 @@ import { sentences, type Text, type Unrendered } from '../../../shared/language/
 import { msg } from '../../../shared/language/msg.ts';
 import type { Batch, StoredPlan } from '../../formats/job-records.ts';
 import { pause } from '../common/backoff.ts';
+import type { RememberedAnswers } from '../files/projects/remembered-answers.ts';
 import type { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
 import { Feeds, hasFeed } from './feeds.ts';
 import { FolderFeed } from './folder-feed.ts';
 import { LostRuns, type LostRunsDependencies } from './lost-runs.ts';
+import { storePlanAnswers } from './plan-answers.ts';
 import { editOf, planSchedule } from './plan-schedule.ts';
 import { keptDaysWarnings, lateMs, missedReason, submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { PlanUpdates } from './plan-updates.ts';
@@ -118,6 +121,15 @@ export class PlanScheduler {
       .filter(({ reason }) => reason !== '');
   }
 
+  /** The questions for which plans wait. Pausing a plan puts its question off. */
+  questions(): NonNullable<Unrendered<Overview>['planQuestions']> {
+    return this.#options.store
+      .list()
+      .flatMap(({ shown: { id, name, command, state, question } }) =>
+        question === undefined || state === 'paused' ? [] : { plan: id, name: name || command, question },
+      );
+  }
+
   /** Finds a plan by id, short number or name. Throws `not-found`, or `bad-input` if the name is ambiguous. */
   find(selector: string): { readonly plan: Unrendered<Plan> } & Pick<StoredPlan, 'submission' | 'workflow'> {
     const all = this.#options.store.list();
@@ -162,8 +174,19 @@ export class PlanScheduler {
     const before = store.get(id);
     if (before === null) throw failureError('not-found', msg('schedule.planRemoved'));
     await store.change(id, editOf(before, planned));
-    // Its feed is opened again, for the new folder.
-    this.#feeds.follow(store.list().filter(({ shown }) => shown.id !== id));
+    return this.#continueAfterChange(id);
+  }
+
+  /** Answers a plan's question. Throws like `storePlanAnswers`. */
+  async answer(id: number, answers: readonly Answer[], remembered: Pick<RememberedAnswers, 'add'>): Promise<Unrendered<Plan>> {
+    await storePlanAnswers(this.#options.store, remembered, id, answers);
+    return this.#continueAfterChange(id);
+  }
+
+  /** Opens the plan's feed again, and lets a run that waits try the changed job. */
+  #continueAfterChange(id: number): Unrendered<Plan> {
+    this.#feeds.follow(this.#options.store.list().filter(({ shown }) => shown.id !== id));
+    this.#submitter.hurry(id);
     this.#options.changed();
     this.#poll();
     return this.find(String(id)).plan;

@@ -14,6 +14,7 @@ import type { ChangeNotifier } from '../common/live-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { localProvenance } from '../common/provenance.ts';
 import { refuseTogether } from '../common/refuse-together.ts';
+import type { RememberedAnswers } from '../files/projects/remembered-answers.ts';
 import { withSampleFile } from '../jobs/submit/select/handed-files.ts';
 import { requireSubmitter } from '../jobs/submit/steps/submit-request.ts';
 import { ensureStartAtLogin } from './autostart-remarks.ts';
@@ -42,6 +43,7 @@ export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly plans: PlanScheduler;
+  readonly answers: Pick<RememberedAnswers, 'add'>;
 }
 
 /** The API for this machine's schedules and workflows. */
@@ -160,6 +162,7 @@ export function createPlansService(
     resume: async ({ selector }) => plans().resume(selector),
     now: async ({ selector }) => plans().now(selector),
     retry: async ({ selector }) => plans().retry(selector),
+    answer: async ({ selector, answers }) => plans().answer(plans().find(selector).plan.id, answers, requirePeer(holder).answers),
     remove: async ({ selector }) => plans().remove(selector),
   };
 }

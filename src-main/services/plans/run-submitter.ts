@@ -1,9 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { toFailure, type Failure, type FailureCode } from '../../../shared/domain/failure.ts';
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import { sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import { withBackoff } from '../common/backoff.ts';
+import { OpenQuestionError } from '../jobs/submit/questions/answers.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { withBatchSeen } from './feeds.ts';
 import { findSubmittedJob } from './find-submitted-job.ts';
@@ -32,6 +34,8 @@ interface RunSubmitterOptions extends RunSubmitting {
 /** Takes a run from `submitting` to its job, or to the reason why it has none. */
 export class RunSubmitter {
   readonly #options: RunSubmitterOptions;
+  /** By plan, what ends the pause before the next try. */
+  readonly #pauses = new Map<number, AbortController>();
 
   constructor(options: RunSubmitterOptions) {
     this.#options = options;
@@ -48,7 +52,7 @@ export class RunSubmitter {
     const startedAt = clock.wall();
     const wasMissed = startedAt - heldMs - due > lateMs;
     const tried: { last: Failure | null } = { last: null };
-    const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, signal, async () => {
+    const isDone = await this.#retry(id, triesMax, async () => {
       const listed = steps.countListedSources(id);
       tried.last = await this.#submit(id, due, startedAt, wasMissed);
       if (tried.last === null) return true;
@@ -68,6 +72,28 @@ export class RunSubmitter {
     return last;
   }
 
+  /** If a run of the plan waits for its next try, makes that now. */
+  hurry(id: number): void {
+    this.#pauses.get(id)?.abort();
+  }
+
+  /** Like `withBackoff`, but starts over after `hurry`. */
+  async #retry(id: number, triesMax: number, attempt: () => Promise<boolean | null>): Promise<boolean | null> {
+    const { clock, signal } = this.#options;
+    const hurried = new AbortController();
+    this.#pauses.set(id, hurried);
+    const until = AbortSignal.any([signal, hurried.signal]);
+    const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, until, attempt);
+    if (this.#pauses.get(id) === hurried) this.#pauses.delete(id);
+    return isDone === null && hurried.signal.aborted ? this.#retry(id, triesMax, attempt) : isDone;
+  }
+
+  /** The question belongs to the plan, since a watch replaces its refused run with each try. */
+  async #setQuestion(id: number, question: StoredPlan['shown']['question']): Promise<void> {
+    const { store, updates } = this.#options;
+    if (!isDeepStrictEqual(store.get(id)?.shown.question, question)) await updates.plan(id, { question });
+  }
+
   /** Makes one submission attempt. Returns null once the job is in the log or is no longer wanted. */
   async #submit(id: number, due: WallTime, startedAt: WallTime, wasMissed: boolean): Promise<Failure | null> {
     const { store, clock, signal, steps, updates } = this.#options;
@@ -84,8 +110,10 @@ export class RunSubmitter {
         { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) },
         withBatchSeen(store.get(id), job ?? undefined),
       );
+      await this.#setQuestion(id, undefined);
       return null;
     } catch (error) {
+      if (!signal.aborted) await this.#setQuestion(id, error instanceof OpenQuestionError ? error.question : undefined);
       if (!(error instanceof AllUpToDateError)) return toFailure(error);
       const reason = error.failure.message;
       if (plan.shown.step === undefined)

@@ -82,7 +82,7 @@ export interface OverviewDependencies extends JobListDependencies {
   readonly coordinationHistory: CoordinationHistory;
   readonly recovery: QuorumRecovery;
   readonly drills: { readonly isUnplugged: boolean };
-  readonly plans: { problems(): Unrendered<Overview>['stuckPlans'] };
+  readonly plans: { problems(): Unrendered<Overview>['stuckPlans']; questions(): Unrendered<Overview>['planQuestions'] };
 }
 
 /** Builds this machine's overview, whether or not it is in a swarm. */
@@ -185,6 +185,7 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
     inbox: peer.sending.inbox.waiting(),
     insight: explainIdleSlots(peer, jobs),
     stuckPlans: peer.plans.problems(),
+    planQuestions: peer.plans.questions(),
     activity: [...peer.activity.entries()],
   };
 }

@@ -104,8 +104,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, start the job anew.',
   'run.tryServiceOn': 'Turn on the start at login in Settings, and log in again.',
   'run.inputUnreadable': '{reason} To use the files as they are now, run the job again.',
-  'schedule.duplicateName': 'Plan {id} already has this name and was kept. You can remove it on the Tasks page.',
-  'schedule.duplicateCommand': 'Plan {id} already runs this command and was kept. You can remove it on the Tasks page.',
+  'schedule.duplicateName': 'Another plan already has this name and was kept. You can remove it on the Tasks page.',
+  'schedule.duplicateCommand': 'Another plan already runs this command and was kept. You can remove it on the Tasks page.',
   'schedule.noOtherMachine': 'Edit the schedule, and choose another machine under “Run on”.',
   'schedule.autostartTurnedOn':
     'Skein now starts when you log in, so that this plan goes on after a restart. You can turn that off in Settings.',
@@ -114,7 +114,10 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'schedule.autostartFailed':
     'Start at login could not be turned on. You can try it in Settings. The error was: {reason}',
   'schedule.listPlans': 'The Tasks page shows all plans.',
-  'schedule.showPlan': 'See plan {id} on the Tasks page.',
+  'schedule.showPlan': 'Its runs are listed on the Tasks page.',
+  'schedule.alreadyPlanned': 'This is already planned; nothing was added.',
+  'schedule.planFinished': 'This plan has finished: it has no future runs.',
+  'schedule.timePassedWhilePaused': 'The time of this plan passed while it was paused.',
   'schedule.startsAfterRetry': 'It starts when a retry of job {job} succeeds.',
   'schedule.retryFailedFiles': 'You can retry failed files on the Tasks page.',
   'split.sayNoHeader': 'If it is data, write no-header after the size of the pieces.',
@@ -167,7 +170,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'Turn on the other machines or free space on them, and try again. If it is stolen, or to give these files up, remove it anyway.',
   'swarm.leaveLaterOrForce':
     'Turn on the other machines or free space on them, and try again. Leaving anyway gives these files up.',
-  'schedule.runPlanNow': 'You can run plan {id} now.',
+  'schedule.runPlanNow': 'You can start it with “Run now” on the Tasks page.',
   'left.approveAnyway': 'Look at the request again.',
   'swarm.leaveFirst': 'Leave it first, in Settings.',
   'swarm.listInvitations': 'It may have expired.',

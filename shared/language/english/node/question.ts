@@ -41,6 +41,7 @@ export const question = {
   'question.wantsToChange': '{program} on {machine} wants to write to {path}',
   'question.nobodyToAsk': '{wish}, and there is no terminal to ask on',
   'question.waits': 'waits for your answer: {wish}',
+  'question.noLongerOpen': 'That question is no longer open.',
   'question.answerWith': 'Answer with “skein answers”, or run this in {folder}: {command}',
   'question.allowWith': 'To allow it, run this in {folder}: {command}',
   'question.allowOnceWith': 'To allow it for one job, run this in {folder}: {command}',

@@ -37,6 +37,7 @@ export const question: Record<keyof typeof english, string> = {
   'question.wantsToChange': '{program} auf {machine} möchte nach {path} schreiben',
   'question.nobodyToAsk': '<t>{wish}</t>, und niemand konnte gefragt werden',
   'question.waits': 'wartet auf deine Antwort: <t>{wish}</t>',
+  'question.noLongerOpen': 'Diese Frage ist nicht mehr offen.',
   'question.answerWith': 'Die Frage steht oben im Fenster.',
   'question.allowWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.allowOnceWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',

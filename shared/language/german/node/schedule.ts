@@ -1,10 +1,8 @@
 import type { schedule as english } from '../../english/node/schedule.ts';
 
 export const schedule: Record<keyof typeof english, string> = {
-  'schedule.duplicateName':
-    'Plan {id} hat schon diesen Namen und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
-  'schedule.duplicateCommand':
-    'Plan {id} führt diesen Befehl schon aus und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
+  'schedule.duplicateName': 'Ein anderer Plan hat schon diesen Namen und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
+  'schedule.duplicateCommand': 'Ein anderer Plan führt diesen Befehl schon aus und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
   'schedule.recurrenceExamples':
     'Schreib es wie „jeden Tag um 02:00“, „montags um 9:00“, „werktags um 18:30“, „jede Stunde“, „alle 15 Minuten“ oder als Cron-Zeile: „0 2 * * *“.',
   'schedule.timeExamples': 'Schreib es wie „24.12.2026 18:00“, „morgen 7:00“, „Freitag 18:30“ oder „in 2 Stunden“.',
@@ -22,7 +20,7 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.ambiguousPlan': 'Mehrere Pläne heißen {selector}.',
   'schedule.givePlanNumber': 'Wähle ihn auf der Seite „Aufgaben“.',
   'schedule.beingSubmitted': 'Er ist gerade an der Reihe.',
-  'schedule.showPlan': 'Siehe Plan {id} auf der Seite „Aufgaben“.',
+  'schedule.showPlan': 'Seine Läufe stehen auf der Seite „Aufgaben“.',
   'schedule.planRemoved': 'Der Plan wurde entfernt.',
   'schedule.runSkipped': '<t>{plan}</t> wurde ausgelassen: <t>{reason}</t>',
   'schedule.plan': 'Plan {id}',
@@ -36,18 +34,18 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.previousRunStuck': 'Der Lauf davor wartet noch: <t>{reason}</t>',
   'schedule.previousRunActive': 'Auftrag {job} vom Lauf davor läuft noch.',
   'schedule.cannotEditSteps': 'Die Schritte eines Ablaufs lassen sich nicht ändern.',
-  'schedule.planFinished': 'Plan {id} ist vorbei: Seine Zeit kommt nicht wieder.',
-  'schedule.timePassedWhilePaused': 'Der Zeitpunkt von Plan {id} ist verstrichen, während er pausiert war.',
+  'schedule.planFinished': 'Dieser Plan ist vorbei: Seine Zeit kommt nicht wieder.',
+  'schedule.timePassedWhilePaused': 'Der Zeitpunkt dieses Plans ist verstrichen, während er pausiert war.',
   'schedule.jobOfFormerSwarm': 'Dieser Plan folgt auf Auftrag {job} eines Schwarms, den dieser Rechner verlassen hat.',
   'schedule.emptyDependency': 'Der Name des vorangehenden Auftrags ist leer.',
   'schedule.followLast': 'War nichts neu, gibt es keine Auftragsnummer. „last“ steht dann für die früheren Ergebnisse.',
-  'schedule.runPlanNow': 'Du kannst Plan {id} jetzt ausführen.',
+  'schedule.runPlanNow': 'Du kannst ihn auf der Seite „Aufgaben“ sofort starten.',
   'schedule.submitNewPlan': 'Leg ihn neu an.',
   'schedule.planNotCreated': 'Es wurde kein Plan angelegt.',
   'schedule.tooManyPlans': 'Dieser Rechner hat {max} Pläne.',
   'schedule.removePlans': 'Entferne einige.',
   'schedule.shuttingDown': 'Skein wird beendet.',
-  'schedule.alreadyPlanned': 'Das ist schon Plan {id}; nichts wurde hinzugefügt.',
+  'schedule.alreadyPlanned': 'Das ist schon geplant; nichts wurde hinzugefügt.',
   'schedule.autostartTurnedOn':
     'Skein startet jetzt, wenn du dich anmeldest, damit dieser Plan nach einem Neustart weiterläuft. Du kannst das in den Einstellungen ausschalten.',
   'schedule.needsLinger': 'Es läuft, solange du angemeldet bist.',

@@ -15,6 +15,8 @@ import { isWideFolder } from '../paths/wide-folders.ts';
 
 const pathAnswersMax = 10_000;
 
+type Change = (earlier: FolderAnswers) => Omit<FolderAnswers, 'folder'>;
+
 /** What the user has answered about the files that travel from each folder, by its real path. Methods throw a FailureError. */
 export class RememberedAnswers {
   readonly #record: StoredRecord<readonly FolderAnswers[]>;
@@ -87,11 +89,11 @@ export class RememberedAnswers {
   }
 
   forget(folder: string): Promise<void> {
-    return this.#update(folder, () => ({ answers: [] }));
+    return this.#remove(folder, () => ({ answers: [] }));
   }
 
   forgetPath(folder: string, path: string): Promise<void> {
-    return this.#update(folder, ({ answers, paths = [] }) => ({
+    return this.#remove(folder, ({ answers, paths = [] }) => ({
       answers,
       paths: paths.filter((answer) => answer.path !== path),
     }));
@@ -99,7 +101,7 @@ export class RememberedAnswers {
 
   forgetSubject(folder: string, forgotten: Subject): Promise<void> {
     const key = subjectKey(forgotten);
-    return this.#update(forgotten.type === 'profile' ? this.#home : folder, ({ answers, paths }) => ({
+    return this.#remove(forgotten.type === 'profile' ? this.#home : folder, ({ answers, paths }) => ({
       answers: answers.filter(({ subject }) => subjectKey(subject) !== key),
       paths,
     }));
@@ -115,14 +117,23 @@ export class RememberedAnswers {
     return (await this.#record.read()) ?? [];
   }
 
-  #update(folder: string, change: (earlier: FolderAnswers) => Omit<FolderAnswers, 'folder'>): Promise<void> {
+  #update(folder: string, change: Change): Promise<void> {
+    return this.#mutex.run('', async () => this.#write(await this.#entryOf(folder), change));
+  }
+
+  /** A folder may have been replaced by a link since, so the path under which it is listed comes before the real one. */
+  #remove(folder: string, change: Change): Promise<void> {
     return this.#mutex.run('', async () => {
-      const earlier = await this.#entryOf(folder);
+      const listed = (await this.#stored()).find((entry) => entry.folder === folder);
+      await this.#write(listed ?? (await this.#entryOf(folder)), change);
+    });
+  }
+
+  async #write(earlier: FolderAnswers, change: Change): Promise<void> {
       const { answers, paths = [] } = change(earlier);
       const entry = { folder: earlier.folder, answers, ...(paths.length === 0 ? {} : { paths }) };
       const others = (await this.#stored()).filter((other) => other.folder !== entry.folder);
       await this.#record.write(hasAnswers(entry) ? [...others, entry] : others);
-    });
   }
 }
 

@@ -300,7 +300,8 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     judge: () => Verdict,
   ): Promise<void> {
     const { consent, worker, ended } = this.#options;
-    const name = readableName(program.slice(0, programCharsMax)).replace(/\p{C}/gu, '?');
+    // A process that has ended meanwhile has no name.
+    const name = readableName((program || this.#options.program).slice(0, programCharsMax)).replace(/\p{C}/gu, '?');
     const question = { job: consent.scope.job, machine: worker.node, program: name, access, reason, path: local };
     const isFolderListed = this.served.listed.has(dirname(local));
     const wideFolder = consent.places.wideFolderAround(path);

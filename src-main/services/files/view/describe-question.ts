@@ -1,7 +1,9 @@
 /** Puts a task's question into words, and finds the one command that answers it for a script. */
 import { randomUUID } from 'node:crypto';
+import { homedir } from 'node:os';
 import { dirname } from 'node:path';
 import type { TaskQuestion } from '../../../../shared/contract/questions.ts';
+import { abbreviateHome } from '../../../../shared/domain/abbreviate-home.ts';
 import { makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
@@ -47,6 +49,7 @@ export async function describeQuestion(
     folder: folder === null ? null : shown(folder),
     isWide,
     root,
+    home: homedir(),
     text,
     command,
   };
@@ -54,7 +57,7 @@ export async function describeQuestion(
 }
 
 function wishOf({ program, access, reason, path }: FileQuestion, machine: string): Text {
-  const values = { program, machine, path: shown(path) };
+  const values = { program, machine, path: abbreviateHome(shown(path), homedir()) };
   if (access === 'list') return msg('question.wantsToList', values);
   if (access === 'change') return msg('question.wantsToChange', values);
   return msg(reason === 'secret' ? 'question.wantsSecret' : 'question.wantsToRead', values);

@@ -14,18 +14,22 @@ const repeatedFailureMs = 60 * 60_000;
 
 const nodeText = (text: string): string => translated(storedText(text));
 
+/** `settled` comes with a notification that asks for an answer, and resolves when that is no longer needed. */
+type Show = (notification: SystemNotification, settled?: Promise<void>) => void;
+
 /** Compares each summary with the one before it, for the desktop app and for the page in a browser. */
 export class NotificationDetector {
-  readonly #show: (notification: SystemNotification) => void;
+  readonly #show: Show;
   readonly #startedAt: number;
   readonly #locksLostAfter: number;
   readonly #unfinishedJobs = new Set<number>();
   #quickFailures: readonly JobSummary[] = [];
   #lastJobEndedAt: number;
-  #announced: ReadonlySet<string> = new Set();
+  /** By key, the function that reports a notification as settled. */
+  readonly #announced = new Map<string, () => void>();
 
   /** What has ended before `startedAt` is not reported, except for a lock that the user may still believe to hold. */
-  constructor(startedAt: number, show: (notification: SystemNotification) => void, locksLostAfter = startedAt) {
+  constructor(startedAt: number, show: Show, locksLostAfter = startedAt) {
     this.#locksLostAfter = locksLostAfter;
     this.#startedAt = this.#lastJobEndedAt = startedAt;
     this.#show = show;
@@ -34,14 +38,27 @@ export class NotificationDetector {
   /** Never rejects. It may take a while to ask another machine why a task failed, so callers need not wait. */
   async update(summary: Summary, client: Pick<SkeinClient, 'tasks'>): Promise<void> {
     const ownJobs = summary.jobs.filter(({ from }) => from === null);
-    const current = new Map([...awaitingAnswer(summary), ...this.#problems(summary, ownJobs)]);
-    for (const [key, notification] of current) if (!this.#announced.has(key)) this.#show(notification);
+    const asking = new Map(awaitingAnswer(summary));
+    const current = new Map([...asking, ...this.#problems(summary, ownJobs)]);
+    for (const [key, notification] of current) {
+      if (this.#announced.has(key)) continue;
+      const settled = new Promise<void>((resolve) => void this.#announced.set(key, resolve));
+      this.#show(notification, asking.has(key) ? settled : undefined);
+    }
     // A node that is starting lists nothing yet.
-    this.#announced = new Set([...current.keys(), ...(summary.swarm === null ? this.#announced : [])]);
+    if (summary.swarm !== null) this.#settleAllBut(current);
     const ended = this.#takeEnded(ownJobs).filter(
       (job) => (job.endedAt ?? 0) - job.submittedAt >= longJobMs || this.#isNewFailure(job),
     );
     for (const notification of await describeEndedJobs(ended, client)) this.#show(notification);
+  }
+
+  #settleAllBut(current: ReadonlyMap<string, unknown>): void {
+    for (const [key, settle] of this.#announced) {
+      if (current.has(key)) continue;
+      this.#announced.delete(key);
+      settle();
+    }
   }
 
   #isNewFailure(job: JobSummary): boolean {
@@ -93,7 +110,8 @@ export class NotificationDetector {
 type Keyed = readonly [key: string, SystemNotification];
 
 /** Every page shows these, so they have no route. */
-function* awaitingAnswer({ requests, questions, taskQuestions = [], arrivals }: Summary): Generator<Keyed> {
+function* awaitingAnswer(summary: Summary): Generator<Keyed> {
+  const { requests, questions, taskQuestions = [], planQuestions = [], arrivals } = summary;
   for (const { name, words, swarm } of requests) {
     const title = swarm === undefined ? t('pairing.asksToJoin', { name }) : t('pairing.invites', { name, swarm });
     const body = t('pairing.expectedWords', { words: words.join(' ') });
@@ -106,6 +124,10 @@ function* awaitingAnswer({ requests, questions, taskQuestions = [], arrivals }: 
   for (const { id, job, text } of taskQuestions) {
     const title = t('jobs.waitsForAnswer', { id: job });
     yield [`file:${id}`, { kind: 'questions', title, body: nodeText(text), route: '' }];
+  }
+  for (const { plan, name, text } of planQuestions) {
+    const title = t('jobs.planWaitsForAnswer', { name });
+    yield [`plan:${plan}`, { kind: 'questions', title, body: nodeText(text), route: '' }];
   }
   for (const { id, from, content, text } of arrivals) {
     const title = t('send.incoming', { name: from, content: nodeText(content) });

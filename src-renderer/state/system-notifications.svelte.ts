@@ -53,11 +53,12 @@ export class SystemNotifications {
   /** In a browser, notifies of what happens in the swarm until the signal aborts. The desktop app does that by itself. */
   async follow(client: SkeinClient, signal: AbortSignal): Promise<void> {
     if (this.#page.skein !== undefined || this.leave !== 'given') return;
-    const detector = (this.#detector ??= new NotificationDetector(Date.now(), (each) => this.tell(each)));
+    const detector = (this.#detector ??= new NotificationDetector(Date.now(), (each, settled) => this.tell(each, settled)));
     for await (const summary of await client.host.watch(undefined, { signal })) void detector.update(summary, client);
   }
 
-  tell({ kind, title, body, route }: SystemNotification): void {
+  /** A browser's notification is removed when `settled` resolves. */
+  tell({ kind, title, body, route }: SystemNotification, settled?: Promise<void>): void {
     if (kind !== undefined && this.silent.has(kind)) return;
     const head = title.slice(0, titleCharsMax);
     const text = body.slice(0, bodyCharsMax);
@@ -71,6 +72,7 @@ export class SystemNotifications {
       if (route !== '') this.#page.location.hash = route;
       notification.close();
     };
+    void settled?.then(() => notification.close());
   }
 
   #readPermission(): void {

@@ -282,6 +282,7 @@ export const jobs = {
   'jobs.removeThere': 'It can only be removed on {name}.',
   'jobs.removeOnItsPage': 'Some results are not in its folder yet. Open the job to give them up.',
   'jobs.waitsForAnswer': 'Job {id} waits for your answer',
+  'jobs.planWaitsForAnswer': '“{name}” waits for your answer',
   'jobs.needsAnswer': 'Waits for your answer',
   'jobs.allowFile': 'This file',
   'jobs.allowNames': 'Only the names',

@@ -289,6 +289,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.removeOnItsPage':
     'Einige Ergebnisse sind noch nicht in seinem Ordner. Öffne den Auftrag, um auf sie zu verzichten.',
   'jobs.waitsForAnswer': 'Auftrag {id} wartet auf deine Antwort',
+  'jobs.planWaitsForAnswer': '„{name}“ wartet auf deine Antwort',
   'jobs.needsAnswer': 'Wartet auf deine Antwort',
   'jobs.allowFile': 'Diese Datei',
   'jobs.allowNames': 'Nur die Namen',

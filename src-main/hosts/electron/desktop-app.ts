@@ -18,6 +18,7 @@ import { requestLocalNetworkAccess } from './node/local-network-access.ts';
 import { NodeSupervisor, type NodeState } from './node/node-supervisor.ts';
 import { replaceOutdatedNode, updateNode } from './node/node-update.ts';
 import { reportPower } from './node/power-reporter.ts';
+import { attendQuestions } from './node/question-attendance.ts';
 import { subscribeToSummary } from './node/summary-feed.ts';
 import { Notifier } from './notifier.ts';
 import { Preferences } from './preferences.ts';
@@ -54,7 +55,7 @@ export class DesktopApp {
   readonly #preferences = new Preferences(app.getPath('userData'));
   readonly #detector = new NotificationDetector(
     Date.now(),
-    (notification) => void this.#notifier.show(notification),
+    (notification, settled) => void this.#notifier.show(notification, settled),
     this.#preferences.values.lostLocksReportedAt,
   );
   /** Each ends something that lasts as long as the connection to the node. */
@@ -198,6 +199,7 @@ export class DesktopApp {
       void reportFailure(t('desktop.updateFailed'), replaceOutdatedNode(this.#node, this.#commandLine, this.#launch));
     if (state.kind !== 'running') return;
     this.#stops.push(reportPower(state.client));
+    this.#stops.push(attendQuestions(state.client, () => !this.#preferences.values.muted.includes('questions')));
     const idle = Promise.withResolvers<void>();
     this.#stops.push(
       subscribeToSummary(state.client, (summary) => {

@@ -29,8 +29,8 @@ export class Notifier {
     if (process.platform === 'darwin') Notification.isSupported();
   }
 
-  /** Returns whether it was passed to the system. */
-  async show({ kind, title, body, route }: SystemNotification): Promise<boolean> {
+  /** Returns whether it was passed to the system. It is removed again when `settled` resolves. */
+  async show({ kind, title, body, route }: SystemNotification, settled?: Promise<void>): Promise<boolean> {
     const { preferences, icon, isWindowFocused, open } = this.#options;
     if (preferences.values.muted.includes(kind ?? '') || isWindowFocused() || !Notification.isSupported()) return false;
     const service = await this.#awaitService();
@@ -50,6 +50,9 @@ export class Notifier {
     });
     if (this.#references.push(notification) > referencesMax) this.#references.shift();
     notification.show();
+    void settled?.then(async () => {
+      if ((await this.#awaitService()) !== null) notification.close();
+    });
     return true;
   }
 

@@ -3,7 +3,7 @@ import { machineStatusLabels } from '../../../../shared/contract/machine-status-
 import { jobTitle } from '../../../../shared/contract/job-title.ts';
 import type { JobSummary, Summary } from '../../../../shared/contract/summary.ts';
 import { t, translated, taskStatusLabel } from '../../../../shared/language/i18n.ts';
-import { awaitsUser, trayStatus, type TrayModel } from './tray-model.ts';
+import { fileQuestionsOf, hasRequests, trayStatus, type TrayModel } from './tray-model.ts';
 
 /** The actions behind the tray menu's entries. */
 export interface TrayActions {
@@ -18,6 +18,7 @@ export interface TrayActions {
   readonly quit: () => void;
 }
 
+const questionsMax = 3;
 const runningHereMax = 5;
 const recentJobsMax = 5;
 const machinesMax = 20;
@@ -42,7 +43,10 @@ export function trayMenu(
     ...(model.node.kind === 'outdated' ? [{ label: t('desktop.restart'), click: actions.start }] : []),
     ...(model.node.kind === 'stopped' ? [{ label: t('desktop.startSkein'), click: actions.start }] : []),
     { type: 'separator' },
-    ...(awaitsUser(summary) ? [{ label: t('desktop.showRequest'), click: () => actions.open('') }] : []),
+    ...fileQuestionsOf(summary)
+      .slice(0, questionsMax)
+      .map((question) => ({ label: toMenuLabel(question, statusCharsMax), click: () => actions.open('') })),
+    ...(hasRequests(summary) ? [{ label: t('desktop.showRequest'), click: () => actions.open('') }] : []),
     { label: t('desktop.openSkein'), click: () => actions.open('') },
     { label: t('desktop.submitFiles'), enabled: inSwarm, click: () => actions.open('#/tasks/start') },
     pauseEntry(summary, actions, inSwarm),

@@ -24,9 +24,17 @@ export function progressOf(summary: Summary | null): number | null {
   return jobs.length === 0 ? null : Math.floor(percents / Math.max(1, tasks));
 }
 
-export const awaitsUser = (summary: Summary | null): boolean =>
-  summary !== null &&
-  [summary.requests, summary.questions, summary.taskQuestions ?? [], summary.arrivals].some(({ length }) => length > 0);
+/** Whether another machine waits for the user. */
+export const hasRequests = (summary: Summary | null): boolean =>
+  summary !== null && [summary.requests, summary.questions, summary.arrivals].some(({ length }) => length > 0);
+
+/** A sentence for each question about files for which one of this machine's jobs or plans waits. */
+export const fileQuestionsOf = (summary: Summary | null): string[] => [
+  ...(summary?.taskQuestions ?? []).map(({ text }) => translated(storedText(text))),
+  ...(summary?.planQuestions ?? []).map(({ name }) => t('jobs.planWaitsForAnswer', { name })),
+];
+
+const awaitsUser = (summary: Summary | null): boolean => hasRequests(summary) || fileQuestionsOf(summary).length > 0;
 
 /** Chooses the icon's shape. States differ by shape, never by colour alone. */
 export function trayShape({ node, summary }: TrayModel): TrayShape {

@@ -35,6 +35,7 @@
   import LostLockNotices from './views/locks/LostLockNotices.svelte';
   import ReloadedWaits from './views/locks/ReloadedWaits.svelte';
   import FileQuestionDialog from './views/tasks/FileQuestionDialog.svelte';
+  import PlanQuestions from './views/tasks/PlanQuestions.svelte';
   import TaskQuestions from './views/tasks/TaskQuestions.svelte';
   import TasksView from './views/tasks/TasksView.svelte';
   import TableView from './views/table/TableView.svelte';
@@ -130,6 +131,7 @@
         <DownloadBanner downloads={overview.downloads ?? []} />
         <ApprovalRequests />
         <TaskQuestions />
+        <PlanQuestions />
         <ArrivalBanner />
         <LostLockNotices />
         <ReloadedWaits />

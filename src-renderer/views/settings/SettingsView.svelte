@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
+  import AnswersCard from './AnswersCard.svelte';
   import AppearanceCard from './AppearanceCard.svelte';
   import CommandLineCard from './CommandLineCard.svelte';
   import InviteDialog from './InviteDialog.svelte';
@@ -18,6 +19,7 @@
   /** A link may name a group, or one of its cards as a `section`. */
   const groups = [
     { id: 'sharing', label: t('settings.groupSharing'), sections: ['policy', 'pause', 'sandbox', 'management'] },
+    { id: 'files', label: t('settings.groupAnswers'), sections: ['answers'] },
     { id: 'app', label: t('settings.groupApp'), sections: ['start', 'news', 'appearance', 'command-line'] },
     { id: 'storage', label: t('settings.groupStorage'), sections: ['kept'] },
     { id: 'swarm', label: t('settings.swarm'), sections: ['swarm', 'invite', 'leave'] },
@@ -66,6 +68,8 @@
   <div id="settings-group" class="grid grid-cols-1 gap-(--gap)" role="tabpanel" aria-labelledby="tab-{group}">
     {#if group === 'sharing'}
       <SharingGroup {policy} />
+    {:else if group === 'files'}
+      <AnswersCard />
     {:else if group === 'app'}
       <AutostartSwitch asCard />
       <NotificationsCard />

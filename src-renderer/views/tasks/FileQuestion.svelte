@@ -2,14 +2,18 @@
   import type { Answer, Question, QuestionItem } from '../../../shared/contract/questions.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
-  export const questionTitle = ({ kind }: Question): string =>
+  /** The question is about a folder that is never sent whole, such as the user's home. */
+  const isAboutHome = ({ kind, items }: Question): boolean =>
+    kind === 'folder' && items.some(({ canTravel }) => !canTravel);
+
+  export const questionTitle = (question: Question): string =>
     ({
-      folder: t('newJob.askFolder'),
+      folder: isAboutHome(question) ? t('newJob.askNamed') : t('newJob.askFolder'),
       ignored: t('newJob.askIgnored'),
       secrets: t('newJob.askSecrets'),
       variables: t('newJob.askSecrets'),
       profile: t('newJob.askProfile'),
-    })[kind];
+    })[question.kind];
 </script>
 
 <script lang="ts">
@@ -28,7 +32,14 @@
   import { Operation } from '../../state/operation.svelte.ts';
 
   /** One question about which files travel. The node remembers the answer for the folder, unless it holds only once. */
-  const { question, onanswered }: { question: Question; onanswered: (answered: Answered) => void } = $props();
+  interface Props {
+    question: Question;
+    /** The schedule, watch or workflow step that asks. */
+    plan?: number;
+    onanswered: (answered: Answered) => void;
+    oncancel?: () => void;
+  }
+  const { question, plan, onanswered, oncancel }: Props = $props();
   const app = useApp();
   const operation = new Operation();
   const ticked = new SvelteSet<string>();
@@ -44,9 +55,14 @@
     else ticked.delete(subjectKey(subject));
   }
 
+  async function store(answers: Answer[]): Promise<void> {
+    if (plan === undefined) await app.client.files.storeAnswers({ folder: question.folder, answers });
+    else await app.client.plans.answer({ selector: String(plan), answers });
+  }
+
   async function answer(answers: Answer[]): Promise<void> {
-    if (holdsOnce(question, answers)) return onanswered('once');
-    if (!(await operation.run(() => app.client.files.storeAnswers({ folder: question.folder, answers })))) return;
+    if (plan === undefined && holdsOnce(question, answers)) return onanswered('once');
+    if (!(await operation.run(() => store(answers)))) return;
     app.questions.revision += 1;
     onanswered('remembered');
   }
@@ -59,8 +75,8 @@
       ? t('newJob.machinesAreRemembered', { program })
       : t('newJob.namedIsRemembered', { program });
     if (!first.canTravel) return named;
-    const whole = isWide === true ? t('newJob.wholeHoldsOnce') : t('newJob.wholeIsRemembered');
-    return `${whole} ${named}`;
+    if (isWide !== true) return `${t('newJob.wholeIsRemembered')} ${named}`;
+    return `${plan === undefined ? t('newJob.wholeHoldsOnce') : t('newJob.wholeHoldsForPlan')} ${named}`;
   }
 </script>
 
@@ -76,7 +92,8 @@
 
 <div class="grid grid-cols-1 gap-3">
   <p>{translated(question.reason)}</p>
-  <ul class="items">
+  {#if isAboutHome(question)}<p>{t('newJob.homeIsNeverSent', { field: t('newJob.sharedInputs') })}</p>
+  {:else}<ul class="items">
     {#each question.items as item (subjectKey(item.subject))}
       <li>
         {#if question.kind === 'folder'}<div class="item">{@render described(item)}</div>
@@ -90,11 +107,12 @@
           </label>{/if}
       </li>
     {/each}
-  </ul>
+  </ul>{/if}
   {#if question.kind === 'folder'}<p>{t('newJob.riskOfNamed')}</p>{/if}
   {#if operation.failure}<FailureCard title={t('newJob.answerFailed')} failure={operation.failure} />{/if}
   <div class="flex flex-wrap items-center justify-end gap-2">
-    <p class="hint me-auto">{whatIsRemembered(question)}</p>
+    <p class="hint w-full">{whatIsRemembered(question)}</p>
+    {#if oncancel}<button type="button" class="button" disabled={operation.busy} onclick={oncancel}>{t('common.cancel')}</button>{/if}
     {#if question.kind === 'folder'}
       {#if question.offersOnDemand}<button
           type="button"
@@ -112,7 +130,7 @@
       >
         {t('newJob.sendOnlyNamed')}
       </button>
-      {#if question.items.every(({ canTravel }) => canTravel)}<button
+      {#if !isAboutHome(question)}<button
           type="button"
           class={['button', !question.offersOnDemand && 'button-primary']}
           disabled={operation.busy}

@@ -1,53 +1,42 @@
 <script lang="ts">
-  import type { Answer, FolderAnswers } from '../../../shared/contract/questions.ts';
-  import { subjectLabel } from '../../../shared/contract/subjects.ts';
+  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { formatNameSummary } from '../../format/names.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { answerRows, type AnswerRow } from '../parts/answer-rows.ts';
+  import AnswerList from '../parts/AnswerList.svelte';
 
-  /** What Skein remembers about the files of a folder, and a way to be asked again. */
-  const { remembered }: { remembered: FolderAnswers } = $props();
+  /** The remembered answers that decide what a job in `cwd` gets. */
+  const { cwd }: { cwd: string } = $props();
   const app = useApp();
+  let rows = $state.raw<readonly AnswerRow[]>([]);
+  let failure = $state.raw<Failure | null>(null);
 
-  function sentences({ answers, paths = [] }: FolderAnswers): string {
-    const { true: aboutFolder = [], false: parts = [] } = Object.groupBy(
-      answers,
-      ({ subject }) => `${subject.type === 'folder'}` as const,
-    );
-    const forPrograms = aboutFolder.filter(({ subject }) => 'program' in subject);
-    const whole = aboutFolder.find((answer) => !forPrograms.includes(answer));
-    const { true: onDemand, false: onlyNamed } = Object.groupBy(
-      forPrograms,
-      ({ workers }) => `${workers === 'on-demand'}` as const,
-    );
-    const names = (some: readonly Answer[]): string =>
-      formatNameSummary(some.map(({ subject }) => subjectLabel(subject)));
-    const labelled = [
-      ...parts.map(({ subject, travels }) => ({ label: subjectLabel(subject), travels })),
-      ...paths.map(({ path, travels, isOnce }) => ({
-        label: isOnce === true ? t('newJob.answeredOnce', { path }) : path,
-        travels,
-      })),
-    ];
-    const { true: travelling, false: staying } = Object.groupBy(labelled, ({ travels }) => `${travels}` as const);
-    const labels = (some: typeof labelled): string => formatNameSummary(some.map(({ label }) => label));
-    return [
-      ...(whole ? [whole.travels ? t('newJob.answeredWholeFolder') : t('newJob.answeredAskEach')] : []),
-      ...(onDemand ? [t('newJob.answeredOnDemand', { names: names(onDemand) })] : []),
-      ...(onlyNamed ? [t('newJob.answeredOnlyNamed', { names: names(onlyNamed) })] : []),
-      ...(travelling ? [t('newJob.answeredTravels', { names: labels(travelling) })] : []),
-      ...(staying ? [t('newJob.answeredStays', { names: labels(staying) })] : []),
-    ].join(' ');
+  async function load(client: SkeinClient, signal: AbortSignal): Promise<void> {
+    try {
+      const [remembered, { home }] = await Promise.all([client.tasks.answers({ cwd }), client.files.places()]);
+      if (signal.aborted) return;
+      rows = answerRows(remembered, home);
+      failure = null;
+    } catch (error) {
+      if (!signal.aborted) failure = failureOf(error);
+    }
   }
 
-  async function forget(): Promise<void> {
-    await app.notices.attempt(() => app.client.files.forgetAnswers({ folder: remembered.folder }));
-    app.questions.revision += 1;
-  }
+  $effect(() => {
+    const { client } = app.connection;
+    const abort = new AbortController();
+    void app.questions.revision;
+    if (client !== null) void load(client, abort.signal);
+    return () => abort.abort();
+  });
 </script>
 
-<p class="hint wrap-anywhere">
-  {t('newJob.yourAnswers')}
-  {sentences(remembered)}
-  <button type="button" class="link" onclick={() => void forget()}>{t('newJob.askAgain')}</button>
-</p>
+{#if failure}<FailureCard title={t('settings.answersLoadFailed')} {failure} />
+{:else if rows.length > 0}
+  <div class="mt-1.5 grid grid-cols-1 gap-1.5" role="group" aria-label={t('newJob.yourAnswers')}>
+    <h3>{t('newJob.yourAnswers')}</h3>
+    <AnswerList {rows} shownMax={4} />
+  </div>
+{/if}

@@ -13,8 +13,9 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import AnswerPlan from './AnswerPlan.svelte';
   import IconButton from './IconButton.svelte';
-  import { planName, planOutlook, planTrigger, runTone } from './plan-rows.ts';
+  import { isStuck, planName, planOutlook, planTrigger, runTone } from './plan-rows.ts';
   import PlanDetails from './PlanDetails.svelte';
   import PlanRunMark from './PlanRunMark.svelte';
 
@@ -25,9 +26,9 @@
   const name = $derived(planName(plan));
   const selector = $derived(String(plan.id));
   const isOpen = $derived(app.router.route.filters['plan'] === selector);
-  const problem = $derived(plan.problem);
+  const { problem, question } = $derived(plan);
   /** The latest run, if its reason is worth showing. */
-  const last = $derived(problem !== undefined || plan.runs[0]?.isOutdated === true ? undefined : plan.runs[0]);
+  const last = $derived(isStuck(plan) || plan.runs[0]?.isOutdated === true ? undefined : plan.runs[0]);
   const failedCount = $derived(plan.watch?.failed.length ?? 0);
   const isPaused = $derived(plan.state === 'paused');
   let isRemoving = $state(false);
@@ -57,8 +58,8 @@
     onclick={() => app.router.filter('plan', isOpen ? '' : selector)}
   >
     <ChevronRight size={15} class={['flex-none text-(--text-faint)', isOpen && 'rotate-90']} />
-    <span class={['icon', { 'tone-bad': problem !== undefined, 'tone-accent': problem === undefined }]}>
-      {#if problem === undefined}<CalendarClock size={16} />{:else}<TriangleAlert size={16} />{/if}
+    <span class={['icon', isStuck(plan) ? 'tone-bad' : 'tone-accent']}>
+      {#if isStuck(plan)}<TriangleAlert size={16} />{:else}<CalendarClock size={16} />{/if}
     </span>
     <span class="grid min-w-0 grid-cols-1">
       <strong class="truncate font-medium" title={name}><bdi>{name}</bdi></strong>
@@ -78,7 +79,8 @@
   </div>
   <span class="hint">{planOutlook(plan)}</span>
   <div class="acts">
-    {#if failedCount > 0}<button
+    {#if question !== undefined}<AnswerPlan plan={plan.id} {question} isSmall />
+    {:else if failedCount > 0}<button
         type="button"
         class="button button-small"
         disabled={operation.busy || app.isObserver}
@@ -110,7 +112,8 @@
       <IconButton icon={Trash} label={t('common.removeNamed', { name })} onclick={() => (isRemoving = true)} />
     </span>
   </div>
-  {#if problem !== undefined}<p class="problem text-bad">{t('jobs.planCannotRun', { reason: problem })}</p>{/if}
+  {#if question !== undefined}<p class="problem text-bad">{t('jobs.planNeedsAnswer', { reason: translated(question.reason) })}</p>
+  {:else if problem !== undefined}<p class="problem text-bad">{t('jobs.planCannotRun', { reason: problem })}</p>{/if}
   {#if isOpen}<div class="details"><PlanDetails {plan} /></div>{/if}
   {#if isRemoving}
     <ConfirmDialog

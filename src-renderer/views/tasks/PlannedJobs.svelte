@@ -2,7 +2,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { listedPlans } from './plan-rows.ts';
+  import { isStuck, listedPlans } from './plan-rows.ts';
   import PlanRow from './PlanRow.svelte';
 
   const app = useApp();
@@ -10,7 +10,7 @@
   const shownMax = 3;
   let showsAll = $state(false);
   const plans = $derived(listedPlans(app.plans.view?.plans ?? []));
-  const stuckCount = $derived(plans.filter(({ problem }) => problem !== undefined).length);
+  const stuckCount = $derived(plans.filter(isStuck).length);
   const shownCount = $derived(showsAll ? plans.length : shownMax + stuckCount);
 
   $effect(() => app.followHere(app.plans, (client, signal) => client.plans.watch(undefined, { signal })));

@@ -3,7 +3,7 @@
   import Minus from '@lucide/svelte/icons/minus';
   import { untrack } from 'svelte';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
-  import type { FolderAnswers as RememberedAnswers, Question } from '../../../shared/contract/questions.ts';
+  import type { Question } from '../../../shared/contract/questions.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
@@ -27,7 +27,8 @@
   const app = useApp();
   const quietMs = 350;
   let shown = $state.raw<{ preview: Preview } | { question: Question } | { failure: Failure } | null>(null);
-  let remembered = $state.raw<RememberedAnswers | undefined>();
+  /** The folder that `shown` is about. */
+  let cwd = $state('');
 
   // Requests a preview from the node once typing pauses. A superseded response is dropped.
   $effect(() => {
@@ -61,11 +62,10 @@
     const outcome = await previewOrQuestion(client, submission, signal).catch((error: unknown) => ({
       failure: failureOf(error),
     }));
-    const { folders } = await client.files.answers(undefined, { signal }).catch(() => ({ folders: [] }));
     if (signal.aborted) return;
     shown = outcome;
     if ('preview' in outcome) onpreview?.(outcome.preview);
-    remembered = folders.find(({ folder }) => folder === submission.cwd);
+    cwd = submission.cwd;
   }
 
   async function previewOrQuestion(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal) {
@@ -146,7 +146,7 @@
       </div>
     {/if}
   {/if}
-  {#if shown !== null && remembered !== undefined}<FolderAnswers {remembered} />{/if}
+  {#if shown !== null && !('failure' in shown && shown.failure.code === 'bad-input')}<FolderAnswers {cwd} />{/if}
 </div>
 
 {#snippet paths(title: string, list: Preview['sent'])}

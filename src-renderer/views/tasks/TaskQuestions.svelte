@@ -3,8 +3,10 @@
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import type { Reply, TaskQuestion } from '../../../shared/contract/questions.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { ignoreEarlyInput } from '../../components/ignore-early-input.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LiveView } from '../../state/live-view.svelte.ts';
+  import { formatPath } from '../parts/answer-rows.ts';
 
   /** Shows the questions for which this machine's jobs wait, on every page, until they are answered or gone. */
   const app = useApp();
@@ -32,9 +34,18 @@
 
   async function answer({ id }: TaskQuestion, reply: Reply): Promise<void> {
     answering = id;
-    await app.notices.attempt(() => app.client.files.answerQuestion({ id, reply }));
+    const outcome = await app.notices.attempt(() => app.client.files.answerQuestion({ id, reply }));
+    if (outcome?.isAnswered === false) app.notices.good(t('jobs.questionWasGone'));
     answering = '';
     app.questions.revision += 1;
+  }
+
+  /** Says what “its folder” allows, unless that is simply the folder which the question shows. */
+  function aboutFolder({ path, folder, isWide, home = '' }: TaskQuestion): string {
+    if (folder === null) return '';
+    const values = { folder: formatPath(folder, home) };
+    if (isWide) return t('jobs.wideFolderHoldsOnce', values);
+    return /[\\/]/.test(path.slice(folder.length + 1)) ? t('jobs.itsFolderIs', values) : '';
   }
 
   const labelOfFile = ({ access }: TaskQuestion): string =>
@@ -44,21 +55,22 @@
 <svelte:document bind:visibilityState={visibility} />
 
 <div aria-live="polite">
-  {#each questions.slice(0, shownMax) as question (question.id)}
-    {const { id, job, text, path, folder, isWide, root } = $derived(question)}
+  {#each questions.slice(0, shownMax) as question, position (question.id)}
+    {const { id, job, text, path, folder, root, home = '' } = $derived(question)}
     <section class="ask" aria-label={t('jobs.waitsForAnswer', { id: job })}>
       <FileLock size={17} />
       <div class="ask-about wrap-anywhere">
         <p class="font-medium">{text}</p>
         <p class="hint">
           <a class="link" href="#/tasks/{job}">{t('common.jobTitle', { id: job })}</a>
-          · {t('jobs.answerIsRemembered', { root })}
-          {#if isWide && folder !== null}{t('jobs.wideFolderHoldsOnce', { folder })}{/if}
+          · {t('jobs.answerIsRemembered', { root: formatPath(root, home) })}
+          {aboutFolder(question)}
         </p>
       </div>
-      <div class="flex flex-wrap items-center gap-2">
+      <!-- A question that moves up takes the place of the one that the user was about to answer. -->
+      {#key position}<div class="flex flex-wrap items-center gap-2" {@attach ignoreEarlyInput}>
         <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, 'no')}>
-          {t('machines.no')}
+          {t('jobs.dontAllow')}
         </button>
         {#if folder !== null}
           <button
@@ -79,7 +91,7 @@
         >
           {labelOfFile(question)}
         </button>
-      </div>
+      </div>{/key}
     </section>
   {/each}
   {#if more > 0}<p class="ask">{t('common.moreItems', { count: more })}</p>{/if}

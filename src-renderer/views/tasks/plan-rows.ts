@@ -6,15 +6,17 @@ import { formatMoment } from '../../format/time.ts';
 
 export const planName = ({ name, command }: Plan): string => (name === '' ? command : name);
 
+export const isStuck = ({ problem, question }: Plan): boolean => problem !== undefined || question !== undefined;
+
 /**
  * The plans for the list: those that cannot run first, finished ones last, and otherwise the newest first. Steps that
  * already have a job are left out, because the job list shows them.
  */
 export function listedPlans(plans: readonly Plan[]): Plan[] {
-  const rank = (plan: Plan): number => (plan.problem !== undefined ? -1 : Number(plan.state === 'over'));
+  const rank = (plan: Plan): number => (isStuck(plan) ? -1 : Number(plan.state === 'over'));
   const group = ({ id, step }: Plan): number => step?.group ?? id;
   return plans
-    .filter(({ step, runs }) => step === undefined || runs.every(({ job }) => job === null))
+    .filter(({ step, runs, question }) => step === undefined || question !== undefined || runs.every(({ job }) => job === null))
     .sort((one, other) => rank(one) - rank(other) || group(other) - group(one) || one.id - other.id);
 }
 
@@ -24,8 +26,9 @@ export function planTrigger({ when, folder, step }: Plan): string {
 }
 
 /** When the plan runs next, or why it has no such time. Empty if it cannot run. */
-export function planOutlook({ nextAt, state, when, problem }: Plan): string {
-  if (problem !== undefined) return '';
+export function planOutlook(plan: Plan): string {
+  const { nextAt, state, when } = plan;
+  if (isStuck(plan)) return '';
   if (nextAt !== null) return t('newJob.nextRuns', { times: formatMoment(nextAt) });
   if (state === 'paused') return t('common.paused');
   if (state === 'over') return t('jobs.over');

@@ -52,12 +52,13 @@ export class Computer {
     return { PATH: '/usr/bin:/bin', SHELL: '/bin/sh', HOME: folder, XDG_DATA_HOME: join(folder, '.local', 'share') };
   }
 
-  async open(platform: NodeJS.Platform, args: readonly string[] = []): Promise<StandInApp> {
+  async open(platform: NodeJS.Platform, args: readonly string[] = [], idleSeconds = 600): Promise<StandInApp> {
     const env = {
       ...this.#environment,
       STAND_IN_APP: join(this.#installation, 'resources', 'app'),
       STAND_IN_EXECUTABLE: join(this.#installation, 'skein-desktop'),
       STAND_IN_PLATFORM: platform,
+      STAND_IN_IDLE_SECONDS: String(idleSeconds),
     };
     const app = new StandInApp([...onLoopback, ...args], env, this.folder);
     this.#apps.push(app);

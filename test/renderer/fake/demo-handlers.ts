@@ -10,6 +10,7 @@ import { demoLinks } from './demo-links.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
 import { demoTimeline, jobDetail, sweepResults, withDemoTasks, withJobStatus } from './demo-jobs.ts';
+import { demoAnswers, demoAskingPlans, demoPlanQuestion } from './demo-answers.ts';
 import { demoNights, demoPlans, demoSavedJobs } from './demo-plans.ts';
 import { demoSavedChoices, demoSavedOffers } from './demo-saved-choices.ts';
 import { demoSending } from './demo-transfers.ts';
@@ -150,6 +151,7 @@ export function demoHandlers(
       requests: shown === 'joining' ? [demoRequest(now())] : [],
       questions: shown === 'lending' ? [demoQuestion(now())] : [],
       taskQuestions: isOpening ? [demoTaskQuestion] : [],
+      planQuestions: shown === 'plan-asks' ? [demoPlanQuestion] : [],
       nearby: variant === 'founding' ? demoNearby : variant === 'empty' ? demoNearby.slice(0, 1) : [],
     })),
     'swarm.diagnose': () => ({
@@ -281,7 +283,7 @@ export function demoHandlers(
       const entry = demoValues(variant, now()).entries.find(({ key }) => key === field(input, 'key')) ?? null;
       return live(() => ({ entry }))(input, signal);
     },
-    'plans.watch': live(() => ({ plans: variant === 'full' ? demoPlans(now()) : [] })),
+    'plans.watch': live(() => ({ plans: shown === 'plan-asks' ? demoAskingPlans(now()) : variant === 'full' ? demoPlans(now()) : [] })),
     'plans.show': () => ({
       plan: demoPlans(now())[0],
       submission: submissionSchema.parse({ name: 'Back up the pictures', argv: ['./backup.sh'], cwd: '/home/ada' }),
@@ -318,6 +320,8 @@ export function demoHandlers(
       isOpening = false;
       return { isAnswered: true };
     },
+    'files.answers': () => ({ folders: variant === 'empty' ? [] : demoAnswers }),
+    'tasks.answers': (input) => ({ folder: field(input, 'cwd'), answers: [] }),
     'files.places': () => ({ home: '/home/ada', recent: ['/home/ada/reels', '/home/ada/photos'] }),
     'files.look': (input) => ({
       path: field(input, 'path'),

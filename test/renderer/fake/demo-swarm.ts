@@ -45,6 +45,7 @@ export const activityVariants = [
   'joined',
   'lending',
   'opening',
+  'plan-asks',
   'hosting',
   'unreadable-changes',
   'disk-full',

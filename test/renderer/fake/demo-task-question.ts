@@ -14,7 +14,8 @@ export const demoTaskQuestion: TaskQuestion = {
   folder: '/home/ada/Downloads',
   isWide: true,
   root: '/home/ada/reels',
-  text: 'ffmpeg on studio-mac wants to read /home/ada/Downloads/logo.png',
+  home: '/home/ada',
+  text: 'ffmpeg on studio-mac wants to read ~/Downloads/logo.png',
   command: 'skein answers --send /home/ada/Downloads/logo.png',
 };
 

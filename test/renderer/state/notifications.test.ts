@@ -81,6 +81,7 @@ it.each<Partial<Summary>>([
   { requests: [request] },
   { questions: [{ from: 'ben', program: 'make', command: 'make all' }] },
   { taskQuestions: [{ id: 'q', job: 1, text: 'cat on ben wants to read /data/a' }] },
+  { planQuestions: [{ plan: 1, name: 'backup', text: 'It may read other files.' }] },
   { arrivals: [{ id: 1, from: 'ben', content: 'a.jpg', text: '' }] },
   { blockedWatches: [{ id: 1, name: 'photos', reason: 'The folder is gone.' }] },
   { lostLocks: [40_000, 60_000].map((at) => ({ name: 'printer', at, remark: 'by ben' })) },
@@ -90,6 +91,18 @@ it.each<Partial<Summary>>([
 ])('%j is announced once', async (parts) => {
   const next = detect();
   expect([(await next(parts)).length, (await next(parts)).length]).toEqual([1, 0]);
+});
+
+it('a question is settled when it leaves the summary, but not while the node starts', async () => {
+  const settled: string[] = [];
+  const detector = new NotificationDetector(0, ({ body }, done) => void done?.then(() => settled.push(body)));
+  const waitFor = (swarm: string | null, ...ids: string[]) =>
+    detector.update(summary({ swarm, taskQuestions: ids.map((id) => ({ id, job: 1, text: id })) }), createFakeClient({}));
+  await waitFor('Home', 'first', 'second');
+  await waitFor(null);
+  expect(settled).toEqual([]);
+  await waitFor('Home', 'second');
+  expect(settled).toEqual(['first']);
 });
 
 describe('system notifications', () => {

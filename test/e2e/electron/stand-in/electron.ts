@@ -32,6 +32,14 @@ export const session = {
 
 /** As for an unsigned app on macOS, from Electron 42 on. */
 export class Notification extends EventEmitter {
+  static latest: Notification | null = null;
+  readonly #body: string;
+
+  constructor({ body }: { body: string }) {
+    super();
+    this.#body = body;
+  }
+
   /** The first call creates Electron's presenter, which asks macOS for permission: see `notification_presenter_mac.mm`. */
   static isSupported(): boolean {
     requireReady('Notification');
@@ -40,7 +48,13 @@ export class Notification extends EventEmitter {
   }
 
   show(): void {
+    Notification.latest = this;
+    record('notification', this.#body);
     this.emit('failed');
+  }
+
+  close(): void {
+    record('notification-closed', this.#body);
   }
 }
 
@@ -50,7 +64,7 @@ export const ipcMain = {
   handle: (_channel: string, handler: Handler): void => void (ipcMain.handler = handler),
 };
 export const powerMonitor = Object.assign(new EventEmitter(), {
-  getSystemIdleTime: () => 600,
+  getSystemIdleTime: () => Number(process.env['STAND_IN_IDLE_SECONDS'] ?? 600),
   isOnBatteryPower: () => true,
 }).on('newListener', () => requireReady('powerMonitor'));
 export const nativeTheme = Object.assign(new EventEmitter(), {

@@ -3,7 +3,7 @@ import { registerHooks } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { app, becomeReady } from './app.ts';
-import { ipcMain, nativeTheme, openBoxes, powerMonitor } from './electron.ts';
+import { ipcMain, nativeTheme, Notification, openBoxes, powerMonitor } from './electron.ts';
 import { Menu, Tray } from './menus.ts';
 import { recorded } from './recorded-calls.ts';
 import { BrowserWindow } from './window.ts';
@@ -42,6 +42,7 @@ const verbs = {
     Tray.current?.click('right');
     Menu.popped?.pick(labels.map(text));
   },
+  clickNotification: () => Notification.latest?.emit('click'),
   boxes: () => openBoxes,
   answer(label: unknown) {
     const box = openBoxes.shift();

@@ -19,7 +19,7 @@ export let home: string;
 export let clock: ManualClock;
 export let replica: LocalReplica;
 export let plans: PlanScheduler;
-let refusal: Failure | null;
+let refusal: Failure | FailureError | null;
 let lists = 0;
 export let submitted: Submission[];
 /** Jobs whose results are being delivered. */
@@ -55,7 +55,7 @@ export async function start(): Promise<void> {
     logger: silentLogger,
     store: await PlanStore.open(home, silentLogger),
     submit: async (asked, { signal, onStored, isScheduled }) => {
-      if (refusal !== null) throw new FailureError(refusal);
+      if (refusal !== null) throw refusal instanceof FailureError ? refusal : new FailureError(refusal);
       if (asked.newOnly === true) throw new AllUpToDateError(2, [{ job: 7, tasks: [0, 2] }]);
       submitted.push(asked);
       const manifest = contentHash(String(++lists).padStart(64, '0'));
@@ -79,7 +79,7 @@ export async function start(): Promise<void> {
 }
 
 /** Makes submissions fail from now on, or succeed again. */
-export function refuseWith(failure: Failure | null): void {
+export function refuseWith(failure: typeof refusal): void {
   refusal = failure;
 }
 

@@ -147,7 +147,11 @@ export function summarize({
       command: command.slice(0, textCharsMax),
     })),
     taskQuestions: (overview.taskQuestions ?? []).map(({ id, job, text }) => ({ id, job, text })),
-    planQuestions: (overview.planQuestions ?? []).map(({ plan, name, question }) => ({ plan, name, text: question.reason })),
+    planQuestions: (overview.planQuestions ?? []).map(({ plan, name, question }) => ({
+      plan,
+      name,
+      text: question.reason,
+    })),
     arrivals: transfers.filter(needsUserAttention).map((transfer) => ({
       id: transfer.id,
       from: transfer.machine.name,

@@ -53,7 +53,9 @@ export class SystemNotifications {
   /** In a browser, notifies of what happens in the swarm until the signal aborts. The desktop app does that by itself. */
   async follow(client: SkeinClient, signal: AbortSignal): Promise<void> {
     if (this.#page.skein !== undefined || this.leave !== 'given') return;
-    const detector = (this.#detector ??= new NotificationDetector(Date.now(), (each, settled) => this.tell(each, settled)));
+    const detector = (this.#detector ??= new NotificationDetector(Date.now(), (each, settled) =>
+      this.tell(each, settled),
+    ));
     for await (const summary of await client.host.watch(undefined, { signal })) void detector.update(summary, client);
   }
 

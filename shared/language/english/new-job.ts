@@ -277,7 +277,8 @@ export const newJob = {
   'newJob.canRunOn': 'Can run on {names}',
   'newJob.askFolder': 'Send the project?',
   'newJob.askNamed': 'Send only the named files?',
-  'newJob.homeIsNeverSent': 'Skein never sends your home folder or a whole disk. If the command needs other files, add them under “{field}”, or move them into a folder of their own and run it there.',
+  'newJob.homeIsNeverSent':
+    'Skein never sends your home folder or a whole disk. If the command needs other files, add them under “{field}”, or move them into a folder of their own and run it there.',
   'newJob.askIgnored': 'Which ignored files do the tasks need?',
   'newJob.askProfile': 'Which variables may other machines get?',
   'newJob.profileIsRemembered': 'Skein remembers your answer for every folder.',
@@ -293,7 +294,8 @@ export const newJob = {
   'newJob.answerIsRemembered': 'Skein remembers your answer for this folder.',
   'newJob.wholeIsRemembered': 'The project is then sent from now on.',
   'newJob.wholeHoldsOnce': 'This folder collects unrelated files, so it is sent whole only for this job.',
-  'newJob.wholeHoldsForPlan': 'This folder collects unrelated files. If you send it, every run of this plan gets all that it then holds.',
+  'newJob.wholeHoldsForPlan':
+    'This folder collects unrelated files. If you send it, every run of this plan gets all that it then holds.',
   'newJob.namedIsRemembered': '“Only the named files” is remembered for {program} in this folder.',
   'newJob.answerFailed': 'The answer was not saved',
   'newJob.yourAnswers': 'Your answers for this project',

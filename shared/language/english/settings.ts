@@ -170,8 +170,10 @@ export const settings = {
   'settings.groupSharing': 'Sharing',
   'settings.groupAnswers': 'Files',
   'settings.answersTitle': 'What your jobs may use',
-  'settings.answersHint': 'Take an answer back, and Skein asks again. Jobs that have started, and schedules that were made with an answer, keep it.',
-  'settings.answersEmpty': 'No answers yet. When Skein asks whether a job may use a file, a folder or a variable, your answer is listed here.',
+  'settings.answersHint':
+    'Take an answer back, and Skein asks again. Jobs that have started, and schedules that were made with an answer, keep it.',
+  'settings.answersEmpty':
+    'No answers yet. When Skein asks whether a job may use a file, a folder or a variable, your answer is listed here.',
   'settings.answersLoadFailed': 'Your answers could not be loaded',
   'settings.answersEverywhere': 'In every project',
   'settings.answersFolderMissing': 'This folder no longer exists',

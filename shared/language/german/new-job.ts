@@ -287,7 +287,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.canRunOn': 'Kann auf {names} laufen',
   'newJob.askFolder': 'Das Projekt mitschicken?',
   'newJob.askNamed': 'Nur die genannten Dateien mitschicken?',
-  'newJob.homeIsNeverSent': 'Skein schickt nie deinen persönlichen Ordner oder ein ganzes Laufwerk mit. Wenn der Befehl weitere Dateien braucht, trage sie unter „{field}“ ein, oder lege sie in einen eigenen Ordner und starte ihn dort.',
+  'newJob.homeIsNeverSent':
+    'Skein schickt nie deinen persönlichen Ordner oder ein ganzes Laufwerk mit. Wenn der Befehl weitere Dateien braucht, trage sie unter „{field}“ ein, oder lege sie in einen eigenen Ordner und starte ihn dort.',
   'newJob.askIgnored': 'Welche ignorierten Dateien brauchen die Aufgaben?',
   'newJob.askProfile': 'Welche Variablen dürfen andere Rechner bekommen?',
   'newJob.profileIsRemembered': 'Skein merkt sich deine Antwort für alle Ordner.',
@@ -306,7 +307,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.wholeIsRemembered': 'Das Projekt wird dann auch künftig mitgeschickt.',
   'newJob.wholeHoldsOnce':
     'In diesem Ordner sammeln sich Dateien aller Art, deshalb wird er nur für diesen Auftrag als Projekt mitgeschickt.',
-  'newJob.wholeHoldsForPlan': 'Dieser Ordner sammelt Dateien, die nicht zusammengehören. Wenn du ihn mitschickst, bekommt jeder Lauf dieses Plans alles, was dann darin liegt.',
+  'newJob.wholeHoldsForPlan':
+    'Dieser Ordner sammelt Dateien, die nicht zusammengehören. Wenn du ihn mitschickst, bekommt jeder Lauf dieses Plans alles, was dann darin liegt.',
   'newJob.namedIsRemembered': '„Nur die genannten Dateien“ merkt sich Skein für {program} in diesem Ordner.',
   'newJob.answerFailed': 'Die Antwort wurde nicht gespeichert',
   'newJob.yourAnswers': 'Deine Antworten für dieses Projekt',

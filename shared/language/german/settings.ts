@@ -180,8 +180,10 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.groupSharing': 'Freigabe',
   'settings.groupAnswers': 'Dateien',
   'settings.answersTitle': 'Was deine Aufträge verwenden dürfen',
-  'settings.answersHint': 'Wenn du eine Antwort zurücknimmst, fragt Skein wieder. Begonnene Aufträge und Pläne, die mit einer Antwort angelegt wurden, behalten sie.',
-  'settings.answersEmpty': 'Noch keine Antworten. Wenn Skein fragt, ob ein Auftrag eine Datei, einen Ordner oder eine Variable verwenden darf, steht deine Antwort danach hier.',
+  'settings.answersHint':
+    'Wenn du eine Antwort zurücknimmst, fragt Skein wieder. Begonnene Aufträge und Pläne, die mit einer Antwort angelegt wurden, behalten sie.',
+  'settings.answersEmpty':
+    'Noch keine Antworten. Wenn Skein fragt, ob ein Auftrag eine Datei, einen Ordner oder eine Variable verwenden darf, steht deine Antwort danach hier.',
   'settings.answersLoadFailed': 'Deine Antworten konnten nicht geladen werden',
   'settings.answersEverywhere': 'In jedem Projekt',
   'settings.answersFolderMissing': 'Diesen Ordner gibt es nicht mehr',
@@ -200,7 +202,8 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.answerAskEach': 'Skein fragt bei jedem Programm, ob es das Projekt braucht',
   'settings.answerOnlyNamed': '{program} bekommt nur die Dateien, die der Befehl nennt',
   'settings.answerOnDemand': '{program} läuft nur auf Rechnern, die Dateien bei Bedarf holen',
-  'settings.answerNamedOtherwise': '{program} bekommt nur die genannten Dateien, außer ein Rechner kann weitere bei Bedarf holen',
+  'settings.answerNamedOtherwise':
+    '{program} bekommt nur die genannten Dateien, außer ein Rechner kann weitere bei Bedarf holen',
   'settings.answerPattern': '{name}, von git ignoriert',
   'settings.answerGit': 'Der Verlauf des Repositorys (.git)',
   'settings.answerSecret': '{name}, sieht wie ein Geheimnis aus',

@@ -178,7 +178,11 @@ export class PlanScheduler {
   }
 
   /** Answers a plan's question. Throws like `storePlanAnswers`. */
-  async answer(id: number, answers: readonly Answer[], remembered: Pick<RememberedAnswers, 'add'>): Promise<Unrendered<Plan>> {
+  async answer(
+    id: number,
+    answers: readonly Answer[],
+    remembered: Pick<RememberedAnswers, 'add'>,
+  ): Promise<Unrendered<Plan>> {
     await storePlanAnswers(this.#options.store, remembered, id, answers);
     return this.#continueAfterChange(id);
   }

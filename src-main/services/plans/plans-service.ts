@@ -162,7 +162,8 @@ export function createPlansService(
     resume: async ({ selector }) => plans().resume(selector),
     now: async ({ selector }) => plans().now(selector),
     retry: async ({ selector }) => plans().retry(selector),
-    answer: async ({ selector, answers }) => plans().answer(plans().find(selector).plan.id, answers, requirePeer(holder).answers),
+    answer: async ({ selector, answers }) =>
+      plans().answer(plans().find(selector).plan.id, answers, requirePeer(holder).answers),
     remove: async ({ selector }) => plans().remove(selector),
   };
 }

@@ -82,7 +82,10 @@ export interface OverviewDependencies extends JobListDependencies {
   readonly coordinationHistory: CoordinationHistory;
   readonly recovery: QuorumRecovery;
   readonly drills: { readonly isUnplugged: boolean };
-  readonly plans: { problems(): Unrendered<Overview>['stuckPlans']; questions(): Unrendered<Overview>['planQuestions'] };
+  readonly plans: {
+    problems(): Unrendered<Overview>['stuckPlans'];
+    questions(): Unrendered<Overview>['planQuestions'];
+  };
 }
 
 /** Builds this machine's overview, whether or not it is in a swarm. */

@@ -51,7 +51,9 @@
         onretry={() => remembered.refresh()}
       />
     {:else if remembered.value === null}<Skeleton rows={2} />
-    {:else}<p class="hint">{remembered.value.length === 0 ? t('settings.answersEmpty') : t('settings.answersHint')}</p>{/if}
+    {:else}<p class="hint">
+        {remembered.value.length === 0 ? t('settings.answersEmpty') : t('settings.answersHint')}
+      </p>{/if}
     {#each projects as project (project.folder)}
       <div class="grid grid-cols-1 gap-1.5" role="group" aria-label={project.name}>
         <div class="flex flex-wrap items-center gap-x-3 gap-y-1">

@@ -94,25 +94,27 @@
   <p>{translated(question.reason)}</p>
   {#if isAboutHome(question)}<p>{t('newJob.homeIsNeverSent', { field: t('newJob.sharedInputs') })}</p>
   {:else}<ul class="items">
-    {#each question.items as item (subjectKey(item.subject))}
-      <li>
-        {#if question.kind === 'folder'}<div class="item">{@render described(item)}</div>
-        {:else}<label class="item">
-            <input
-              type="checkbox"
-              checked={isTicked(item)}
-              disabled={!item.canTravel}
-              onchange={(event) => tick(item, event.currentTarget.checked)}
-            />{@render described(item)}
-          </label>{/if}
-      </li>
-    {/each}
-  </ul>{/if}
+      {#each question.items as item (subjectKey(item.subject))}
+        <li>
+          {#if question.kind === 'folder'}<div class="item">{@render described(item)}</div>
+          {:else}<label class="item">
+              <input
+                type="checkbox"
+                checked={isTicked(item)}
+                disabled={!item.canTravel}
+                onchange={(event) => tick(item, event.currentTarget.checked)}
+              />{@render described(item)}
+            </label>{/if}
+        </li>
+      {/each}
+    </ul>{/if}
   {#if question.kind === 'folder'}<p>{t('newJob.riskOfNamed')}</p>{/if}
   {#if operation.failure}<FailureCard title={t('newJob.answerFailed')} failure={operation.failure} />{/if}
   <div class="flex flex-wrap items-center justify-end gap-2">
     <p class="hint w-full">{whatIsRemembered(question)}</p>
-    {#if oncancel}<button type="button" class="button" disabled={operation.busy} onclick={oncancel}>{t('common.cancel')}</button>{/if}
+    {#if oncancel}<button type="button" class="button" disabled={operation.busy} onclick={oncancel}>
+        {t('common.cancel')}
+      </button>{/if}
     {#if question.kind === 'folder'}
       {#if question.offersOnDemand}<button
           type="button"

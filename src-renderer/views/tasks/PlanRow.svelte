@@ -112,7 +112,9 @@
       <IconButton icon={Trash} label={t('common.removeNamed', { name })} onclick={() => (isRemoving = true)} />
     </span>
   </div>
-  {#if question !== undefined}<p class="problem text-bad">{t('jobs.planNeedsAnswer', { reason: translated(question.reason) })}</p>
+  {#if question !== undefined}<p class="problem text-bad">
+      {t('jobs.planNeedsAnswer', { reason: translated(question.reason) })}
+    </p>
   {:else if problem !== undefined}<p class="problem text-bad">{t('jobs.planCannotRun', { reason: problem })}</p>{/if}
   {#if isOpen}<div class="details"><PlanDetails {plan} /></div>{/if}
   {#if isRemoving}

@@ -69,29 +69,29 @@
       </div>
       <!-- A question that moves up takes the place of the one that the user was about to answer. -->
       {#key position}<div class="flex flex-wrap items-center gap-2" {@attach ignoreEarlyInput}>
-        <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, 'no')}>
-          {t('jobs.dontAllow')}
-        </button>
-        {#if folder !== null}
+          <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, 'no')}>
+            {t('jobs.dontAllow')}
+          </button>
+          {#if folder !== null}
+            <button
+              type="button"
+              class="button"
+              title={folder}
+              disabled={answering === id}
+              onclick={() => void answer(question, 'folder')}
+            >
+              {folder === path ? t('jobs.allowFiles') : t('jobs.allowFolder')}
+            </button>
+          {/if}
           <button
             type="button"
-            class="button"
-            title={folder}
+            class="button button-primary"
             disabled={answering === id}
-            onclick={() => void answer(question, 'folder')}
+            onclick={() => void answer(question, 'file')}
           >
-            {folder === path ? t('jobs.allowFiles') : t('jobs.allowFolder')}
+            {labelOfFile(question)}
           </button>
-        {/if}
-        <button
-          type="button"
-          class="button button-primary"
-          disabled={answering === id}
-          onclick={() => void answer(question, 'file')}
-        >
-          {labelOfFile(question)}
-        </button>
-      </div>{/key}
+        </div>{/key}
     </section>
   {/each}
   {#if more > 0}<p class="ask">{t('common.moreItems', { count: more })}</p>{/if}

@@ -16,7 +16,10 @@ export function listedPlans(plans: readonly Plan[]): Plan[] {
   const rank = (plan: Plan): number => (isStuck(plan) ? -1 : Number(plan.state === 'over'));
   const group = ({ id, step }: Plan): number => step?.group ?? id;
   return plans
-    .filter(({ step, runs, question }) => step === undefined || question !== undefined || runs.every(({ job }) => job === null))
+    .filter(
+      ({ step, runs, question }) =>
+        step === undefined || question !== undefined || runs.every(({ job }) => job === null),
+    )
     .sort((one, other) => rank(one) - rank(other) || group(other) - group(one) || one.id - other.id);
 }
 

@@ -47,7 +47,8 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
   beforeAll(async () => {
     home = await realpath(await mkdtemp(join(tmpdir(), 'skein-questions-')));
     const flags = ['--ui', await buildRenderer()];
-    const build = (name: string, folder: string) => new NodeProcess({ name, home: folder, flags, environment: { HOME: home } });
+    const build = (name: string, folder: string) =>
+      new NodeProcess({ name, home: folder, flags, environment: { HOME: home } });
     swarm = await LocalSwarm.found({ name: 'Home', machines: ['anna'], build });
     browser = await openBrowser();
     window = await RealWindow.open(browser, swarm.nodes[0]!.address);
@@ -95,7 +96,8 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
 
   it('and takes answers back in Settings, also for a folder that is gone or has become a link', async () => {
     const { files } = swarm.nodes[0]!.api;
-    const [gone, moved] = [await newProject('gone'), await newProject('moved')];
+    const gone = await newProject('gone');
+    const moved = await newProject('moved');
     const answers = [{ subject: { type: 'git' }, travels: true } as const];
     for (const folder of [gone, moved]) await files.storeAnswers({ folder, answers });
     await rm(gone, { recursive: true });
@@ -104,7 +106,8 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     await window.go('#/settings/files');
     await window.sees('This folder no longer exists');
     await window.inspect('settings-answers');
-    for (const name of ['~/gone', '~/moved']) await window.click(/^Take back/, window.page.getByRole('group', { name }));
+    for (const name of ['~/gone', '~/moved'])
+      await window.click(/^Take back/, window.page.getByRole('group', { name }));
     await window.click('Take all back: ~/form');
     await window.click('Take all back', window.page.getByRole('dialog'));
     await window.sees('No answers yet');
@@ -132,7 +135,10 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     const { plan } =
       kind === 'workflow'
         ? await plans.addWorkflow({ name: kind, steps: [{ name: 'list', submission }], when: nightly })
-        : await plans.add({ submission, when: kind === 'watch' ? { ...nightly, type: 'watch', text: '*.in' } : nightly });
+        : await plans.add({
+            submission,
+            when: kind === 'watch' ? { ...nightly, type: 'watch', text: '*.in' } : nightly,
+          });
     const selector = String(plan.id);
     await writeFile(join(cwd, 'notes.txt'), 'notes\n');
     if (kind === 'watch') await writeFile(join(cwd, 'a.in'), 'a\n');

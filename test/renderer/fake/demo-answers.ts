@@ -29,7 +29,10 @@ export const demoAnswers: (FolderAnswers & { isMissing?: boolean })[] = [
       { subject: { type: 'folder', program: './build.sh' }, travels: false },
     ],
   },
-  { folder: '/home/ada/.local/share/skein', answers: [{ subject: { type: 'profile', name: 'CFLAGS' }, travels: true }] },
+  {
+    folder: '/home/ada/.local/share/skein',
+    answers: [{ subject: { type: 'profile', name: 'CFLAGS' }, travels: true }],
+  },
 ];
 
 const question: Question = {

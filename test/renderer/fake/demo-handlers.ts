@@ -283,7 +283,9 @@ export function demoHandlers(
       const entry = demoValues(variant, now()).entries.find(({ key }) => key === field(input, 'key')) ?? null;
       return live(() => ({ entry }))(input, signal);
     },
-    'plans.watch': live(() => ({ plans: shown === 'plan-asks' ? demoAskingPlans(now()) : variant === 'full' ? demoPlans(now()) : [] })),
+    'plans.watch': live(() => ({
+      plans: shown === 'plan-asks' ? demoAskingPlans(now()) : variant === 'full' ? demoPlans(now()) : [],
+    })),
     'plans.show': () => ({
       plan: demoPlans(now())[0],
       submission: submissionSchema.parse({ name: 'Back up the pictures', argv: ['./backup.sh'], cwd: '/home/ada' }),

@@ -97,7 +97,10 @@ it('a question is settled when it leaves the summary, but not while the node sta
   const settled: string[] = [];
   const detector = new NotificationDetector(0, ({ body }, done) => void done?.then(() => settled.push(body)));
   const waitFor = (swarm: string | null, ...ids: string[]) =>
-    detector.update(summary({ swarm, taskQuestions: ids.map((id) => ({ id, job: 1, text: id })) }), createFakeClient({}));
+    detector.update(
+      summary({ swarm, taskQuestions: ids.map((id) => ({ id, job: 1, text: id })) }),
+      createFakeClient({}),
+    );
   await waitFor('Home', 'first', 'second');
   await waitFor(null);
   expect(settled).toEqual([]);

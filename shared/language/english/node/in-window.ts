@@ -105,7 +105,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'run.tryServiceOn': 'Turn on the start at login in Settings, and log in again.',
   'run.inputUnreadable': '{reason} To use the files as they are now, run the job again.',
   'schedule.duplicateName': 'Another plan already has this name and was kept. You can remove it on the Tasks page.',
-  'schedule.duplicateCommand': 'Another plan already runs this command and was kept. You can remove it on the Tasks page.',
+  'schedule.duplicateCommand':
+    'Another plan already runs this command and was kept. You can remove it on the Tasks page.',
   'schedule.noOtherMachine': 'Edit the schedule, and choose another machine under “Run on”.',
   'schedule.autostartTurnedOn':
     'Skein now starts when you log in, so that this plan goes on after a restart. You can turn that off in Settings.',

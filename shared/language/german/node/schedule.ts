@@ -1,8 +1,10 @@
 import type { schedule as english } from '../../english/node/schedule.ts';
 
 export const schedule: Record<keyof typeof english, string> = {
-  'schedule.duplicateName': 'Ein anderer Plan hat schon diesen Namen und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
-  'schedule.duplicateCommand': 'Ein anderer Plan führt diesen Befehl schon aus und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
+  'schedule.duplicateName':
+    'Ein anderer Plan hat schon diesen Namen und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
+  'schedule.duplicateCommand':
+    'Ein anderer Plan führt diesen Befehl schon aus und bleibt. Du kannst ihn auf der Seite „Aufgaben“ entfernen.',
   'schedule.recurrenceExamples':
     'Schreib es wie „jeden Tag um 02:00“, „montags um 9:00“, „werktags um 18:30“, „jede Stunde“, „alle 15 Minuten“ oder als Cron-Zeile: „0 2 * * *“.',
   'schedule.timeExamples': 'Schreib es wie „24.12.2026 18:00“, „morgen 7:00“, „Freitag 18:30“ oder „in 2 Stunden“.',

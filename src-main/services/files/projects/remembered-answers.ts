@@ -130,10 +130,10 @@ export class RememberedAnswers {
   }
 
   async #write(earlier: FolderAnswers, change: Change): Promise<void> {
-      const { answers, paths = [] } = change(earlier);
-      const entry = { folder: earlier.folder, answers, ...(paths.length === 0 ? {} : { paths }) };
-      const others = (await this.#stored()).filter((other) => other.folder !== entry.folder);
-      await this.#record.write(hasAnswers(entry) ? [...others, entry] : others);
+    const { answers, paths = [] } = change(earlier);
+    const entry = { folder: earlier.folder, answers, ...(paths.length === 0 ? {} : { paths }) };
+    const others = (await this.#stored()).filter((other) => other.folder !== entry.folder);
+    await this.#record.write(hasAnswers(entry) ? [...others, entry] : others);
   }
 }
 

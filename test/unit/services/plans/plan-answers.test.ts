@@ -2,7 +2,17 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Answer, Question } from '../../../../shared/contract/questions.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { OpenQuestionError } from '../../../../src-main/services/jobs/submit/questions/answers.ts';
-import { add, plans, refuseWith, runs, start, submission, submitted, until, useScheduler } from './scheduler-fixture.ts';
+import {
+  add,
+  plans,
+  refuseWith,
+  runs,
+  start,
+  submission,
+  submitted,
+  until,
+  useScheduler,
+} from './scheduler-fixture.ts';
 
 useScheduler();
 

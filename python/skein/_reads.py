@@ -34,8 +34,8 @@ FENCED_WRITES = frozenset("""
     swarm/invite swarm/uninvite swarm/decide swarm/revoke
     peers/pin
     management/call management/rename management/setRole
-    tasks/submit tasks/submitPrivate tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
-    plans/add plans/addWorkflow plans/edit plans/follow plans/pause plans/resume plans/now plans/retry plans/remove
+    tasks/submit tasks/submitPrivate tasks/answers tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
+    plans/add plans/addWorkflow plans/edit plans/follow plans/pause plans/resume plans/now plans/retry plans/answer plans/remove
     jobFiles/save jobFiles/forget
     locks/forceRelease
     kv/put kv/compareAndSet kv/delete kv/transact

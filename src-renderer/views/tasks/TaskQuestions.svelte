@@ -43,9 +43,9 @@
   /** Says what “its folder” allows, unless that is simply the folder which the question shows. */
   function aboutFolder({ path, folder, isWide, home = '' }: TaskQuestion): string {
     if (folder === null) return '';
-    const values = { folder: formatPath(folder, home) };
-    if (isWide) return t('jobs.wideFolderHoldsOnce', values);
-    return /[\\/]/.test(path.slice(folder.length + 1)) ? t('jobs.itsFolderIs', values) : '';
+    const shown = formatPath(folder, home);
+    if (isWide) return t('jobs.wideFolderHoldsOnce', { folder: shown });
+    return /[\\/]/.test(path.slice(folder.length + 1)) ? t('jobs.itsFolderIs', { folder: shown }) : '';
   }
 
   const labelOfFile = ({ access }: TaskQuestion): string =>

@@ -102,7 +102,7 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await window.go('#/tasks/new');
     await window.page.getByLabel('Folder on this machine', { exact: true }).fill(join(home, 'paper'));
     await window.page.getByRole('textbox', { name: 'Command' }).fill('sh job.sh');
-    await window.page.getByLabel('Run on').selectOption({ label: 'boris' });
+    await window.page.getByRole('radiogroup', { name: 'Run on' }).getByText('boris').click();
     await window.click(/^Run/);
     const dialog = window.page.getByRole('dialog', { name: 'Which variables may other machines get?' });
     await dialog.getByRole('checkbox', { name: '$PAPER_STYLE' }).check();

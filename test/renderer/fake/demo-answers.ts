@@ -1,9 +1,10 @@
 import type { Plan } from '../../../shared/contract/plans.ts';
 import type { FolderAnswers, Question } from '../../../shared/contract/questions.ts';
 import { demoPlans } from './demo-plans.ts';
+import type { FakeHandlers } from './fake-transport.ts';
 
 /** A remembered answer of every kind. */
-export const demoAnswers: (FolderAnswers & { isMissing?: boolean })[] = [
+const demoAnswers: (FolderAnswers & { isMissing?: boolean })[] = [
   {
     folder: '/home/ada/thesis',
     answers: [
@@ -34,6 +35,12 @@ export const demoAnswers: (FolderAnswers & { isMissing?: boolean })[] = [
     answers: [{ subject: { type: 'profile', name: 'CFLAGS' }, travels: true }],
   },
 ];
+
+export const answerHandlers = (isEmpty: boolean): FakeHandlers => ({
+  'files.answers': () => ({ folders: isEmpty ? [] : demoAnswers }),
+  'tasks.answers': () => ({ folder: '/home/ada/reels', answers: [] }),
+  'tasks.questions': () => ({ questions: [] }),
+});
 
 const question: Question = {
   kind: 'folder',

@@ -10,7 +10,7 @@ import { demoLinks } from './demo-links.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
 import { demoTimeline, jobDetail, sweepResults, withDemoTasks, withJobStatus } from './demo-jobs.ts';
-import { demoAnswers, demoAskingPlans, demoPlanQuestion } from './demo-answers.ts';
+import { answerHandlers, demoAskingPlans, demoPlanQuestion } from './demo-answers.ts';
 import { demoNights, demoPlans, demoSavedJobs } from './demo-plans.ts';
 import { demoSavedChoices, demoSavedOffers } from './demo-saved-choices.ts';
 import { demoSending } from './demo-transfers.ts';
@@ -322,8 +322,7 @@ export function demoHandlers(
       isOpening = false;
       return { isAnswered: true };
     },
-    'files.answers': () => ({ folders: variant === 'empty' ? [] : demoAnswers }),
-    'tasks.answers': (input) => ({ folder: field(input, 'cwd'), answers: [] }),
+    ...answerHandlers(variant === 'empty'),
     'files.places': () => ({ home: '/home/ada', recent: ['/home/ada/reels', '/home/ada/photos'] }),
     'files.look': (input) => ({
       path: field(input, 'path'),
@@ -339,7 +338,6 @@ export function demoHandlers(
     'management.about': () => ({ info: { isManaged: true, installation: 'deb' } }),
     'management.call': () => ({ output: { accepts: { from: 'everyone' }, slots: 8, paused: null } }),
     'management.changes': () => [{ at: Date.now(), by: nodes.studio, procedure: 'policy.set', input: { slots: 4 } }],
-    'tasks.questions': () => ({ questions: [] }),
     'tasks.findByFile': () => ({ matches: [] }),
     'startup.get': () => ({ on: false }),
     'startup.set': (input) => ({ on: field(input, 'on') }),

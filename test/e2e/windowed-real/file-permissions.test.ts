@@ -69,6 +69,7 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await window.press('Enter');
     expect(await field.evaluate((element) => element === document.activeElement)).toBe(true);
     expect((await api().files.questions()).questions).toHaveLength(1);
+    await window.go('#/tasks');
     await window.inspect('task-asks');
     await window.click('Allow this file');
     await window.sees('cat on boris wants to read ~/data/a.csv');
@@ -102,7 +103,7 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await window.go('#/tasks/new');
     await window.page.getByLabel('Folder on this machine', { exact: true }).fill(join(home, 'paper'));
     await window.page.getByRole('textbox', { name: 'Command' }).fill('sh job.sh');
-    await window.page.getByRole('radiogroup', { name: 'Run on' }).getByText('boris').click();
+    await window.page.getByRole('radio', { name: 'boris' }).check();
     await window.click(/^Run/);
     const dialog = window.page.getByRole('dialog', { name: 'Which variables may other machines get?' });
     await dialog.getByRole('checkbox', { name: '$PAPER_STYLE' }).check();

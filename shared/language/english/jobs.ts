@@ -292,7 +292,7 @@ export const jobs = {
   'jobs.allowChange': 'Allow only this',
   'jobs.allowFolder': 'Allow its folder',
   'jobs.allowFiles': 'Allow its files too',
-  'jobs.answerIsRemembered': 'Remembered for {root}.',
+  'jobs.answerIsRemembered': 'Your answer is remembered for {root}.',
   'jobs.itsFolderIs': 'Its folder is {folder}.',
   'jobs.questionWasGone': 'The question was no longer open, so nothing was changed.',
   'jobs.wideFolderHoldsOnce': '{folder} as a whole is allowed for this job only.',

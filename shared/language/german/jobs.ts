@@ -299,7 +299,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.allowChange': 'Nur dies erlauben',
   'jobs.allowFolder': 'Ganzen Ordner erlauben',
   'jobs.allowFiles': 'Auch die Dateien erlauben',
-  'jobs.answerIsRemembered': 'Wird für {root} gemerkt.',
+  'jobs.answerIsRemembered': 'Deine Antwort wird für {root} gemerkt.',
   'jobs.itsFolderIs': 'Der ganze Ordner ist {folder}.',
   'jobs.questionWasGone': 'Die Frage war nicht mehr offen, deshalb wurde nichts geändert.',
   'jobs.wideFolderHoldsOnce': '{folder} als Ganzes wird nur für diesen Auftrag erlaubt.',

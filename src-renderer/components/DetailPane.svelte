@@ -33,14 +33,13 @@
       <X size={15} />
     </button>
   </div>
-  <div class="card-body grid grid-cols-1 gap-4">{@render children()}</div>
+  <div class="card-body grid grid-cols-1 gap-4 wrap-anywhere">{@render children()}</div>
 </aside>
 
 <style>
   .title {
     flex: 1;
     min-width: 0;
-    overflow-wrap: anywhere;
     font-size: 16px;
   }
   .code {

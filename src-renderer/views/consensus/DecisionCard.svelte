@@ -25,7 +25,7 @@
 
 <section class="card" aria-labelledby="decision-title">
   <div class="card-head"><h2 id="decision-title">{t('consensus.whatMayFail')}</h2></div>
-  <div class="card-body grid gap-4">
+  <div class="card-body grid grid-cols-1 gap-4">
     <div class="seats" role="img" aria-label={view.quorum.words}>
       {#each voters as voter (voter.node.id)}
         <div class={['seat', { away: !voter.reachable, lead: voter.coordinator }]}>
@@ -72,7 +72,7 @@
     <div class="coordinates">
       {#if lead}
         <p>
-          <strong>{lead.node.name}</strong>
+          <strong><bdi>{lead.node.name}</bdi></strong>
           {t('consensus.coordinatingFor', { age: formatAge(app.clock.wallTime - lead.since) })}
           <span class="hint">{t('consensus.since', { time: formatClock(lead.since, app.clock.wallTime) })}</span>
         </p>

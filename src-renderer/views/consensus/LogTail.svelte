@@ -50,9 +50,11 @@
           <tr>
             <td class="number hint">{formatNumber(entry.slot)}</td>
             <td class="font-medium whitespace-nowrap">{entry.title}</td>
-            <td class="about">{entry.text}</td>
-            <td><div class="max-w-44 truncate" title={entry.node?.name}>{entry.node?.name ?? '—'}</div></td>
-            <td class={{ 'text-bad': entry.refused }}>{entry.outcome === '' ? t('consensus.done') : entry.outcome}</td>
+            <td class="max-w-95"><bdi>{entry.text}</bdi></td>
+            <td><span class="short-name" title={entry.node?.name}>{entry.node?.name ?? '—'}</span></td>
+            <td class={{ 'text-bad': entry.refused }}>
+              <bdi>{entry.outcome === '' ? t('consensus.done') : entry.outcome}</bdi>
+            </td>
             <td class="whitespace-nowrap hint">{formatAgo(entry.at, app.clock.wallTime)}</td>
           </tr>
         {:else}<tr><td colspan="6" class="hint">{t('consensus.noMatchingEntries')}</td></tr>{/each}
@@ -84,9 +86,5 @@
   .entries {
     max-height: 420px;
     overflow-y: auto;
-  }
-  .about {
-    max-width: 380px;
-    overflow-wrap: anywhere;
   }
 </style>

@@ -46,7 +46,7 @@
         {#each view.replicas as replica (replica.node.id)}
           <tr>
             <td class="whitespace-nowrap">
-              <strong class="inline-block max-w-44 truncate align-bottom" title={replica.node.name}>
+              <strong class="short-name" title={replica.node.name}>
                 {replica.node.name}
               </strong>{#if differs(replica)}<span class="chip tone-bad you" title={differs(replica)}>
                   {t('consensus.differs')}
@@ -110,6 +110,10 @@
 </section>
 
 <style>
+  /* Ten columns have to fit beside a long name. */
+  :is(th, td):not(:first-child) {
+    padding-inline-start: 4px;
+  }
   .you,
   .aside {
     margin-inline-start: 5px;

@@ -69,7 +69,7 @@
   {#snippet cells(lock)}
     <td>
       <span class="flex flex-wrap items-center gap-x-2">
-        {#if lock.holders.length > 0}<span>{holderNames(lock.holders, app.overview.view?.self.id ?? '')}</span>{/if}
+        {#if lock.holders.length > 0}<bdi>{holderNames(lock.holders, app.overview.view?.self.id ?? '')}</bdi>{/if}
         {#if lock.status.kind !== 'held'}<LockState {lock} />{/if}
       </span>
       <span class="sr-only">{lock.status.text}</span>

@@ -73,7 +73,7 @@
   {/snippet}
   {#snippet cells(box)}
     <td class="number">{formatNumber(box.messages)}</td>
-    <td>{box.from.map(({ machine }) => machine.name).join(', ')}</td>
+    <td><bdi>{box.from.map(({ machine }) => machine.name).join(', ')}</bdi></td>
     <td class="spare">{formatAgo(box.oldestAt, app.clock.wallTime)}</td>
     <td class="spare">{box.isRead ? t('common.now') : t('common.no')}</td>
   {/snippet}

@@ -94,7 +94,11 @@
               </div>
               {#if showsDetails && attempt?.reason}<span class="hint">{attempt.reason}</span>{/if}
             </td>
-            <td class="machine">{attempt?.node.name === task.label ? '' : attempt?.node.name}</td>
+            <td class="machine">
+              <span class="short-name" title={attempt?.node.name}>
+                {attempt?.node.name === task.label ? '' : attempt?.node.name}
+              </span>
+            </td>
             {#if showsDetails}<td class="number">{attempt?.number ?? '—'}</td>
               <td class="number">{attempt?.token ?? '—'}</td>{/if}
             {#if hasMemory}<td class="number whitespace-nowrap" title={t('jobs.peakMemoryTooltip')}>
@@ -173,9 +177,6 @@
   .error {
     color: var(--bad-ink);
     overflow-wrap: anywhere;
-  }
-  .machine {
-    white-space: nowrap;
   }
   .pages {
     display: flex;

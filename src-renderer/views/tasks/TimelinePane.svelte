@@ -355,9 +355,14 @@
       <div class="picture">
         <ul bind:this={names} aria-label={t('common.machines')}>
           {#each rows as row (row.id)}<li style:height="{rowHeight(row)}px">
-              {#if onmachine}<button type="button" class="row-link" onclick={() => onmachine(row.id)}>
+              {#if onmachine}<button
+                  type="button"
+                  class="row-link truncate"
+                  title={row.machine}
+                  onclick={() => onmachine(row.id)}
+                >
                   {row.machine}
-                </button>{:else}<strong>{row.machine}</strong>{/if}
+                </button>{:else}<strong class="truncate" title={row.machine}>{row.machine}</strong>{/if}
               <span class="hint" title={countWords(row)}>{lastMs === null ? countWords(row) : shareWords(row)}</span>
             </li>{/each}
         </ul>
@@ -436,9 +441,6 @@
     overflow: hidden;
     border-top: 1px solid var(--line);
     line-height: 1.3;
-  }
-  li strong {
-    overflow-wrap: anywhere;
   }
   li .hint {
     overflow: hidden;

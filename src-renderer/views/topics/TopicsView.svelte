@@ -55,9 +55,9 @@
     <td>{translated(topicOrderLabels[topic.order])}</td>
     <td class="number">{formatNumber(topic.perMinute)}</td>
     <td class="number spare">{formatNumber(topic.kept)}</td>
-    <td class="nowrap spare">
+    <td class="whitespace-nowrap spare">
       {formatAgo(topic.lastAt, app.clock.wallTime)}
-      <span class="hint">{t('common.byName', { name: topic.lastBy.name })}</span>
+      <span class="hint short-name" title={topic.lastBy.name}>{t('common.byName', { name: topic.lastBy.name })}</span>
     </td>
   {/snippet}
   {#snippet pane(name)}

@@ -74,7 +74,10 @@
                     onclick={() => app.router.go('values', entry.key, filters)}
                   >
                     <bdi>{entry.key}</bdi>
-                  </button>{#if entry.endsWith}<span class="chip" title={t('values.ephemeralTooltip')}>
+                  </button>{#if entry.endsWith}<span
+                      class="chip rounded-xl whitespace-normal wrap-anywhere"
+                      title={t('values.ephemeralTooltip')}
+                    >
                       {t('values.ephemeralUntil', { name: entry.endsWith.name })}
                     </span>{/if}
                 </td>
@@ -82,7 +85,9 @@
                 <td class="number spare">{formatNumber(entry.version)}</td>
                 <td class="whitespace-nowrap spare">
                   {formatAgo(entry.at, app.clock.wallTime)}
-                  <span class="hint">{t('common.byName', { name: entry.by.name })}</span>
+                  <span class="hint short-name" title={entry.by.name}>
+                    {t('common.byName', { name: entry.by.name })}
+                  </span>
                 </td>
               </tr>
             {/each}

@@ -17,6 +17,6 @@
   run={async () => void (await app.client.mail.withdraw({ id: message.id }))}
   {onclose}
 >
-  <div class="code-block"><LongText text={message.preview ?? ''} /></div>
+  <div class="code-block whitespace-normal"><LongText text={message.preview ?? ''} /></div>
   <p class="wrap-anywhere">{t('mail.withdrawWarning', { box: message.box })}</p>
 </ConfirmDialog>

@@ -122,7 +122,7 @@
     run={async () => void (await app.client.sending.forget({ id }))}
     onclose={() => (isDeletingText = false)}
   >
-    <div class="code-block"><LongText text={parcel.text ?? ''} /></div>
+    <div class="code-block whitespace-normal"><LongText text={parcel.text ?? ''} /></div>
     <p>{t('send.removeTextWarning')}</p>
   </ConfirmDialog>
 {/if}

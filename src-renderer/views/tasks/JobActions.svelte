@@ -19,6 +19,7 @@
   import Dialog from '../../components/Dialog.svelte';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { rememberPage } from '../../state/remember-page.ts';
   import StopHere from '../parts/StopHere.svelte';
   import CancelJob from './CancelJob.svelte';
   import { duplicateJob } from './duplicate-job.ts';
@@ -109,14 +110,16 @@
 
   async function submit(submission: Submission): Promise<void> {
     awaitingUpload = null;
+    const isOnSamePage = rememberPage(app.router);
     await app.questions.around(app.client, [{ submission }], async ([answered]) => {
-      const { job } = await submitJob(app.client.tasks, {
+      const { job, taskCount } = await submitJob(app.client.tasks, {
         ...answered.submission,
         skipOwnResults: true,
         mayReadInPlace: true,
         canAsk: true,
       });
-      app.router.go('tasks', String(job));
+      if (isOnSamePage()) app.router.go('tasks', String(job));
+      else app.notices.good(t('newJob.submitted', { job, tasks: taskCount }));
     });
   }
 

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { submitJob } from '../../../shared/contract/submit-job.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
@@ -146,6 +147,41 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await window.click('Cancel', dialog());
   });
 
+  it('reports the outcome of an action on several rows whose dialog was closed', async () => {
+    await submitJob(anna.api.tasks, { name: 'nap', argv: ['sleep', '600'], cwd: swarm.folder, onlyNamed: true });
+    await window.go('#/tasks');
+    await window.page.getByRole('row', { name: /nap/ }).getByRole('checkbox').check();
+    await window.click('Cancel…');
+    const wake = freezeNode();
+    await window.click(/^Cancel$/, dialog());
+    await window.press('Escape');
+    await window.sees('What has begun cannot be stopped');
+    await window.inspect('too-late-for-rows');
+    await window.press('Escape');
+    await closed();
+    wake();
+    await window.sees('“Cancel”: 1 of 1 done');
+  });
+
+  it('takes back that a service cannot be reached when it is offered again', async () => {
+    const offer = (signal: AbortSignal) => ben.api.services.offer({ name: 'wiki', target: { echo: true } }, { signal });
+    const first = new AbortController();
+    await offer(first.signal);
+    await window.go('#/services/wiki');
+    await window.sees('Where it runs');
+    await window.click(/^Open/);
+    const address = await window.page.getByRole('link', { name: /^127\.0\.0\.1:/ }).innerText();
+    first.abort();
+    await window.page.getByText('Where it runs').waitFor({ state: 'detached' });
+    await expect(fetch(`http://${address}/`)).rejects.toThrow('fetch failed');
+    const complaint = window.page.locator('main .text-bad[role=status]');
+    await complaint.waitFor();
+    const second = new AbortController();
+    onTestFinished(() => second.abort());
+    await offer(second.signal);
+    await expect.poll(() => complaint.count(), soon).toBe(0);
+  });
+
   it('says what waits for machines that are off, and asks before mail is taken back', async () => {
     const { page } = window;
     await swarm.settled();
@@ -155,12 +191,19 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     for (const path of paths) await window.sees(path);
     await page.getByLabel('Message for all who listen').fill('who is it?');
     await page.getByLabel('Order of delivery').selectOption('total');
+    for (const node of [ben, cleo]) node.freeze(true);
+    await window.click('Publish');
+    await window.sees('Waiting for most of the machines');
     await Promise.all([ben.kill(), cleo.kill()]);
     await window.sees('Too many machines are offline for this order');
+    await page.locator('main').getByRole('alert').waitFor();
     expect(await page.getByRole('button', { name: 'Publish' }).isDisabled()).toBe(true);
     await window.inspect('topic-without-majority');
     await window.click(/^Accept$/);
     await window.sees('ben is offline: the transfer goes on when it is back');
+    await window.click(/^Cancel .* from ben/);
+    await cleo.start();
+    await expect.poll(() => page.locator('main').getByRole('alert').count(), soon).toBe(0);
 
     await anna.api.mail.send({ to: 'ben', box: 'orders', body: 'two coffees' });
     await window.go('#/mail');
@@ -171,8 +214,7 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await window.click('Take back', dialog());
     await closed();
     expect((await anna.api.mail.list()).view.outbox).toEqual([]);
-    await window.click(/^Cancel .* from ben/);
-    await Promise.all([ben.start(), cleo.start()]);
+    await ben.start();
     await swarm.settled();
   });
 

@@ -151,16 +151,16 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await submitJob(anna.api.tasks, { name: 'nap', argv: ['sleep', '600'], cwd: swarm.folder, onlyNamed: true });
     await window.go('#/tasks');
     await window.page.getByRole('row', { name: /nap/ }).getByRole('checkbox').check();
-    await window.click('Cancel…');
+    await window.click('Cancel jobs…');
     const wake = freezeNode();
-    await window.click(/^Cancel$/, dialog());
+    await window.click('Cancel jobs', dialog());
     await window.press('Escape');
     await window.sees('What has begun cannot be stopped');
     await window.inspect('too-late-for-rows');
     await window.press('Escape');
     await closed();
     wake();
-    await window.sees('“Cancel”: 1 of 1 done');
+    await window.sees('“Cancel jobs”: 1 of 1 done');
   });
 
   it('takes back that a service cannot be reached when it is offered again', async () => {
@@ -169,7 +169,7 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await offer(first.signal);
     await window.go('#/services/wiki');
     await window.sees('Where it runs');
-    await window.click(/^Open/);
+    await window.click('Get a local address');
     const address = await window.page.getByRole('link', { name: /^127\.0\.0\.1:/ }).innerText();
     first.abort();
     await window.page.getByText('Where it runs').waitFor({ state: 'detached' });

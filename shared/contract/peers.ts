@@ -16,6 +16,17 @@ import { machineStatusSchema } from './machine-status.ts';
 import { taskStatusSchema } from './task-status.ts';
 import * as z from 'zod/mini';
 
+const hostedTaskSchema = z.object({
+  job: z.number(),
+  index: z.number(),
+  sandboxed: z.boolean(),
+  /** `own` may reach other machines, and `shared` also the servers on this one's `localhost`. */
+  network: z.enum(['none', 'own', 'shared']),
+  /** False if the owner's present rules would refuse the task, or give it fewer rights. */
+  isAllowed: z.boolean(),
+});
+export type HostedTask = z.infer<typeof hostedTaskSchema>;
+
 export const acceptSchema = z.discriminatedUnion('from', [
   z.object({ from: z.literal('nobody') }),
   z.object({ from: z.literal('everyone') }),
@@ -365,6 +376,8 @@ export const policy = {
   resume: procedure.output(ownerPolicySchema),
   /** Lists the saved jobs that the owner can allow, each with the commands that this would permit. */
   offers: procedure.output(z.array(savedJobOptionSchema)),
+  /** Lists other members' tasks that are running here, each with the rights that it was started with. */
+  running: procedure.output(z.array(hostedTaskSchema)),
   /** Lists the work that awaits the owner's consent. */
   questions: procedure.output(z.array(consentRequestSchema)),
   /**

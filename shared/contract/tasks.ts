@@ -208,7 +208,10 @@ export const tasks = {
         partialResultsIn: z.optional(z.string()),
       }),
     ),
-  /** Stops a job's tasks on this machine, whoever submitted it. Those that may be repeated go to other machines. */
+  /**
+   * Stops a job's tasks on this machine, whoever submitted it. Those that may be repeated go to other machines. Another
+   * member's job stays away until `policy.answer` allows it.
+   */
   stopHere: procedure
     .input(z.object({ selector: selectorSchema, ...fencedFields }))
     .output(z.object({ stopped: z.number() })),

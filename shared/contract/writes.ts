@@ -10,7 +10,7 @@ export const reads: { readonly [Area in keyof SkeinContract]: readonly (keyof Sk
   swarm: ['overview', 'watch', 'invitations', 'findLink', 'requests', 'recoverPlan', 'diagnose'],
   peers: ['list', 'watch', 'ping', 'loads', 'links', 'knownPrograms', 'programs', 'closest'],
   outages: ['watch', 'preview'],
-  policy: ['get', 'offers', 'questions'],
+  policy: ['get', 'offers', 'running', 'questions'],
   startup: ['get'],
   host: ['process', 'watch', 'log'],
   management: ['about', 'changes'],

@@ -99,7 +99,8 @@ export function createServices(options: ServicesOptions): SkeinServices {
   const { holder, changes } = options;
   const kv = createKvService(holder, changes);
   const jobFiles = createJobFilesService(holder, kv, options.facts().home);
-  const jobs = createTasksService(holder, changes, options.recentFolders, options.clock);
+  const { declineJob, ...policy } = createPolicyService(options);
+  const jobs = createTasksService(holder, changes, options.recentFolders, options.clock, declineJob);
   const { tasks, plans } = withCallerSurroundings(
     {
       tasks: jobs,
@@ -135,7 +136,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     management: createManagementService(options),
     peers: createPeersService(holder, changes),
     outages: createDrillsService(holder, changes),
-    policy: createPolicyService(options),
+    policy,
     startup: createStartupService(options.login),
     tasks: awaited.tasks,
     plans,

@@ -91,10 +91,28 @@ export async function arrangeJob(
   return { ...jobView(peer, peer.replica.state().tasks.job(job.id) ?? job), ...whose };
 }
 
-/** Stops the selected tasks on this machine, whoever submitted them. The rest of the job goes on. */
-export function stopTasksHere(peer: TasksDependencies, selector: string): { stopped: number } {
+/** Stores the owner's no to a job. Throws a FailureError. */
+export type DeclineJob = (job: Job) => Promise<void>;
+
+/**
+ * Stops the selected tasks on this machine, whoever submitted them. Another member's whole job is also declined, because
+ * the log forgets a rejection at the next change of the owner's rules.
+ */
+export async function stopTasksHere(
+  peer: TasksDependencies,
+  selector: string,
+  declineJob: DeclineJob,
+): Promise<{ stopped: number }> {
   const { job, index } = resolveSelector(peer, selector, { toChange: true });
-  return { stopped: peer.executor.stopForOwner(job.id, index) };
+  const isHosted = job.submitter !== peer.self && job.where.has(peer.self) && job.endedAt === null;
+  let stopped: number;
+  try {
+    // Declined first, so that no further task starts in a freed slot.
+    if (isHosted && index === null) await declineJob(job);
+  } finally {
+    stopped = peer.executor.stopForOwner(job.id, index);
+  }
+  return { stopped };
 }
 
 interface ControlledJob {

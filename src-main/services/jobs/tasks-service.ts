@@ -17,7 +17,7 @@ import { provenanceOf, localProvenance, type Frame, type Provenance } from '../c
 import type { RecentFolders } from '../files/inputs/recent-folders.ts';
 import { findJobsByFile } from '../files/results/records/input-files.ts';
 import { cancelAbandonedCommand } from './assign/job-reconciler.ts';
-import { arrangeJob, cancelTasks, retryTasks, stopTasksHere } from './change-job.ts';
+import { arrangeJob, cancelTasks, retryTasks, stopTasksHere, type DeclineJob } from './change-job.ts';
 import { deleteJob } from './delete-job.ts';
 import type { JobStore } from './log/job-store.ts';
 import { findAttempt } from './output/bulk-output.ts';
@@ -56,6 +56,7 @@ export function createTasksService(
   changes: ChangeNotifier,
   recentFolders: RecentFolders,
   clock: Clock,
+  declineJob: DeclineJob,
 ): SkeinServices['tasks'] {
   const readProgress = new InputReadProgress(clock);
   const watchers = new SubmissionWatchers();
@@ -155,7 +156,7 @@ export function createTasksService(
       return holder.current?.copyDelays.whileWatching(frames) ?? frames;
     },
     cancel: async (input) => cancelTasks(requirePeer(holder), input),
-    stopHere: async ({ selector }) => stopTasksHere(requirePeer(holder), selector),
+    stopHere: async ({ selector }) => stopTasksHere(requirePeer(holder), selector, declineJob),
     remove: async ({ selector, force = false }) => {
       const peer = requirePeer(holder);
       const { job, index } = resolveSelector(peer, selector, { toChange: true });

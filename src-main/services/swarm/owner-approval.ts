@@ -135,12 +135,26 @@ export function applyOwnerDecision(
   if (job === null || job.endedAt !== null || !mayAnswer(peer, owner, job))
     throw failureError('not-found', msg('swarm.noApprovalPending', { job: decision.job }), msg('swarm.listApprovals'));
   const newAnswers = toAnswers(decision, job, question?.jobs.flatMap((id) => tasks.job(jobId(id)) ?? []) ?? [job]);
+  return withAnswers(peer, owner.limits, newAnswers);
+}
+
+/** Returns the accept limits with a no to this job, about which the owner need not have been asked. */
+export const withDeclinedJob = (peer: QuestionDependencies, limits: AcceptLimits, { manifest }: Job): AcceptLimits =>
+  withAnswers(peer, limits, [{ about: 'job', value: manifest, yes: false }]);
+
+/** Also drops the answers about jobs that have ended. Throws `limit-reached`. */
+function withAnswers(
+  { replica }: QuestionDependencies,
+  limits: AcceptLimits,
+  newAnswers: readonly OwnerConsent[],
+): AcceptLimits {
+  const { tasks } = replica.state();
   const open = new Set<string>(tasks.jobs().flatMap(({ endedAt, manifest }) => (endedAt === null ? [manifest] : [])));
   const isOpen = ({ about, value }: OwnerConsent): boolean => about !== 'job' || open.has(value);
   const isOther = (old: OwnerConsent): boolean =>
     !newAnswers.some(({ about, value }) => about === old.about && value === old.value);
-  const answers = [...owner.limits.answers.filter((old) => isOpen(old) && isOther(old)), ...newAnswers];
-  if (answers.length <= consentsMax) return { ...owner.limits, answers };
+  const answers = [...limits.answers.filter((old) => isOpen(old) && isOther(old)), ...newAnswers];
+  if (answers.length <= consentsMax) return { ...limits, answers };
   throw failureError(
     'limit-reached',
     msg('swarm.tooManyAnswers', { max: consentsMax }),

@@ -16,6 +16,7 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { formatUnavailability } from '../common/unavailability.ts';
 import { pinMachine } from '../consensus/coordinator-pins.ts';
+import type { DeclineJob } from '../jobs/change-job.ts';
 import type { ProgramQueries } from '../programs/program-queries.ts';
 import type { SandboxPolicy } from '../jobs/run/admit/sandbox-policy.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
@@ -27,7 +28,7 @@ import { applyAcceptLimitsChange, normalizeAllowList, standingAnswers } from './
 import type { ActivityFeed } from './activity-feed.ts';
 import { prepareConsent } from './full-rights.ts';
 import { listAllowableSavedJobs, listAllowedSavedJobs, resolveAllowedCommands } from './allowed-saved-jobs.ts';
-import { applyOwnerDecision, declinedJobs, pendingApprovals, type QuestionDependencies } from './owner-approval.ts';
+import { applyOwnerDecision, declinedJobs, pendingApprovals, withDeclinedJob, type QuestionDependencies } from './owner-approval.ts';
 import { effectivePolicy, latestList, type PolicyFile, type PolicyUpdate } from './owner-policy.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { peersView, type PeersViewDependencies } from './peers-view.ts';
@@ -127,8 +128,10 @@ export interface PolicyServiceOptions {
   readonly clock: Clock;
 }
 
-/** The `policy` API: the owner's settings for this machine. */
-export function createPolicyService(options: PolicyServiceOptions): SkeinServices['policy'] {
+/** The `policy` API: the owner's settings for this machine. `declineJob` keeps a job away, whatever else they change. */
+export function createPolicyService(
+  options: PolicyServiceOptions,
+): SkeinServices['policy'] & { readonly declineJob: DeclineJob } {
   const { holder, policy, sandboxPolicy, sharing, changes, clock } = options;
   const swarm = (): string => holder.current?.membership.swarm ?? nextSwarm;
   const isNoFormerMember = (id: NodeId): boolean => holder.current?.membership.formerMember(id) === undefined;
@@ -262,6 +265,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     },
     resume: async (call) => paused(null, msg('swarm.resumed'), call),
     offers: async () => listAllowableSavedJobs(requirePeer(holder)),
+    running: async () => holder.current?.executor.hostedTasks ?? [],
     questions: async () =>
       holder.current === null ? [] : pendingApprovals(holder.current, policy.current, clock.wall()),
     answer: (decision) =>
@@ -269,6 +273,12 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
         async () => ({ limits: applyOwnerDecision(requirePeer(holder), policy.current, decision, clock.wall()) }),
         msg('swarm.ownerAnswered', { answer: decision.yes ? 'yes' : 'no', job: decision.job }),
       ),
+    declineJob: async (job) => {
+      await applyChange(
+        async () => ({ limits: withDeclinedJob(requirePeer(holder), policy.current.limits, job) }),
+        msg('swarm.ownerAnswered', { answer: 'no', job: job.id }),
+      );
+    },
   };
 }
 

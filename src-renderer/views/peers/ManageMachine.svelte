@@ -14,6 +14,8 @@
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
+  import AllowMoreDialog from '../settings/AllowMoreDialog.svelte';
+  import { newlyAccepted, type AccessQuestion } from '../settings/wider-access.ts';
   import MachineLog from './MachineLog.svelte';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
   import { freeDiskSpace, type MachineAction } from './machine-actions.ts';
@@ -34,6 +36,8 @@
   let status = $state('');
   const operation = new Operation();
   let showsLog = $state(false);
+  /** The choice that waits for a confirmation. */
+  let asked = $state.raw<(AccessQuestion & { accepts: Policy['accepts'] }) | null>(null);
 
   async function act(action: (client: SkeinClient) => Promise<unknown>): Promise<void> {
     const focused = document.activeElement;
@@ -50,8 +54,21 @@
 
   function accept(from: Policy['accepts']['from']): void {
     const accepts = from === 'listed' ? { from, members } : { from };
-    void act((client) => client.policy.set({ accepts }));
+    const added = newlyAccepted(policy?.accepts ?? { from: 'nobody' }, accepts);
+    if (added !== 'everyone' && added.length === 0) return save(accepts);
+    const title =
+      added === 'everyone'
+        ? t('settings.allowEveryoneTitle')
+        : t('settings.allowMachinesTitle', { names: formatNameSummary(listed) });
+    asked = { title, warning: t('settings.allowThereWarning', { name: peer.name }), accepts };
   }
+
+  function answer(isAllowed: boolean): void {
+    if (isAllowed && asked !== null) save(asked.accepts);
+    asked = null;
+  }
+
+  const save = (accepts: Policy['accepts']): void => void act((client) => client.policy.set({ accepts }));
 
   async function free(client: SkeinClient): Promise<void> {
     status = await freeDiskSpace(client);
@@ -60,6 +77,7 @@
 
 {#if policy !== null}
   {const isPaused = $derived(policy.paused !== null)}
+  {const { from } = $derived(asked?.accepts ?? policy.accepts)}
   <fieldset class="grid min-w-0 grid-cols-1 gap-2.5" disabled={operation.busy || peer.state !== 'online'}>
     <!-- After a failure, the fields show the machine's settings again. -->
     {#key operation.failure}
@@ -67,7 +85,7 @@
         <span class="flex-none">{t('settings.runWorkFrom')}</span>
         <select
           class="field w-auto min-w-0 truncate"
-          value={policy.accepts.from === 'listed' && listed.length === 0 ? 'nobody' : policy.accepts.from}
+          value={from === 'listed' && listed.length === 0 ? 'nobody' : from}
           onchange={({ currentTarget }) => accept(currentTarget.value as Policy['accepts']['from'])}
         >
           <option value="nobody">{t('settings.nobodyElse')}</option>
@@ -114,4 +132,5 @@
 <p role="status" class="empty:hidden">{status}</p>
 {#if operation.failure}<FailureCard title={t('common.actionFailed')} failure={operation.failure} />{/if}
 
+{#if asked !== null}<AllowMoreDialog question={asked} {answer} />{/if}
 {#if showsLog}<MachineLog name={peer.name} read={() => remote().host.log()} onclose={() => (showsLog = false)} />{/if}

@@ -6,11 +6,10 @@
   import { t } from '../../../shared/language/i18n.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import AllowMoreDialog from './AllowMoreDialog.svelte';
   import type { SharingRules } from './sharing-rules.svelte.ts';
 
   /** Whose work runs on this machine. */
-  const { rules, isSandboxed }: { rules: SharingRules; isSandboxed: boolean } = $props();
+  const { rules }: { rules: SharingRules } = $props();
   const app = useApp();
   const choices = [
     { value: 'nobody', word: t('settings.nobodyElse'), Icon: Lock },
@@ -20,13 +19,10 @@
   const { accepts, lastListed } = $derived(rules.shown);
   const members = $derived(accepts.from === 'listed' ? accepts.members : []);
   const others = $derived((app.peers.view?.peers ?? []).filter((peer) => !peer.self));
-  let isAsking = $state(false);
-  const chosen = $derived(isAsking ? 'everyone' : accepts.from);
 
-  /** The arrow keys pass through the other choices, which must neither lose the list nor let everybody in. */
+  /** The arrow keys pass through the other choices, which must not lose the list. */
   function choose(from: Policy['accepts']['from']): void {
-    if (from === 'everyone') isAsking = true;
-    else if (from === 'nobody') void rules.change({ accepts: { from } });
+    if (from !== 'listed') void rules.change({ accepts: { from } });
     else list(lastListed ?? (accepts.from === 'everyone' ? others.map(({ id }) => id) : []));
   }
 
@@ -40,7 +36,7 @@
     <label class="choice">
       <Icon size={18} aria-hidden="true" />
       <strong>{word}</strong>
-      <input type="radio" name="from" {value} checked={chosen === value} onchange={() => choose(value)} />
+      <input type="radio" name="from" {value} checked={accepts.from === value} onchange={() => choose(value)} />
     </label>
   {/each}
 </div>
@@ -54,14 +50,6 @@
       />
     {:else}<p class="hint">{t('settings.noOtherMachines')}</p>{/each}
   </div>
-{/if}
-{#if isAsking}
-  <AllowMoreDialog
-    title={t('settings.allowEveryoneTitle')}
-    warning={isSandboxed ? t('settings.allowEveryoneSandboxed') : t('settings.allowEveryoneWarning')}
-    allow={() => void rules.change({ accepts: { from: 'everyone' } })}
-    onclose={() => (isAsking = false)}
-  />
 {/if}
 
 <style>

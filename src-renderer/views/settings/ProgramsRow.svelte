@@ -2,7 +2,6 @@
   import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
-  import AllowMoreDialog from './AllowMoreDialog.svelte';
   import LauncherWarning from './LauncherWarning.svelte';
   import NameAdder from './NameAdder.svelte';
   import RemovableChips from './RemovableChips.svelte';
@@ -22,14 +21,8 @@
       saved.some(({ state }) => state === 'changed') && t('settings.needsReview'),
     ].filter(Boolean),
   );
-  let isAsking = $state(false);
 
-  /** An empty list allows every program. */
-  function remove(entry: string): void {
-    const left = only.filter((each) => each !== entry);
-    if (left.length === 0) isAsking = true;
-    else void rules.change({ only: left });
-  }
+  const remove = (entry: string): void => void rules.change({ only: only.filter((each) => each !== entry) });
 </script>
 
 <SettingRow section="programs" title={t('settings.programs')} value={summary.join(' · ')}>
@@ -43,11 +36,3 @@
   <SavedChoices {rules} onremove={remove} />
   <p class="hint">{t('settings.allowedProgramsHint')}</p>
 </SettingRow>
-{#if isAsking}
-  <AllowMoreDialog
-    title={t('settings.allowAnyTitle')}
-    warning={t('settings.allowAnyWarning')}
-    allow={() => void rules.change({ only: [] })}
-    onclose={() => (isAsking = false)}
-  />
-{/if}

@@ -1,23 +1,14 @@
 <script lang="ts">
-  import type { SandboxConfig, SandboxState } from '../../../shared/contract/sandbox.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import type { PolledValue } from '../../state/polled-value.svelte.ts';
   import SettingRow from './SettingRow.svelte';
   import type { SharingRules } from './sharing-rules.svelte.ts';
 
-  interface Props {
-    rules: SharingRules;
-    stored: PolledValue<SandboxState>;
-    onsaved: () => void;
-  }
-  const { rules, stored, onsaved }: Props = $props();
+  const { rules }: { rules: SharingRules } = $props();
   const app = useApp();
-  /** The change that is being saved. If that fails, the boxes show the stored setting again. */
-  let pending = $state.raw<(Partial<SandboxConfig> & { download?: true }) | null>(null);
-  const sandbox = $derived(stored.value && { ...stored.value, ...pending });
-  const busy = $derived(pending !== null);
+  const sandbox = $derived(rules.shownSandbox);
+  const busy = $derived(rules.isChangingSandbox);
   const { accepts, fullRights } = $derived(rules.shown);
   const accepted = $derived(
     (app.peers.view?.peers ?? []).filter(
@@ -30,14 +21,6 @@
 
   function setFullRights(id: string, on: boolean): void {
     void rules.change({ fullRights: on ? [...fullRights, id] : fullRights.filter((member) => member !== id) });
-  }
-
-  async function choose(change: NonNullable<typeof pending>): Promise<void> {
-    pending = change;
-    const saved = await app.notices.attempt(() => app.client.sandbox.set(change));
-    stored.refresh(saved);
-    pending = null;
-    if (saved !== null) onsaved();
   }
 </script>
 
@@ -54,27 +37,25 @@
       checked={sandbox.on}
       disabled={busy || (!sandbox.on && sandbox.flaw !== null)}
       text={t('settings.sandboxEnable')}
-      onchange={(on) => void choose({ on })}
+      onchange={(on) => void rules.changeSandbox({ on })}
     />
     {#if sandbox.on}
       <CheckBox
         checked={sandbox.network}
         disabled={busy}
         text={t('settings.sandboxNetwork')}
-        onchange={(network) => void choose({ network })}
+        onchange={(network) => void rules.changeSandbox({ network })}
       />
-      {#if sandbox.networkFlaw !== undefined}
+      {#if sandbox.networkFlaw !== undefined && sandbox.pastaNeed !== 'missing'}
         <p class="hint">{sandbox.networkFlaw}</p>
       {/if}
       {#if sandbox.pastaNeed !== undefined}
-        {#if sandbox.pastaNeed === 'outdated'}
-          <p class="hint">{t('settings.pastaOutdated')}</p>
-        {/if}
+        <p class="hint">{sandbox.pastaNeed === 'missing' ? t('settings.pastaMissing') : t('settings.pastaOutdated')}</p>
         <button
           type="button"
           class="button button-small justify-self-start"
           disabled={busy}
-          onclick={() => void choose({ download: true })}
+          onclick={() => void rules.changeSandbox({ download: true })}
         >
           {t('settings.downloadPasta')}
         </button>
@@ -84,7 +65,7 @@
           checked={sandbox.sharesNetwork === true}
           disabled={busy}
           text={t('settings.sandboxSharesNetwork')}
-          onchange={(sharesNetwork) => void choose({ sharesNetwork })}
+          onchange={(sharesNetwork) => void rules.changeSandbox({ sharesNetwork })}
         />
       {/if}
     {/if}

@@ -2,7 +2,7 @@ import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
 import { noSharingConditions } from '../../../shared/domain/sharing-conditions.ts';
 
 export type PolicyEdit = Partial<
-  Omit<Policy, 'lastListed' | 'declined' | 'sandboxed' | 'saved' | 'paused' | 'keepBytes' | 'management'>
+  Omit<Policy, 'lastListed' | 'declined' | 'sandboxed' | 'saved' | 'paused' | 'keepBytes'>
 >;
 
 /** What the controls show until the node has answered. */

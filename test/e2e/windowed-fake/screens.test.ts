@@ -211,7 +211,8 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     const ready = 'Running for others';
     const { page, complaints } = await open({ name: 'hosting', route: '#/settings', ready, variant: 'hosting' });
     const row = page.getByRole('region', { name: ready }).getByRole('listitem');
-    expect(await row.innerText()).toMatch(/^Reel 4, proxies\s+studio-mac\s+Stop$/);
+    await row.getByText('1 task in the sandbox, without the network').waitFor();
+    expect(await row.innerText()).toMatch(/^Reel 4, proxies\s+studio-mac\s+1 task.*\s+Stop$/);
     await page.getByLabel('Nobody else').check();
     await page.getByText('Tasks of studio-mac are still running here').waitFor();
     await row.getByText('No longer allowed, still running').waitFor();

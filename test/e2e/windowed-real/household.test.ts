@@ -158,6 +158,8 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     await stored().toMatchObject({ accepts: { from: 'nobody' } });
     await window.press('ArrowDown');
     await page.getByRole('checkbox', { name: 'laptop' }).check();
+    await window.sees('Run work from laptop?');
+    await answer('Allow');
     const listed = { from: 'listed', members: [(await laptop.api.swarm.overview()).view.self.id] };
     await stored().toMatchObject({ accepts: listed });
     await page.getByRole('radio', { name: 'Machines I choose' }).press('ArrowDown');

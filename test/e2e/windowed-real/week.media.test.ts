@@ -84,6 +84,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await laptop.sees('its owner must allow management');
       await open(laptop, 'nas');
       await laptop.page.getByLabel('Run work from').selectOption('everyone');
+      await laptop.click('Allow', laptop.page.getByRole('dialog'));
       await expect.poll(() => nodes.nas.api.policy.get()).toMatchObject({ accepts: { from: 'everyone' } });
       await laptop.page.getByLabel('Tasks at a time').fill('2');
       await laptop.press('Tab');

@@ -343,6 +343,10 @@ export function demoHandlers(
     'startup.set': (input) => ({ on: field(input, 'on') }),
     'policy.get': () => policy,
     'policy.set': (input) => (policy = { ...policy, ...Object(input) }),
+    'policy.running': () => {
+      const isAllowed = field(field(policy, 'accepts'), 'from') !== 'nobody';
+      return shown === 'hosting' ? [{ job: 214, index: 0, sandboxed: true, network: 'none', isAllowed }] : [];
+    },
     'policy.offers': () => demoSavedOffers,
     'policy.answer': () => ({ accepts: { from: 'everyone' }, slots: 8, asks: true }),
     'peers.wake': () => ({ by: [nodes.desk] }),

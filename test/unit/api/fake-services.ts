@@ -319,6 +319,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       }),
       resume: async () => ownerPolicy,
       offers: async () => [],
+      running: async () => [],
       questions: async () => [],
       answer: notStubbed('policy.answer'),
       ...fakes.policy,

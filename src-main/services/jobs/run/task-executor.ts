@@ -1,3 +1,4 @@
+import type { HostedTask } from '../../../../shared/contract/peers.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
@@ -110,6 +111,13 @@ export class TaskExecutor {
     return this.#supervisor.running.some(({ work }) => work.submitter !== this.#options.self);
   }
 
+  /** Other members' tasks whose command or set-up is running. */
+  get hostedTasks(): HostedTask[] {
+    return this.#supervisor.running
+      .filter(({ work, state }) => work.submitter !== this.#options.self && state === 'running')
+      .flatMap(({ work }) => this.#admission.describe(work) ?? []);
+  }
+
   /** The number of slots held by processes that are suspended, or wait for a file. */
   get suspendedSlots(): number {
     return this.#suspender.suspendedSlots + this.#waiting.lentSlots;
@@ -166,7 +174,7 @@ export class TaskExecutor {
     try {
       const memory = this.#memory.forAttempt(attempt);
       // Read once, because the owner may switch the sandbox at any time and all phases must agree.
-      const isConfined = this.#options.sandboxPolicy.appliesTo(work.submitter);
+      const isConfined = this.#admission.grantRights(work).sandboxed;
       using home = this.#contexts.homeFor(work, isConfined);
       await using views = new AsyncDisposableStack();
       const end = await runAttempt(work, this.#contexts.for(attempt, memory, { isConfined, home, views }), stop.signal);

@@ -94,7 +94,7 @@ describe('a submission', () => {
       membership,
     } as unknown as TasksDependencies;
     const folders = await RecentFolders.open(root, silentLogger);
-    tasks = createTasksService(holderOf(peer), new ChangeNotifier(clock), folders, clock);
+    tasks = createTasksService(holderOf(peer), new ChangeNotifier(clock), folders, clock, () => expect.unreachable());
   });
 
   afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy } from '../../../../shared/domain/member.ts';
 import type { SandboxFlaw } from '../../../../src-main/ports/sandbox.ts';
-import { SandboxPolicy } from '../../../../src-main/services/jobs/run/admit/sandbox-policy.ts';
+import { SandboxPolicy, strictnessOf } from '../../../../src-main/services/jobs/run/admit/sandbox-policy.ts';
 import { prepareConsent } from '../../../../src-main/services/swarm/full-rights.ts';
 import { PolicyFile } from '../../../../src-main/services/swarm/owner-policy.ts';
 
@@ -143,7 +143,7 @@ describe('full rights', () => {
     flaw = { reason: 'It broke.', isAbsent: true };
     await sandbox.state();
     const rulesFor = (id: NodeId) => [
-      sandbox.strictnessFor(id),
+      strictnessOf(sandbox.rightsFor(id)),
       sandbox.allowsNetwork(id),
       sandbox.mayProbeVersion(id, './tool'),
       sandbox.refusal(id) === null,

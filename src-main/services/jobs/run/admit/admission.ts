@@ -1,3 +1,4 @@
+import type { HostedTask } from '../../../../../shared/contract/peers.ts';
 import {
   mayProbeVersion,
   restrictsCommands,
@@ -34,7 +35,7 @@ import { rootPathsOf } from '../attempt/root-paths.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
 import { isOutdatedJob } from './outdated-jobs.ts';
-import type { SandboxPolicy } from './sandbox-policy.ts';
+import { strictnessOf, type SandboxPolicy, type TaskRights } from './sandbox-policy.ts';
 import type { VariableValues } from '../../../../formats/job-variables.ts';
 
 export interface AdmissionOptions {
@@ -48,7 +49,7 @@ export interface AdmissionOptions {
     SandboxPolicy,
     | 'appliesTo'
     | 'allowsNetwork'
-    | 'strictnessFor'
+    | 'rightsFor'
     | 'refusal'
     | 'mayProbeVersion'
     | 'blocks'
@@ -92,8 +93,7 @@ const taskParameters = (
 export class Admission {
   readonly #options: AdmissionOptions;
   readonly #signatures: JobSignatures;
-  /** How strict the sandbox was when an attempt arrived, which is when its runner is chosen. */
-  readonly #strictnessOnArrival = new WeakMap<AttemptWork, number>();
+  readonly #grantedRights = new WeakMap<AttemptWork, TaskRights>();
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -103,7 +103,6 @@ export class Admission {
   /** How the attempt ends if it is refused; otherwise null. */
   refuseOnArrival(work: AttemptWork): AttemptEnd | null {
     if (isCommandHidden(work.spec)) return broken(msg('run.commandUnavailable'), true);
-    this.#strictnessOnArrival.set(work, this.#options.sandboxPolicy.strictnessFor(work.submitter));
     return rejectedIf(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.unavailability());
   }
 
@@ -113,6 +112,21 @@ export class Admission {
     if (spec.needsView !== true) return null;
     const isAllowed = submitter === self || !restrictsCommands(policy().limits);
     return isAllowed && (await machineViews.isAvailable()) ? null : rejected(msg('fuse.needed'));
+  }
+
+  /** Records the rights that the attempt keeps until it ends. Call it in the same step in which its runner is chosen. */
+  grantRights(work: AttemptWork): TaskRights {
+    const rights = this.#options.sandboxPolicy.rightsFor(work.submitter);
+    this.#grantedRights.set(work, rights);
+    return rights;
+  }
+
+  /** How an attempt runs, whatever the rules are now; null until it has been granted its rights. */
+  describe(work: AttemptWork): HostedTask | null {
+    const rights = this.#grantedRights.get(work);
+    if (rights === undefined) return null;
+    const isAllowed = this.#whyNoLongerAllowed(work) === null && !this.#hasExcessRights(work);
+    return { job: work.key.job, index: work.key.index, ...rights, isAllowed };
   }
 
   /**
@@ -132,9 +146,14 @@ export class Admission {
 
   /** Hands back an attempt that was prepared with more rights than its submitter has now. */
   #tightened(work: AttemptWork): AttemptEnd | null {
-    const granted = this.#strictnessOnArrival.get(work) ?? 0;
-    if (this.#options.sandboxPolicy.strictnessFor(work.submitter) <= granted) return null;
+    if (!this.#hasExcessRights(work)) return null;
     return { outcome: { type: 'returned', reason: english(msg('run.rulesTightened')) }, outputs: null };
+  }
+
+  #hasExcessRights(work: AttemptWork): boolean {
+    const granted = this.#grantedRights.get(work);
+    const current = this.#options.sandboxPolicy.rightsFor(work.submitter);
+    return granted !== undefined && strictnessOf(current) > strictnessOf(granted);
   }
 
   /** Whether the submitter may turn a path into one in the task's folder. It could replace a script that the owner has approved. */
@@ -155,9 +174,12 @@ export class Admission {
 
   /** Calls `leave` if the rules change against a running task. Returns a function that stops watching. */
   enforce(work: AttemptWork, leave: (why: Text) => void): () => void {
+    return enforcePolicy(work, this.#options, () => this.#whyNoLongerAllowed(work), leave);
+  }
+
+  #whyNoLongerAllowed(work: AttemptWork): Text | null {
     // A paused machine has no slots, but lets its tasks go on.
-    const refusal = () => this.#rejectionReason(work, undefined, { ...this.#options.policy(), slots: 1 });
-    return enforcePolicy(work, this.#options, refusal, leave);
+    return this.#rejectionReason(work, undefined, { ...this.#options.policy(), slots: 1 });
   }
 
   /** Reading a version starts the executable, so the owner's limits apply. */

@@ -4,7 +4,7 @@ import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { SharedResourceLimits } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
-import type { SandboxPolicy } from './sandbox-policy.ts';
+import { strictnessOf, type SandboxPolicy } from './sandbox-policy.ts';
 
 const pollMs = 1_000;
 
@@ -22,7 +22,7 @@ const isStricter = (current: Allowance, granted: Allowance): boolean =>
 
 interface PolicySource {
   readonly clock: Clock;
-  readonly sandboxPolicy: Pick<SandboxPolicy, 'strictnessFor'>;
+  readonly sandboxPolicy: Pick<SandboxPolicy, 'rightsFor'>;
   readonly policy: () => { readonly limits: SharedResourceLimits };
 }
 
@@ -43,7 +43,7 @@ export function enforcePolicy(
   const currentAllowance = (): Allowance => {
     // Only a task that can move is held to the limits: a smaller share is not worth ending someone's terminal for.
     const { cores = Infinity, memoryBytes = Infinity } = mayMove ? policy().limits : {};
-    return { sandboxStrictness: sandboxPolicy.strictnessFor(submitter), cores, memoryBytes };
+    return { sandboxStrictness: strictnessOf(sandboxPolicy.rightsFor(submitter)), cores, memoryBytes };
   };
   const granted = currentAllowance();
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { HostedTask } from '../../../../../shared/contract/peers.ts';
 import type { SandboxConfig, SandboxState } from '../../../../../shared/contract/sandbox.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
@@ -29,6 +30,12 @@ function networkAccessOf(config: SandboxConfig | null): NetworkAccess {
   if (config?.network !== true) return 'none';
   return config.sharesNetwork === true ? 'shared' : 'own';
 }
+
+export type TaskRights = Pick<HostedTask, 'sandboxed' | 'network'>;
+
+/** Grows as the rights get fewer. */
+export const strictnessOf = ({ sandboxed, network }: TaskRights): number =>
+  sandboxed ? { shared: 1, own: 2, none: 3 }[network] : 0;
 
 interface Owner {
   readonly self: NodeId;
@@ -82,10 +89,10 @@ export class SandboxPolicy {
     return !this.appliesTo(submitter) || this.#config?.network === true;
   }
 
-  /** Grows as the rules for this submitter get stricter. */
-  strictnessFor(submitter: NodeId): number {
-    if (!this.appliesTo(submitter)) return 0;
-    return { shared: 1, own: 2, none: 3 }[networkAccessOf(this.#config)];
+  /** The rights with which a task of this submitter would start now. */
+  rightsFor(submitter: NodeId): TaskRights {
+    const sandboxed = this.appliesTo(submitter);
+    return { sandboxed, network: sandboxed ? networkAccessOf(this.#config) : 'shared' };
   }
 
   /** Why this submitter's tasks cannot run here now; null if they can. A refusal repeats the test, as its cause may have passed. */

@@ -42,7 +42,7 @@ interface Fixture {
     unavailability: Unavailability | null;
     hasProgram: boolean;
     slots?: number;
-    sandboxStrictness?: number;
+    isSandboxed?: boolean;
   };
 }
 
@@ -134,7 +134,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     sandboxPolicy: {
       appliesTo: () => false,
       allowsNetwork: () => true,
-      strictnessFor: () => owner().sandboxStrictness ?? 0,
+      rightsFor: () => ({ sandboxed: owner().isSandboxed === true, network: 'shared' }),
       mayProbeVersion: () => true,
       blocks: async () => false,
       refusal: () => null,

@@ -54,7 +54,7 @@ describe('the executor', () => {
   let unavailability: Unavailability | null;
   let hasProgram: boolean;
   let slots: number;
-  let sandboxStrictness: number;
+  let isSandboxed: boolean;
   const alice = createSigner();
   const swarm = swarmId('5'.repeat(64));
   const roles = new Map<NodeId, Role>([
@@ -79,8 +79,8 @@ describe('the executor', () => {
     unavailability = null;
     slots = 2;
     hasProgram = true;
-    sandboxStrictness = 0;
-    const owner = () => ({ accepts, limits, unavailability, hasProgram, slots, sandboxStrictness });
+    isSandboxed = false;
+    const owner = () => ({ accepts, limits, unavailability, hasProgram, slots, isSandboxed });
     ({ sessionManager, executor } = startExecutor({
       root,
       clock,
@@ -416,7 +416,7 @@ describe('the executor', () => {
     await until('the slot is taken', () => programs.started.length === 1);
     const task = await assign({}, nodeId('friend'));
     await settled();
-    sandboxStrictness = 1;
+    isSandboxed = true;
     programs.started[0]?.end({ type: 'exited', exitCode: 0, dropped: none });
     await until('it is over', () => task().attempts[0]?.endedAt !== null);
     expect([task().attempts[0]?.outcome?.type, programs.started.length]).toEqual(['returned', 1]);

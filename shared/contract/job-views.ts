@@ -189,6 +189,8 @@ export type Task = z.infer<typeof taskSchema>;
 const failureCauseSchema = z.object({
   /** The last error line of the first task, or else how that task ended. */
   text: textSchema,
+  /** `text` with “…” for the words that differ between the tasks, such as their items; absent if none differ. */
+  commonText: z.optional(z.string()),
   firstTask: z.number(),
   taskCount: z.number(),
   /** The first few items that failed, and how many there are. The pieces of a file count as one. */

@@ -7,6 +7,17 @@ const pieceBytes = 1_048_576;
 
 export const isPresent = ({ state }: ResultFile): boolean => state !== 'gone';
 
+export const isLocal = ({ place }: ResultFile): boolean => place !== '';
+
+/** A changed file is only available on the machine where it was changed. */
+export const isViewable = (file: ResultFile): boolean =>
+  file.state === 'there' || (file.state === 'changed' && isLocal(file));
+
+export const resultKey = ({ task, name }: ResultFile): string => `${task}/${name}`;
+
+/** Differs when Apply or Undo has changed what is at a result's place. */
+export const resultVersion = ({ state, place, bytes }: ResultFile): string => [state, place, bytes].join();
+
 /** The result files of one job, loaded page by page. */
 export class JobResultList {
   /** The results folder; null if the results are on another machine. */

@@ -1,5 +1,5 @@
 import type { TaskStatus } from '../../shared/contract/task-status.ts';
-import type { Task } from '../../shared/contract/job-views.ts';
+import type { Job, Task } from '../../shared/contract/job-views.ts';
 import { t, taskStatusLabel, translated } from '../../shared/language/i18n.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -8,6 +8,10 @@ export const taskName = ({ index, label, combination = [] }: Pick<Task, 'index' 
   label === null || /^#-?\d+$/.test(label)
     ? t('jobs.taskNumber', { number: label?.slice(1) ?? index + 1 })
     : [label, ...combination].join(', ');
+
+/** The node labels a job's only task `#0` if it has no item, but people count from 1. */
+export const taskNameIn = ({ taskCount }: Pick<Job, 'taskCount'>, task: Parameters<typeof taskName>[0]): string =>
+  taskName(taskCount === 1 && task.label === '#0' ? { ...task, label: null } : task);
 
 /** A status without the word that its badge shows. */
 export function besideBadge({ kind, text }: TaskStatus): string {

@@ -25,8 +25,9 @@ export function describeSoleFailing(job: MutableJob | undefined, nameOf: NameOf)
   if (job === undefined) return [];
   const node = job.endedAt === null || job.state === 'succeeded' ? null : soleFailingWorker(job);
   // In the stored jobs of earlier releases, there is no `failedAt`, and a retry avoids no machine.
-  if (node === null || tallyOf(job, node).failedAt === undefined || job.counts.failed + job.counts['timed-out'] === 0)
-    return [];
+  if (node === null || tallyOf(job, node).failedAt === undefined) return [];
+  // A single task may well fail on any machine.
+  if (job.counts.failed + job.counts['timed-out'] < 2) return [];
   // The tallies leave out an attempt that failed while another was racing it.
   for (const { attempts } of job.touched.values())
     if (attempts.some((attempt) => attempt.node !== node && hasRunAndFailed(attempt))) return [];

@@ -12,9 +12,11 @@
   import { formatBytes } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { resultKey } from '../../state/job-result-list.svelte.ts';
   import { waitFor } from '../../state/live-view.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import ResultRow from './ResultRow.svelte';
+  import ResultViewer from './ResultViewer.svelte';
 
   interface Props {
     job: Job;
@@ -72,8 +74,9 @@
 {:else if files === null}<Skeleton rows={4} />
 {:else}
   {const end = $derived(from + files.length)}
+  {const rows = $derived([...files.entries()].sort(([, one], [, other]) => urgencyOf(other) - urgencyOf(one)))}
   <ul>
-    {#each [...files.entries()].sort(([, one], [, other]) => urgencyOf(other) - urgencyOf(one)) as [at, input] (from + at)}
+    {#each rows as [at, input] (from + at)}
       {#if input.state !== 'succeeded' || input.results.length === 0}
         <li class="file-row">
           <span class="hint grid h-10 place-items-center"><File size={20} /></span>
@@ -92,16 +95,16 @@
           {:else}<TaskStateBadge kind={input.status.kind} />{/if}
         </li>
       {/if}
-      {#each input.results as file (`${file.task}/${file.name}`)}<ResultRow
+      {#each input.results as file (resultKey(file))}<ResultRow
           bind:opened
           {selector}
           {file}
           {input}
           isTile={isGallery}
-          isLocal={file.place !== ''}
         />{/each}
     {/each}
   </ul>
+  {#if isGallery}<ResultViewer bind:opened {selector} files={rows.flatMap(([, { results }]) => results)} />{/if}
   {#if files.length < total && end > 0}
     <div class="flex items-center gap-2.5 border-t border-(--line) px-3 py-2.5">
       <span class="hint">{t('jobs.fileRange', { first: from + 1, last: end, total })}</span>

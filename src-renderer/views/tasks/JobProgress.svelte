@@ -20,7 +20,7 @@
   const places = $derived.by(() => {
     const names = job.where.map(({ name }) => name);
     const isOwn = job.submitter.id === app.overview.view?.self.id;
-    const isSaid = !namesMachines || (isOwn && names.every((name) => headline.includes(name)));
+    const isSaid = !namesMachines || names.every((name) => headline.includes(name));
     return [
       isOwn ? '' : t('jobs.forMachine', { name: job.submitter.name }),
       isSaid || names.length === 0 ? '' : t('jobs.onMachines', { names: formatNameSummary(names, 4) }),

@@ -9,7 +9,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import { describeStrategy } from './strategy-labels.ts';
-  import { taskName } from '../../state/task-text.ts';
+  import { taskNameIn } from '../../state/task-text.ts';
   import TimelinePane from './TimelinePane.svelte';
   import TimelineStrip from './TimelineStrip.svelte';
   import { t } from '../../../shared/language/i18n.ts';
@@ -62,7 +62,7 @@
     {now}
     {isCompact}
     about={!isCompact && detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
-    nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map(taskName)[0]}
+    nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map((each) => taskNameIn(detail.job, each))[0]}
     reasonOf={({ task, number }) =>
       detail.tasks.find(({ index }) => index === task)?.attempts.find((each) => each.number === number)?.reason}
     onopen={({ task }) => onopen(task)}

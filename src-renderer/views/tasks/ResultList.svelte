@@ -9,11 +9,12 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { isPresent, JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
+  import { isPresent, JobResultList, resultKey, saveResults } from '../../state/job-result-list.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { showFile } from '../parts/show-file.ts';
   import InputFileList from './InputFileList.svelte';
   import ResultRow from './ResultRow.svelte';
+  import ResultViewer from './ResultViewer.svelte';
   import SpaceSaved from './SpaceSaved.svelte';
   import { waitFor } from '../../state/live-view.svelte.ts';
 
@@ -121,12 +122,11 @@
     />{/if}
   {#if hasFiles && !hasSource}
     <ul>
-      {#each results.files as file (`${file.task}/${file.name}`)}<ResultRow
+      {#each results.files as file (resultKey(file))}<ResultRow
           bind:opened
           {selector}
           {file}
           isTile={isGallery}
-          isLocal={results.folder !== null}
         />{/each}
     </ul>
     {#if results.next !== null}<p class="more">
@@ -140,6 +140,7 @@
       </p>{/if}
   {/if}
 </section>
+{#if isGallery && !hasSource}<ResultViewer bind:opened {selector} files={results.files} />{/if}
 
 <style>
   .head {

@@ -1,17 +1,11 @@
 <script lang="ts">
-  import Download from '@lucide/svelte/icons/download';
-  import ExternalLink from '@lucide/svelte/icons/external-link';
-  import FolderOpen from '@lucide/svelte/icons/folder-open';
   import { t } from '../../../shared/language/i18n.ts';
   import type { InputFile, ResultFile } from '../../../shared/contract/results.ts';
-  import { safeMediaType } from '../../../shared/domain/media-types.ts';
-  import Dialog from '../../components/Dialog.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { testSummary } from '../../format/junit-report.ts';
-  import { useApp } from '../../state/app.svelte.ts';
-  import { saveResults } from '../../state/job-result-list.svelte.ts';
+  import { isViewable, resultKey, resultVersion } from '../../state/job-result-list.svelte.ts';
   import type { ResultPreviewData } from '../../state/result-preview.ts';
-  import { showFile } from '../parts/show-file.ts';
+  import ResultActions from './ResultActions.svelte';
   import ResultPreview from './ResultPreview.svelte';
   import TestResults from './TestResults.svelte';
 
@@ -20,34 +14,22 @@
     file: ResultFile;
     /** The file that this one was made from. */
     input?: InputFile;
-    isLocal: boolean;
-    /** A tile of a gallery opens above the page, so that the others stay in place. */
+    /** A tile of a gallery opens in its list's `ResultViewer`, so that the others stay in place. */
     isTile: boolean;
     /** Identifies the one row of the list that shows its file in full. */
     opened: string;
   }
-  let { selector, file, input, isLocal, isTile, opened = $bindable() }: Props = $props();
-  const app = useApp();
-  const desktop = window.skein;
-  const key = $derived(`${file.task}/${file.name}`);
+  let { selector, file, input, isTile, opened = $bindable() }: Props = $props();
+  const key = $derived(resultKey(file));
   const isOpen = $derived(opened === key);
-  /** Apply and Undo change what is at a result's place. */
-  const version = $derived([file.state, file.place, file.bytes].join());
+  const version = $derived(resultVersion(file));
   let preview = $state.raw<ResultPreviewData>();
-  /** A changed file is only available on the machine where it was changed. */
-  const isThere = $derived(file.state === 'there' || (file.state === 'changed' && isLocal));
+  const isThere = $derived(isViewable(file));
   const whatBecameOfIt = $derived.by(() => {
     if (file.isUndone === true) return t('jobs.resultUndone');
     return file.state === 'changed' ? t('jobs.resultChanged') : t('jobs.resultMissing');
   });
 </script>
-
-{#snippet whole()}
-  <div class="whole">
-    {#if preview?.type === 'tests'}<TestResults report={preview.report} />
-    {:else}{#key version}<ResultPreview {selector} {file} large />{/key}{/if}
-  </div>
-{/snippet}
 
 <li class="file-row result">
   {#if !isThere}<span></span>{:else}{#key version}<ResultPreview
@@ -70,40 +52,14 @@
   </div>
   {#if isThere}
     <div class="acts">
-      {#if desktop && isLocal}
-        {#if safeMediaType(file.name) !== null}<button
-            type="button"
-            class="button button-small button-icon"
-            title={t('jobs.openFile', { name: file.name })}
-            aria-label={t('jobs.openFile', { name: file.name })}
-            onclick={() => void showFile(app, [file.place], true)}
-          >
-            <ExternalLink size={14} />
-          </button>{/if}
-        <button
-          type="button"
-          class="button button-small button-icon"
-          title={t('jobs.revealTooltip')}
-          aria-label={t('jobs.revealFile', { name: file.name })}
-          onclick={() => void showFile(app, [file.place], false)}
-        >
-          <FolderOpen size={14} />
-        </button>
-      {:else}<button
-          type="button"
-          class="button button-small button-icon"
-          title={t('jobs.download')}
-          aria-label={t('jobs.downloadFile', { name: file.name })}
-          onclick={() =>
-            void app.notices.attempt(() => saveResults(app.client, { selector, task: file.task, path: file.path }))}
-        >
-          <Download size={14} />
-        </button>{/if}
+      <ResultActions {selector} {file} />
     </div>
   {/if}
-  {#if isOpen && isThere}
-    {#if isTile}<Dialog title={file.name} width="wide" onclose={() => (opened = '')}>{@render whole()}</Dialog>
-    {:else}{@render whole()}{/if}
+  {#if isOpen && isThere && !isTile}
+  <div class="whole">
+    {#if preview?.type === 'tests'}<TestResults report={preview.report} />
+    {:else}{#key version}<ResultPreview {selector} {file} large />{/key}{/if}
+  </div>
   {/if}
 </li>
 

@@ -8,7 +8,7 @@
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import StateMark from './StateMark.svelte';
-  import { taskName, taskRemark } from '../../state/task-text.ts';
+  import { taskNameIn, taskRemark } from '../../state/task-text.ts';
   import { t, taskStatusLabel } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
 
@@ -80,7 +80,7 @@
             <td class="name first">
               <div class="flex items-center gap-2.5">
                 <button type="button" class="row-link" onclick={() => onopen(task.index)}>
-                  {#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskName(task)}
+                  {#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskNameIn(detail.job, task)}
                 </button>
                 {#if !showsDetails}<span class="order-first flex"><StateMark {kind} /></span>{/if}
               </div>

@@ -26,7 +26,7 @@ export function describeCause(cause: FailureCause, isAboutFiles: boolean): { hea
     nameCount > shown.length
       ? t('common.listWithMore', { shown: shown.join(', '), count: nameCount - shown.length })
       : formatNameSummary(shown, shown.length);
-  return { headline: text, remarks: [t('jobs.itemsFailed', { names: items }) + where, ...killed] };
+  return { headline: cause.commonText ?? text, remarks: [t('jobs.itemsFailed', { names: items }) + where, ...killed] };
 }
 
 /** A task's last lines, or nothing if they would only repeat the cause. */

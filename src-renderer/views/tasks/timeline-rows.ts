@@ -49,7 +49,8 @@ export interface TimelineRow {
   readonly id: string;
   readonly machine: string;
   readonly lanes: readonly (readonly TimelineBar[])[];
-  readonly counts: Readonly<Record<BarKind, number>>;
+  /** `bad` counts tasks, as the job's header does. A failed attempt that was not its task's last word is `repeated`. */
+  readonly counts: Readonly<Record<BarKind | 'repeated', number>>;
 }
 
 /** `wanted` holds the ids of the machines to include; null for all. */
@@ -64,17 +65,22 @@ export function buildTimelineRows(
       id,
       machine: name,
       lanes: [] as TimelineBar[][],
-      counts: { stopped: 0, good: 0, busy: 0, moved: 0, bad: 0 },
+      counts: { stopped: 0, good: 0, busy: 0, moved: 0, bad: 0, repeated: 0 },
     }));
   const rowAt = machines.map(({ id }) => rows.findIndex((row) => row.id === id));
   const inOrder = attempts.assignedAt.map((at, index) => [at, index] as const).sort(([left], [right]) => left - right);
+  const taskAt = (index: number): string => `${attempts.job[index]}.${attempts.task[index]}`;
+  const deciding = new Map<string, number>();
+  for (const [, index] of inOrder)
+    if (attempts.state[deciding.get(taskAt(index)) ?? -1] !== 'succeeded') deciding.set(taskAt(index), index);
+
   for (const [from, index] of inOrder) {
     const at = rowAt[attempts.machine[index] ?? -1] ?? -1;
     const row = rows[at];
     const state = attempts.state[index];
     if (row === undefined || state === undefined) continue;
     const kind = kindOf[state];
-    row.counts[kind] += 1;
+    row.counts[kind === 'bad' && deciding.get(taskAt(index)) !== index ? 'repeated' : kind] += 1;
     const free = row.lanes.findIndex((lane) => (lane.at(-1)?.to ?? 0) <= from);
     const lane = free === -1 ? row.lanes.length : free;
     (row.lanes[lane] ??= []).push({

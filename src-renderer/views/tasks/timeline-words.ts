@@ -9,6 +9,7 @@ export function describeRow({ counts, lanes }: TimelineRow): string {
     copying > 0 ? t('jobs.copyingCount', { count: copying }) : '',
     counts.good > 0 ? t('jobs.doneCount', { count: counts.good }) : '',
     counts.bad > 0 ? t('jobs.testsFailedCount', { failed: counts.bad }) : '',
+    counts.repeated > 0 ? t('jobs.repeatedCount', { count: counts.repeated }) : '',
     counts.moved > 0 ? t('jobs.movedCount', { moved: counts.moved }) : '',
   ];
   return (

@@ -33,6 +33,17 @@ describe('a rename with --apply', slow, () => {
     expect(filesOnly(await sh(rights))).toBe(filesOnly(before));
   });
 
+  it('names only the changes that are on the disk after it has been undone and applied in part', async () => {
+    const { sh, said } = await workIn({ a: 'a', c: 'c', e: 'e' });
+    await sh(`skein here --apply -- sh -c 'mv a b; mv c d; echo new > e'; skein undo --yes; echo mine | tee a e`);
+    await said('apply last --yes');
+    expect(await sh('cat a e; ls c || ls d')).toMatch(/^mine\nmine\nd$/);
+    const summary = await said('status last');
+    expect(summary).toMatch(/Renamed here too \(1\): c\./);
+    expect(summary).toContain('kept here: a.');
+    expect(summary).not.toContain('Replaced');
+  });
+
   it('swaps and shifts large files without room for a copy, again and again', async () => {
     const { sh } = await workIn({ a: 'a', b: 'b', c: 'c', d: 'd' });
     await sh('for name in *; do head -c 5000000 /dev/zero >> $name; done; touch -d 2020-01-01 *; skein keep 1M');

@@ -56,6 +56,7 @@ describe('the summary of a job', () => {
       headline: 'no such column',
       remarks: ['Failed: a, b and 68 more on desk and berta'],
     });
+    expect(describeCause({ ...cause, text: 'a: empty', commonText: '…: empty' }, false).headline).toBe('…: empty');
     expect(linesBeside(cause, 'no such column')).toBe('');
     expect(linesBeside(cause, '  line 3\nno such column')).toBe('  line 3\nno such column');
   });

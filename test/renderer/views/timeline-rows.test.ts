@@ -45,10 +45,23 @@ describe('a timeline', () => {
       [0, 2],
       [1, 4],
     ]);
-    expect(attic?.counts).toEqual({ good: 1, busy: 2, moved: 1, bad: 0, stopped: 0 });
+    expect(attic?.counts).toEqual({ good: 1, busy: 2, moved: 1, bad: 0, stopped: 0, repeated: 0 });
     expect(studio?.counts.bad).toBe(1);
     expect(barAt(attic?.lanes[0] ?? [], 12, 3)?.task).toBe(0);
     expect(barAt(attic?.lanes[0] ?? [], 12, 1)).toBeNull();
+  });
+
+  it('counts a task as failed once, and not at all if it has succeeded since', () => {
+    const timeline = timelineOf([
+      [0, 0, 'failed', 0, 10],
+      [0, 1, 'failed', 10, 20],
+      [1, 0, 'failed', 20, 30],
+      [1, 1, 'succeeded', 30, 40],
+    ]);
+    expect(buildTimelineRows(timeline, null).map(({ counts }) => counts)).toMatchObject([
+      { bad: 0, repeated: 2 },
+      { bad: 1, good: 1, repeated: 0 },
+    ]);
   });
 
   it.each([

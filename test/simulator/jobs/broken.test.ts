@@ -114,6 +114,12 @@ describe('a job whose program is broken on ben', () => {
     expect(blame()).toMatch(/only on ben.*without that machine/);
   });
 
+  it('does not name ben for a single failed task', async () => {
+    const { ben, job, blame, endWithin } = await start({ count: 2 });
+    expect([await endWithin(60_000), job().counts.failed]).toEqual(['failed', 1]);
+    expect([soleFailingWorker(job()), blame()]).toEqual([ben.node, '']);
+  });
+
   it('does not name ben if a racing attempt failed on ada too', async () => {
     const { ada, ben, job, blame, endWithin } = await start({ spec: { race: true }, count: 4, failsAfterMs: 200_000 });
     await world.pass(5_000);

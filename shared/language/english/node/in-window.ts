@@ -24,6 +24,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.giveCommand': 'Enter one.',
   'split.runInOnePiece': 'Run it without splitting.',
   'swarm.endedAs': '<t>{state}</t>',
+  'term.rejected': 'handed back',
   'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',
   'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',
   'run.leftOnWorker':

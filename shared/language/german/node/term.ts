@@ -51,7 +51,7 @@ export const term: Record<keyof typeof english, string> = {
   'term.cancelled': 'abgebrochen',
   'term.timedOut': 'zu lange gelaufen',
   'term.lost': 'verloren',
-  'term.rejected': 'abgelehnt',
+  'term.rejected': 'zurückgegeben',
   'term.unknown': 'unbekannt',
   'term.online': 'online',
   'term.unreachable': 'unerreichbar',

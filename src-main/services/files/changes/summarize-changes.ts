@@ -50,7 +50,10 @@ export function summarize(
   const deletedEarlier = pathsWhere(isDeleted).filter(
     (name) => deletions.has(name) && deletions.get(name)?.renamedTo === undefined,
   );
-  const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
+  // The history also has changes that were undone, and that this run could not redo.
+  const left = new Set(namesOf(report.left));
+  const moved = pathsWhere(({ movedTo, isApplied, isUndone }) => movedTo !== undefined && isApplied && !isUndone);
+  const renamed = [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()];
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
 
   const collisions = history.collisions.filter(({ attempt }) => !isRetried(attempt));
@@ -83,7 +86,7 @@ export function summarize(
     ...noticesOf('unseen', unseen),
     ...noticesOf('to-edit', namesOf(edited)),
     ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
-    ...noticesOf('renamed', [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()]),
+    ...noticesOf('renamed', renamed.filter((name) => !left.has(name))),
     ...noticesOf(isPreview ? 'to-delete' : 'deleted', [...namesOf(deleted), ...deletedEarlier]),
     ...leftNotices,
     ...noticesOf('waiting', waiting),
@@ -106,7 +109,8 @@ function ignoredNotices({ withheld, workdir }: FolderHistory): ChangeNotice[] {
 }
 
 /** Whether the job replaced an existing file with different content. */
-function isReplaced({ original, results, movedTo }: PathHistory): boolean {
+function isReplaced({ original, results, movedTo, isUndone }: PathHistory): boolean {
+  if (isUndone) return false;
   const result = results.at(-1) ?? null;
   return original !== null && result !== null && movedTo === undefined && !isSameVersion(original, result);
 }

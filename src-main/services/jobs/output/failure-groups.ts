@@ -28,4 +28,17 @@ export function groupFailures<Failure extends TaskFailure>(failures: readonly Fa
   return [...byWords.values()].sort((one, other) => other.length - one.length);
 }
 
+/** What the causes of a group have in common, with “…” for the rest; undefined if they are equal. */
+export function commonCause(group: readonly TaskFailure[]): string | undefined {
+  const [first = '', ...others] = new Set(group.map(({ cause }) => english(cause)));
+  if (others.length === 0) return undefined;
+  const termsOfOthers = others.map((cause) => new Set(cause.match(term)));
+  return first
+    .replace(term, (found) => (termsOfOthers.every((terms) => terms.has(found)) ? found : '…'))
+    .replace(/…( …)+/g, '…');
+}
+
+/** A word or a whole path, without the quotes and punctuation around it. */
+const term = /[^\s'"`‘’“”:,()[\]]+/g;
+
 const wordsOf = (text: string): readonly string[] => text.match(/[\p{L}\p{N}]+/gu) ?? [];

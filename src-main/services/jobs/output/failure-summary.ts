@@ -4,7 +4,7 @@ import type { NodeRef } from '../../common/name-resolution.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
-import { groupFailures, type TaskFailure } from './failure-groups.ts';
+import { commonCause, groupFailures, type TaskFailure } from './failure-groups.ts';
 import type { ErrorLine } from './last-errors.ts';
 
 const causesMax = 10;
@@ -80,6 +80,7 @@ function describeGroup(group: readonly [Explained, ...Explained[]]): Unrendered<
   const machines = new Map(group.flatMap(({ latest }) => (latest ? [[latest.machine.id, latest.machine]] : [])));
   return {
     text: cause,
+    commonText: commonCause(group),
     firstTask: index,
     taskCount: group.length,
     names: names.slice(0, namesMax),

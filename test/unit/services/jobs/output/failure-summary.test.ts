@@ -39,6 +39,12 @@ describe('the summary of failures', () => {
     expect(otherTasks).toBe(0);
   });
 
+  it('says what the causes of a group have in common', async () => {
+    const read = reading((task) => (task < 3 ? `cat: 'in/item${task}.txt': No such file` : 'disk full'));
+    const { causes } = await new FailureSummaries().of(failedTasks(5), read, patient);
+    expect(causes.map(({ commonText }) => commonText)).toEqual(["cat: '…': No such file", undefined]);
+  });
+
   it('keeps the most frequent causes, and counts the tasks of the others', async () => {
     const read = reading((task) => (task < 12 ? `error ${task}` : 'common'));
     const { causes, otherTasks } = await new FailureSummaries().of(failedTasks(15), read, patient);

@@ -20,6 +20,8 @@ export const logChunkSchema = z.object({
   missingBytes: z.number(),
   /** Bytes that the process wrote beyond the retention limit; known once it has exited. */
   droppedBytes: z.number(),
+  /** With the end of standard error: what Skein's check of the result has found. It is no part of the output. */
+  remarks: z.optional(z.array(z.string())),
   /** `worker`: read from the machine that runs the task, or from what it passed on before leaving. `tail`: read from the submitter's copy of the end. */
   source: z.enum(['worker', 'tail', 'none']),
 });
@@ -52,6 +54,8 @@ export const outputSchema = z.object({
   ended: z.boolean(),
   /** As in `readLog`, summed over both streams. */
   droppedBytes: z.number(),
+  /** As in `readLog`. */
+  remarks: z.optional(z.array(z.string())),
   source: z.enum(['worker', 'tail', 'none']),
 });
 export type Output = z.infer<typeof outputSchema>;

@@ -21,7 +21,7 @@ import {
   parsedBy,
 } from './fields.ts';
 import { outputListBytesMax, serializeEntries, parseResultEntries } from './staged-entries.ts';
-import { tailSchema, tailMessageBytesMax } from './tails.ts';
+import { attemptRemarks, tailSchema, tailMessageBytesMax } from './tails.ts';
 import { variableValuesSchema } from './job-variables.ts';
 
 /** The most raw bytes of a task's input or output that follow one response. */
@@ -169,6 +169,7 @@ export const jobRequests = {
         ended: flag,
         dropped: orElse(z.int(), 0),
         codePage: ifValid(z.int()),
+        remarks: z.optional(attemptRemarks),
         bytes: rangeBytes,
       }),
     ),

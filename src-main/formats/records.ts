@@ -30,7 +30,7 @@ import { keptRecordSchema, type KeptRecord } from './kept-set.ts';
 import { owedResultsField } from './owed-results.ts';
 import { policySchema, closedPolicy } from './owner-policy.ts';
 import { encodeMessage, explained } from './request-type.ts';
-import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
+import { attemptRemarks, tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
 import { restoreMessages } from './texts.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
 import { folderAnswersSchema } from '../../shared/contract/questions.ts';
@@ -408,6 +408,14 @@ export const swarmRecords = {
     format: json(z.record(z.string(), z.tuple([count, count]))),
     bytesMax: 4_096 * KiB,
     ifDamaged: 'ignore',
+  }),
+  attemptRemarks: defineRecord({
+    file: 'attempts/*/stderr-remarks.json',
+    about: 'what the check of an attempt’s result has found',
+    format: json(attemptRemarks),
+    bytesMax: 256 * KiB,
+    ifDamaged: 'ignore',
+    isHint: true,
   }),
   leftoverFiles: defineRecord({
     file: 'attempts/*/left.json',

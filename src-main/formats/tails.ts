@@ -7,8 +7,14 @@ export const tailMessageBytesMax = 4 * tailBytesMax;
 /** Enough paths to show the user which `--output` patterns to use next time. */
 export const leftoverPathsMax = 20;
 
+const attemptRemarksMax = 20;
+const attemptRemarkCharsMax = 1_000;
+
+/** What Skein has to say about an attempt. It travels with the end of stderr, but is no part of the program's output. */
+export const attemptRemarks = validElements(clipped(attemptRemarkCharsMax), attemptRemarksMax);
+
 /** The end of an output stream. `totalBytes` is the length of the whole stream, and `codePage` that of a Windows console. */
-const tailText = z.object({ totalBytes: z.number(), base64: clipped(2 * tailBytesMax), codePage: ifValid(z.int()) });
+const tailText = z.object({ totalBytes: z.number(), base64: clipped(2 * tailBytesMax), codePage: ifValid(z.int()), remarks: z.optional(attemptRemarks) });
 export type TailText = z.infer<typeof tailText>;
 
 /** The files that an attempt created but nobody requested. */

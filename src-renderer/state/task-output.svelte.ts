@@ -41,6 +41,8 @@ export class TaskOutput {
   missingBytes = $state(0);
   /** Bytes that the process wrote beyond the retention limit, known once it has ended. */
   pastLimitBytes = $state(0);
+  /** What Skein says about the attempt. It is not copied or saved with the lines. */
+  remarks = $state.raw<readonly string[]>([]);
   droppedLines = $state(0);
   /** Whether reading stopped at `lastLine`, before the end. */
   hasLaterLines = $state(false);
@@ -71,6 +73,7 @@ export class TaskOutput {
         for (const part of output.parts) this.missingBytes += part.missingBytes;
         this.totalBytes = output.totalBytes;
         this.pastLimitBytes = output.droppedBytes;
+        this.remarks = output.remarks ?? [];
         this.source = output.source;
         this.started = true;
         this.failure = null;
@@ -122,6 +125,7 @@ export class TaskOutput {
     this.totalBytes = 0;
     this.missingBytes = 0;
     this.pastLimitBytes = 0;
+    this.remarks = [];
     this.droppedLines = 0;
     this.hasLaterLines = false;
     this.ended = false;

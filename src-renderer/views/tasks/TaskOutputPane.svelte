@@ -291,6 +291,7 @@
   {#if output.source === 'tail'}<p class="note">
       {t('jobs.outputTailOnly')}
     </p>{/if}
+  {#each output.remarks as remark, position (position)}<p class="note wrap-anywhere">{remark}</p>{/each}
   {#if output.missingBytes > 0}<p class="note">
       {formatBytes(output.missingBytes)}
       {output.source === 'worker' ? t('jobs.outputMiddleDropped') : t('jobs.outputLost')}

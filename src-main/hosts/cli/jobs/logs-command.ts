@@ -16,6 +16,7 @@ import { readAhead, withFirstRequested } from '../task-streams/read-ahead.ts';
 import {
   describeMissingOutput,
   followLog,
+  noteRemarks,
   outputRetentionHelp,
   readLog,
   type LogPart,
@@ -180,6 +181,7 @@ async function printLog(context: CliContext, flags: LogFlags, source: LogSource)
         context.world.stdout,
         prefixer.next(converts ? await transcoder.next(bytes, chunk?.codePage) : bytes),
       );
+    noteRemarks(context, chunk, mark);
   }
   if (!asJson) {
     await writeAndFlush(context.world.stdout, prefixer.next(await transcoder.end()));

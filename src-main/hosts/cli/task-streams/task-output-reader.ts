@@ -63,7 +63,8 @@ export async function* readLog(
       const over = (chunk.ended || !follow) && (!advanced || offset >= chunk.totalBytes);
       const hasBacklog = chunk.base64 !== undefined && offset < chunk.totalBytes;
       if (!over && !hasBacklog) next = requestChunk(node, request, { offset, waitMs: follow ? waitMs : 0 });
-      if (advanced || describeMissingOutput(chunk, '') !== '') yield { bytes: bytesOf(chunk), chunk };
+      const hasNotes = chunk.remarks !== undefined || describeMissingOutput(chunk, '') !== '';
+      if (advanced || hasNotes) yield { bytes: bytesOf(chunk), chunk };
       if (over) return;
       // An incomplete multi-byte character yields no text yet, so pause before polling again.
       if (!advanced && request.encoding === 'text') await pause(retryMs, null, { signal });
@@ -150,4 +151,9 @@ export function describeMissingOutput(chunk: LogChunk | null, stream: string): s
   if (chunk.droppedBytes > 0)
     return `The program wrote ${formatIecSize(chunk.droppedBytes)} more to ${stream} than is kept.`;
   return chunk.missingBytes > 0 ? `… ${formatIecSize(chunk.missingBytes)} of ${stream} are not kept here …` : '';
+}
+
+/** Prints Skein's remarks on an attempt to standard error. `mark` names the task. */
+export function noteRemarks(context: CliContext, chunk: LogChunk | null, mark = ''): void {
+  for (const remark of chunk?.remarks ?? []) context.note(`${mark}skein: ${remark}`);
 }

@@ -2,7 +2,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { ResultEntry } from '../../../../shared/domain/task.ts';
-import type { Text } from '../../../../shared/language/message.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { records } from '../../../formats/records.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -88,4 +88,13 @@ export async function recordDroppedOutput(
 /** Returns the bytes dropped from each stream; zero if nothing was recorded. */
 export async function readDroppedOutput(folder: AttemptFolder): Promise<DroppedOutput> {
   return (await new StoredRecord(records.droppedOutput, folder.root).read()) ?? { stdout: 0, stderr: 0 };
+}
+
+/** Records Skein's remarks on an attempt beside its output, which stays as the program wrote it. */
+export async function recordRemarks(folder: AttemptFolder, remarks: readonly Text[]): Promise<void> {
+  await new StoredRecord(records.attemptRemarks, folder.root).write(remarks.map((text) => english(text)));
+}
+
+export async function readRemarks(folder: AttemptFolder): Promise<readonly string[] | undefined> {
+  return (await new StoredRecord(records.attemptRemarks, folder.root).read()) ?? undefined;
 }

@@ -121,6 +121,7 @@ export function interleaveOutput(
     totalBytes: stdout.totalBytes + stderr.totalBytes,
     ended: stdout.ended && stderr.ended && position.stdout >= stdout.totalBytes && position.stderr >= stderr.totalBytes,
     droppedBytes: stdout.droppedBytes + stderr.droppedBytes,
+    ...(stderr.remarks && { remarks: [...stderr.remarks] }),
   };
 }
 

@@ -15,6 +15,8 @@ export interface OutputRange {
   readonly droppedBytes: number;
   /** The console code page of the machine that ran the attempt, if that runs Windows. */
   readonly codePage?: number | undefined;
+  /** Skein's own remarks on the attempt, with the range that ends stderr. */
+  readonly remarks?: readonly string[] | undefined;
 }
 
 interface ChunkRequest {
@@ -41,6 +43,7 @@ export function toLogChunk(piece: OutputRange, request: ChunkRequest, source: Lo
     missingBytes: Math.max(0, piece.offset - request.offset),
     droppedBytes: piece.droppedBytes,
     ...(piece.codePage === undefined ? {} : { codePage: piece.codePage }),
+    ...(piece.remarks && { remarks: [...piece.remarks] }),
     source,
   };
 }
@@ -55,5 +58,6 @@ export function tailPiece(
   const offset = Math.max(request.offset, retainedOffset);
   const bytes = retained.subarray(offset - retainedOffset, offset - retainedOffset + request.bytesMax);
   const ended = offset + bytes.length >= tail.totalBytes;
-  return { offset, bytes, totalBytes: tail.totalBytes, ended, droppedBytes: 0, codePage: tail.codePage };
+  const { totalBytes, codePage, remarks } = tail;
+  return { offset, bytes, totalBytes, ended, droppedBytes: 0, codePage, ...(ended && remarks && { remarks }) };
 }

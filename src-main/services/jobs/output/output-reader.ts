@@ -20,6 +20,7 @@ import {
   attemptFolder,
   attemptFolderName,
   readDroppedOutput,
+  readRemarks,
   type AttemptFolder,
 } from '../../files/task-folders/attempt-folder.ts';
 import { deletedBytes } from '../../files/task-folders/deleted-output.ts';
@@ -104,7 +105,8 @@ export class OutputReader {
       const piece = await this.readPiece(key, node, bounded, signal);
       const mayBeDeleted = piece.ended && piece.bytes.length === 0;
       const tail = mayBeDeleted ? ((await this.#tailOf(key))?.[bounded.stream] ?? null) : null;
-      return tail !== null && tail.totalBytes > piece.totalBytes
+      const lacksRemarks = tail?.remarks !== undefined && piece.remarks === undefined;
+      return tail !== null && (tail.totalBytes > piece.totalBytes || lacksRemarks)
         ? { piece: tailPiece(tail, bounded), source: 'tail' }
         : { piece, source: 'worker' };
     } catch (error) {
@@ -181,11 +183,19 @@ export class OutputReader {
     const piece = isEmpty ? emptyPieceAt(offset, true) : unwrapResult(read);
     const ended = piece.offset + piece.bytes.length >= piece.totalBytes;
     const droppedBytes = ended && stream !== 'order' ? (await readDroppedOutput(copy))[stream] : 0;
-    return { ...piece, ended, droppedBytes, codePage: (await this.#tailOf(key))?.stdout?.codePage };
+    const tail = await this.#tailOf(key);
+    const remarks = ended && stream === 'stderr' ? tail?.stderr?.remarks : undefined;
+    return { ...piece, ended, droppedBytes, codePage: tail?.stdout?.codePage, remarks };
   }
 
   async #readLocal(key: AttemptKey, request: PieceRequest): Promise<OutputRange> {
     const folder = attemptFolder(this.#options.attemptsHome, key);
+    const range = await this.#readFile(key, folder, request);
+    const remarks = range.ended && request.stream === 'stderr' ? await readRemarks(folder) : undefined;
+    return remarks === undefined ? range : { ...range, remarks };
+  }
+
+  async #readFile(key: AttemptKey, folder: AttemptFolder, request: PieceRequest): Promise<OutputRange> {
     // Checked before reading the file, so that `ended` is never reported while bytes are still to be written.
     const endedBefore = this.#hasEnded(key);
     const stopWaiting = new AbortController();

@@ -9,7 +9,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { pause } from '../../../common/backoff.ts';
 import { KeyedLimiter } from '../../../common/concurrency.ts';
 import type { PeerRpc } from '../../../common/peer-rpc.ts';
-import { readDroppedOutput, type AttemptFolder } from '../../task-folders/attempt-folder.ts';
+import { readDroppedOutput, readRemarks, type AttemptFolder } from '../../task-folders/attempt-folder.ts';
 import { readLeftoverFiles } from '../../task-folders/leftover-files.ts';
 import { markPassedOn } from '../../task-folders/stored-output.ts';
 import {
@@ -158,18 +158,20 @@ export class TailSender {
 
   async #read({ key, folder }: EndedAttempt): Promise<KeyedTail> {
     if (folder === null) return { key, stdout: noText, stderr: noText, left: [], isCutOff: false };
-    const [stdout, stderr, { left, deleted }, dropped] = await Promise.all([
+    const [stdout, stderr, { left, deleted }, dropped, remarks] = await Promise.all([
       this.#textOf(folder.stdout),
       this.#textOf(folder.stderr),
       readLeftoverFiles(folder),
       readDroppedOutput(folder).catch(fallbackOnFailure(null)),
+      readRemarks(folder),
     ]);
     // A stream's file is created with its first byte. With no files at all, it is unknown whether the process ran or
     // its folder was deleted.
     const isUnknown = stdout === noText && stderr === noText && left.length + deleted.length === 0;
-    if (isUnknown) return { key, stdout: null, stderr: null, left };
+    if (isUnknown && remarks === undefined) return { key, stdout: null, stderr: null, left };
     const isCutOff = dropped === null ? undefined : dropped.stdout + dropped.stderr > 0;
-    return { key, stdout, stderr, left, ...(deleted.length > 0 && { deleted }), isCutOff };
+    const remarked = stderr && { ...stderr, remarks };
+    return { key, stdout, stderr: remarked, left, ...(deleted.length > 0 && { deleted }), isCutOff };
   }
 
   async #textOf(path: string): Promise<TailText | null> {

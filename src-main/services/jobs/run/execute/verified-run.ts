@@ -3,12 +3,12 @@
  * result; this file gives it the means to start the command and its own probe processes.
  */
 import { randomUUID } from 'node:crypto';
-import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { JobSpec, TaskItem } from '../../../../../shared/domain/task.ts';
-import { english, isMessage, isSameText, phrase, type Text } from '../../../../../shared/language/message.ts';
+import { isMessage, isSameText, phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPublicJob } from '../../../../core/tasks/job.ts';
 import { readVerifyMark } from '../../../../formats/verify-mark.ts';
@@ -19,6 +19,7 @@ import { expandPlaceholders, placeholdersIn } from '../../../common/placeholders
 import { succeeds } from '../../../common/succeeds.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
+import { recordRemarks, type AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
 import { reject, type Conversion, type ProbeOutput } from '../../../programs/conversion.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { AttemptEnd, Launcher } from '../attempt/attempt-context.ts';
@@ -55,6 +56,7 @@ interface VerifiedTask extends Pick<Conversion, 'probed'> {
   readonly spec: JobSpec;
   readonly item: TaskItem;
   readonly request: ProcessRequest;
+  readonly folder: AttemptFolder;
   readonly launcher: Launcher;
   readonly programs: ProgramRegistry;
   readonly signal: AbortSignal;
@@ -114,9 +116,8 @@ export async function runVerified(
   try {
     await verifier(conversion);
     if (remarks.length === 0) return exit;
-    // A job's status lists only its first remarks, so each task also gets its own in its standard error.
-    const lines = remarks.map((text) => `skein: ${english(text)}\n`);
-    await succeeds(appendFile(request.stderrPath, lines.join('')));
+    // A job's status lists only its first remarks, so each task also keeps its own.
+    await succeeds(recordRemarks(task.folder, remarks));
     return { ...exit, remarks: [...(exit.remarks ?? []), ...remarks], isSilent: false };
   } catch (error) {
     if (error instanceof ProcessEnded) return 'outcome' in error.end ? error.end : { ...error.end, hasNoResult: true };
@@ -124,7 +125,7 @@ export async function runVerified(
     const { message } = error.failure;
     const flaw = isPublicJob(spec) ? message : withoutQuotedOutput(message);
     if (isSameText(flaw, message)) return { ...exit, flaw };
-    await succeeds(appendFile(request.stderrPath, `skein: ${english(damageIn(message) ?? message)}\n`));
+    await succeeds(recordRemarks(task.folder, [phrase`${damageIn(message) ?? message}`]));
     return { ...exit, flaw, isSilent: false };
   }
 }

@@ -7,7 +7,7 @@ import { writeAndFlush, type CliContext } from '../cli-context.ts';
 import { reconnectorOf } from '../connection/reconnect.ts';
 import { LinePrefixer } from '../task-streams/line-prefixer.ts';
 import { readAhead, withFirstRequested } from '../task-streams/read-ahead.ts';
-import { describeMissingOutput, followLog, type LogPart } from '../task-streams/task-output-reader.ts';
+import { describeMissingOutput, followLog, noteRemarks, type LogPart } from '../task-streams/task-output-reader.ts';
 import { isOver } from './job-outcome.ts';
 import { idWithItem, nameOfTask } from './task-names.ts';
 import { waitForJob } from './wait-for-job.ts';
@@ -85,6 +85,7 @@ async function print(context: CliContext, { task, streams }: TaskOutput, linePre
       for await (const { bytes, chunk } of parts) {
         problems.push(describeMissingOutput(chunk, stream));
         await writeAndFlush(context.world[stream], prefixer.next(bytes));
+        noteRemarks(context, chunk, linePrefix);
       }
       await writeAndFlush(context.world[stream], prefixer.end());
     }

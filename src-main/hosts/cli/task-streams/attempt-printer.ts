@@ -2,7 +2,7 @@ import type { AttemptView } from '../../../../shared/contract/job-views.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from '../cli-context.ts';
 import { RepeatedOutput } from './repeated-output.ts';
-import { describeMissingOutput, followLog } from './task-output-reader.ts';
+import { describeMissingOutput, followLog, noteRemarks } from './task-output-reader.ts';
 import { OutputTranscoder } from '../../../windows/output-transcoder.ts';
 
 /** Prints the complete output of a task's attempts, one attempt at a time, with stdout and stderr in parallel. */
@@ -117,6 +117,7 @@ export class AttemptPrinter {
         const fresh = joined === null ? bytes : joined.next(bytes);
         if (fresh === null) return await this.#printAgain(attempt, signal);
         await writeAndFlush(output, (await transcoder?.next(fresh, chunk?.codePage)) ?? fresh);
+        noteRemarks(this.#context, chunk);
         const missing = describeMissingOutput(chunk, stream);
         if (missing === '') continue;
         isComplete = false;

@@ -3,7 +3,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { OutputTranscoder } from '../../../windows/output-transcoder.ts';
 import { writeAndFlush, type CliContext } from '../cli-context.ts';
 import { LinePrefixer } from './line-prefixer.ts';
-import { describeMissingOutput, followLog } from './task-output-reader.ts';
+import { describeMissingOutput, followLog, noteRemarks } from './task-output-reader.ts';
 
 const newline = 0x0a;
 /** A longer line is written before it has ended, so that memory stays bounded. */
@@ -63,6 +63,7 @@ export class MachineLines {
         const lines = held.subarray(0, end);
         held = held.subarray(end);
         await writeAndFlush(output, lines);
+        noteRemarks(context, chunk, `${machine}: `);
       }
     } catch (error) {
       if (this.#signal.aborted) return false;

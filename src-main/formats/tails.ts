@@ -14,7 +14,12 @@ const attemptRemarkCharsMax = 1_000;
 export const attemptRemarks = validElements(clipped(attemptRemarkCharsMax), attemptRemarksMax);
 
 /** The end of an output stream. `totalBytes` is the length of the whole stream, and `codePage` that of a Windows console. */
-const tailText = z.object({ totalBytes: z.number(), base64: clipped(2 * tailBytesMax), codePage: ifValid(z.int()), remarks: z.optional(attemptRemarks) });
+const tailText = z.object({
+  totalBytes: z.number(),
+  base64: clipped(2 * tailBytesMax),
+  codePage: ifValid(z.int()),
+  remarks: z.optional(attemptRemarks),
+});
 export type TailText = z.infer<typeof tailText>;
 
 /** The files that an attempt created but nobody requested. */

@@ -89,10 +89,15 @@ it('an added program plans its tasks with a helper job, shows their progress and
       { state: 'failed', reason: expect.stringContaining('is empty') },
       { state: 'failed', reason: expect.stringContaining('is damaged') },
     ]);
-  // Every member reads the reason, so the line that shows the damage is only in the task's output.
+  // Every member reads the reason, so the line that shows the damage is only beside the task's output.
   expect(JSON.stringify(await shown())).not.toContain('dear diary');
   const { errors } = await tasks.lastErrors({ selector: String(job), tasks: [3] }, call);
   expect(errors[0]?.text).toContain('is damaged or cut off (torn: dear diary)');
+  const request = { stream: 'stderr', offset: 0, bytesMax: 1_000, waitMs: 0, hold: false, encoding: 'text' } as const;
+  expect(await tasks.readLog({ selector: `${job}.3`, ...request }, call)).toMatchObject({
+    text: 'torn: dear diary\n',
+    remarks: [expect.stringContaining('is damaged or cut off')],
+  });
   await expect.poll(() => readdir(cwd), soon).toEqual(['1.out', '2.out', 'book.txt']);
   expect(await readFile(join(cwd, '2.out'), 'utf8')).toBe('two\n');
 });

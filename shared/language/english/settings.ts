@@ -108,7 +108,8 @@ export const settings = {
   'settings.sandboxNetwork': 'Let it use the network',
   'settings.sandboxSharesNetwork': 'Also let it reach this machine’s own servers, such as a database on localhost',
   'settings.pastaMissing': 'Tasks of others cannot use the network yet, because a small helper program is missing.',
-  'settings.pastaOutdated': 'A task that calls a server which is not running may hang for two minutes before it fails. A newer helper program fixes that.',
+  'settings.pastaOutdated':
+    'A task that calls a server which is not running may hang for two minutes before it fails. A newer helper program fixes that.',
   'settings.downloadPasta': 'Download the helper program',
   'settings.sandboxExcept': 'On, except for {names}',
   'settings.fullRights': 'Full rights',
@@ -223,26 +224,33 @@ export const settings = {
   'settings.allowNoSandboxTitle': 'Run the work of others without the sandbox?',
   'settings.ownRightsWarning': 'Their commands then run with your rights: they can read, change and delete your files.',
   'settings.allowNetworkTitle': 'Let the work of others use the network?',
-  'settings.allowNetworkWarning': 'It can then reach the internet and the other devices in your network from this machine.',
+  'settings.allowNetworkWarning':
+    'It can then reach the internet and the other devices in your network from this machine.',
   'settings.allowServersTitle': 'Let the work of others reach this machine’s servers?',
-  'settings.allowServersWarning': 'Such servers often ask for no password, so it may be able to read and change their data.',
+  'settings.allowServersWarning':
+    'Such servers often ask for no password, so it may be able to read and change their data.',
   'settings.allowProgramsTitle': 'Also allow {programs}?',
   'settings.allowProgramsWarning': 'Others choose what an allowed program does here.',
   'settings.allowUnaskedTitle': 'Run the work of others without asking?',
-  'settings.allowUnaskedWarning': 'Whatever your other rules allow then starts at once, even if you have answered “Always no”.',
+  'settings.allowUnaskedWarning':
+    'Whatever your other rules allow then starts at once, even if you have answered “Always no”.',
   'settings.withdrawNoTitle': 'Take back your no to {name}?',
   'settings.withdrawNoWarning': 'Work that one of your “Always yes” answers covers then starts without a question.',
   'settings.allowManagementTitle': 'Let admins manage this machine?',
-  'settings.allowManagementWarning': 'They can then choose whose commands run here, including their own, and restart Skein.',
+  'settings.allowManagementWarning':
+    'They can then choose whose commands run here, including their own, and restart Skein.',
   'settings.allowSavedJobTitle': 'Allow “{name}”?',
   'settings.runningForOthers': 'Running for others',
   'settings.stillRunning': 'No longer allowed, still running',
-  'settings.stillWithYourRights': 'Tasks that started earlier still run with your rights, and can read your files. You can stop them below.',
-  'settings.taskRights': '{count, plural, one {# task} other {# tasks}} {rights, select, full {outside the sandbox, with access to your files and the network} shared {in the sandbox, with access to the network and this machine’s servers} own {in the sandbox, network allowed} other {in the sandbox, without the network}}',
+  'settings.stillWithYourRights':
+    'Tasks that started earlier still run with your rights, and can read your files. You can stop them below.',
+  'settings.taskRights':
+    '{count, plural, one {# task} other {# tasks}} {rights, select, full {outside the sandbox, with access to your files and the network} shared {in the sandbox, with access to the network and this machine’s servers} own {in the sandbox, network allowed} other {in the sandbox, without the network}}',
   'settings.runningLoadFailed': 'It is not known how the tasks of others run',
   'settings.stop': 'Stop',
   'settings.stopNamed': 'Stop “{name}”',
-  'settings.stopWarning': 'Its tasks on this machine stop, and go to other machines. One that must not run twice is cancelled, and {name} can retry it. The job does not run here again, unless you allow it in Settings under “Ask first”.',
+  'settings.stopWarning':
+    'Its tasks on this machine stop, and go to other machines. One that must not run twice is cancelled, and {name} can retry it. The job does not run here again, unless you allow it in Settings under “Ask first”.',
   'settings.stopFailed': 'Not all tasks were stopped',
   'settings.tasksStopped': 'Stopped {tasks, plural, one {# task} other {# tasks}} of “{name}” on this machine.',
   'settings.on': 'On',

@@ -113,8 +113,10 @@ export const settings: Record<keyof typeof english, string> = {
     'Die Arbeit anderer von meinen Dateien fernhalten: Sie sieht die Programme dieses Systems und ihren eigenen Ordner',
   'settings.sandboxNetwork': 'Darf das Netz benutzen',
   'settings.sandboxSharesNetwork': 'Darf auch die Server dieses Rechners erreichen, etwa eine Datenbank auf localhost',
-  'settings.pastaMissing': 'Aufgaben anderer können das Netzwerk noch nicht nutzen, weil ein kleines Hilfsprogramm fehlt.',
-  'settings.pastaOutdated': 'Eine Aufgabe, die einen Server aufruft, der nicht läuft, hängt vielleicht zwei Minuten, bevor sie scheitert. Ein neueres Hilfsprogramm behebt das.',
+  'settings.pastaMissing':
+    'Aufgaben anderer können das Netzwerk noch nicht nutzen, weil ein kleines Hilfsprogramm fehlt.',
+  'settings.pastaOutdated':
+    'Eine Aufgabe, die einen Server aufruft, der nicht läuft, hängt vielleicht zwei Minuten, bevor sie scheitert. Ein neueres Hilfsprogramm behebt das.',
   'settings.downloadPasta': 'Hilfsprogramm herunterladen',
   'settings.sandboxExcept': 'An, außer für {names}',
   'settings.fullRights': 'Volle Rechte',
@@ -232,28 +234,36 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.allowThereWarning': 'Sie können dann Befehle auf {name} ausführen, nach den Regeln dieses Rechners.',
   'settings.allowFullRightsTitle': '{names} volle Rechte geben?',
   'settings.allowNoSandboxTitle': 'Arbeit anderer ohne Abschottung ausführen?',
-  'settings.ownRightsWarning': 'Deren Befehle laufen dann mit deinen Rechten: Sie können deine Dateien lesen, ändern und löschen.',
+  'settings.ownRightsWarning':
+    'Deren Befehle laufen dann mit deinen Rechten: Sie können deine Dateien lesen, ändern und löschen.',
   'settings.allowNetworkTitle': 'Arbeit anderer das Netzwerk nutzen lassen?',
-  'settings.allowNetworkWarning': 'Sie erreicht dann von diesem Rechner aus das Internet und die anderen Geräte in deinem Netzwerk.',
+  'settings.allowNetworkWarning':
+    'Sie erreicht dann von diesem Rechner aus das Internet und die anderen Geräte in deinem Netzwerk.',
   'settings.allowServersTitle': 'Arbeit anderer die Server dieses Rechners erreichen lassen?',
-  'settings.allowServersWarning': 'Solche Server verlangen oft kein Passwort, daher kann sie deren Daten vielleicht lesen und ändern.',
+  'settings.allowServersWarning':
+    'Solche Server verlangen oft kein Passwort, daher kann sie deren Daten vielleicht lesen und ändern.',
   'settings.allowProgramsTitle': 'Auch {programs} erlauben?',
   'settings.allowProgramsWarning': 'Andere bestimmen, was ein erlaubtes Programm hier tut.',
   'settings.allowUnaskedTitle': 'Arbeit anderer ohne Nachfrage ausführen?',
-  'settings.allowUnaskedWarning': 'Was deine übrigen Regeln erlauben, startet dann sofort, auch wenn du „Immer nein“ geantwortet hast.',
+  'settings.allowUnaskedWarning':
+    'Was deine übrigen Regeln erlauben, startet dann sofort, auch wenn du „Immer nein“ geantwortet hast.',
   'settings.withdrawNoTitle': 'Dein Nein zu {name} zurücknehmen?',
   'settings.withdrawNoWarning': 'Arbeit, für die eine deiner Antworten „Immer ja“ gilt, startet dann ohne Nachfrage.',
   'settings.allowManagementTitle': 'Admins diesen Rechner verwalten lassen?',
-  'settings.allowManagementWarning': 'Sie können dann bestimmen, wessen Befehle hier laufen, auch ihre eigenen, und Skein neu starten.',
+  'settings.allowManagementWarning':
+    'Sie können dann bestimmen, wessen Befehle hier laufen, auch ihre eigenen, und Skein neu starten.',
   'settings.allowSavedJobTitle': '„{name}“ erlauben?',
   'settings.runningForOthers': 'Läuft für andere',
   'settings.stillRunning': 'Nicht mehr erlaubt, läuft noch',
-  'settings.stillWithYourRights': 'Früher gestartete Aufgaben laufen noch mit deinen Rechten und können deine Dateien lesen. Du kannst sie unten stoppen.',
-  'settings.taskRights': '{count, plural, one {# Aufgabe} other {# Aufgaben}} {rights, select, full {nicht abgeschottet, mit Zugriff auf deine Dateien und das Netzwerk} shared {abgeschottet, mit Zugriff auf das Netzwerk und die Server dieses Rechners} own {abgeschottet, Netzwerk erlaubt} other {abgeschottet, ohne Netzwerk}}',
+  'settings.stillWithYourRights':
+    'Früher gestartete Aufgaben laufen noch mit deinen Rechten und können deine Dateien lesen. Du kannst sie unten stoppen.',
+  'settings.taskRights':
+    '{count, plural, one {# Aufgabe} other {# Aufgaben}} {rights, select, full {nicht abgeschottet, mit Zugriff auf deine Dateien und das Netzwerk} shared {abgeschottet, mit Zugriff auf das Netzwerk und die Server dieses Rechners} own {abgeschottet, Netzwerk erlaubt} other {abgeschottet, ohne Netzwerk}}',
   'settings.runningLoadFailed': 'Es ist nicht bekannt, wie die Aufgaben anderer laufen',
   'settings.stop': 'Stoppen',
   'settings.stopNamed': '„{name}“ stoppen',
-  'settings.stopWarning': 'Seine Aufgaben auf diesem Rechner werden gestoppt und gehen an andere Rechner. Eine, die nicht zweimal laufen darf, wird abgebrochen, und {name} kann sie wiederholen. Der Auftrag läuft hier nicht wieder, außer du erlaubst es in den Einstellungen unter „Vorher fragen“.',
+  'settings.stopWarning':
+    'Seine Aufgaben auf diesem Rechner werden gestoppt und gehen an andere Rechner. Eine, die nicht zweimal laufen darf, wird abgebrochen, und {name} kann sie wiederholen. Der Auftrag läuft hier nicht wieder, außer du erlaubst es in den Einstellungen unter „Vorher fragen“.',
   'settings.stopFailed': 'Nicht alle Aufgaben wurden gestoppt',
   'settings.tasksStopped':
     '{tasks, plural, one {# Aufgabe} other {# Aufgaben}} von „{name}“ auf diesem Rechner gestoppt.',

@@ -28,7 +28,13 @@ import { applyAcceptLimitsChange, normalizeAllowList, standingAnswers } from './
 import type { ActivityFeed } from './activity-feed.ts';
 import { prepareConsent } from './full-rights.ts';
 import { listAllowableSavedJobs, listAllowedSavedJobs, resolveAllowedCommands } from './allowed-saved-jobs.ts';
-import { applyOwnerDecision, declinedJobs, pendingApprovals, withDeclinedJob, type QuestionDependencies } from './owner-approval.ts';
+import {
+  applyOwnerDecision,
+  declinedJobs,
+  pendingApprovals,
+  withDeclinedJob,
+  type QuestionDependencies,
+} from './owner-approval.ts';
 import { effectivePolicy, latestList, type PolicyFile, type PolicyUpdate } from './owner-policy.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { peersView, type PeersViewDependencies } from './peers-view.ts';

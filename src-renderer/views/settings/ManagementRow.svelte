@@ -20,7 +20,11 @@
   title={t('settings.managementTitle')}
   value={isManaged ? t('settings.on') : t('settings.off')}
 >
-  <CheckBox checked={isManaged} text={t('settings.allowManagement')} onchange={(management) => void rules.change({ management })} />
+  <CheckBox
+    checked={isManaged}
+    text={t('settings.allowManagement')}
+    onchange={(management) => void rules.change({ management })}
+  />
   <p class="hint">{t('settings.managementHint')}</p>
   {#if changes.length > 0}
     <details>

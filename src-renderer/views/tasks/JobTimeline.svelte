@@ -62,7 +62,8 @@
     {now}
     {isCompact}
     about={!isCompact && detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
-    nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map((each) => taskNameIn(detail.job, each))[0]}
+    nameOf={({ task }) =>
+      detail.tasks.filter(({ index }) => index === task).map((each) => taskNameIn(detail.job, each))[0]}
     reasonOf={({ task, number }) =>
       detail.tasks.find(({ index }) => index === task)?.attempts.find((each) => each.number === number)?.reason}
     onopen={({ task }) => onopen(task)}

@@ -15,32 +15,32 @@
   const desktop = window.skein;
 </script>
 
-      {#if desktop && isLocal(file)}
-        {#if safeMediaType(file.name) !== null}<button
-            type="button"
-            class="button button-small button-icon"
-            title={t('jobs.openFile', { name: file.name })}
-            aria-label={t('jobs.openFile', { name: file.name })}
-            onclick={() => void showFile(app, [file.place], true)}
-          >
-            <ExternalLink size={14} />
-          </button>{/if}
-        <button
-          type="button"
-          class="button button-small button-icon"
-          title={t('jobs.revealTooltip')}
-          aria-label={t('jobs.revealFile', { name: file.name })}
-          onclick={() => void showFile(app, [file.place], false)}
-        >
-          <FolderOpen size={14} />
-        </button>
-      {:else}<button
-          type="button"
-          class="button button-small button-icon"
-          title={t('jobs.download')}
-          aria-label={t('jobs.downloadFile', { name: file.name })}
-          onclick={() =>
-            void app.notices.attempt(() => saveResults(app.client, { selector, task: file.task, path: file.path }))}
-        >
-          <Download size={14} />
-        </button>{/if}
+{#if desktop && isLocal(file)}
+  {#if safeMediaType(file.name) !== null}<button
+      type="button"
+      class="button button-small button-icon"
+      title={t('jobs.openFile', { name: file.name })}
+      aria-label={t('jobs.openFile', { name: file.name })}
+      onclick={() => void showFile(app, [file.place], true)}
+    >
+      <ExternalLink size={14} />
+    </button>{/if}
+  <button
+    type="button"
+    class="button button-small button-icon"
+    title={t('jobs.revealTooltip')}
+    aria-label={t('jobs.revealFile', { name: file.name })}
+    onclick={() => void showFile(app, [file.place], false)}
+  >
+    <FolderOpen size={14} />
+  </button>
+{:else}<button
+    type="button"
+    class="button button-small button-icon"
+    title={t('jobs.download')}
+    aria-label={t('jobs.downloadFile', { name: file.name })}
+    onclick={() =>
+      void app.notices.attempt(() => saveResults(app.client, { selector, task: file.task, path: file.path }))}
+  >
+    <Download size={14} />
+  </button>{/if}

@@ -56,10 +56,10 @@
     </div>
   {/if}
   {#if isOpen && isThere && !isTile}
-  <div class="whole">
-    {#if preview?.type === 'tests'}<TestResults report={preview.report} />
-    {:else}{#key version}<ResultPreview {selector} {file} large />{/key}{/if}
-  </div>
+    <div class="whole">
+      {#if preview?.type === 'tests'}<TestResults report={preview.report} />
+      {:else}{#key version}<ResultPreview {selector} {file} large />{/key}{/if}
+    </div>
   {/if}
 </li>
 

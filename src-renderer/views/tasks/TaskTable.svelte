@@ -80,7 +80,10 @@
             <td class="name first">
               <div class="flex items-center gap-2.5">
                 <button type="button" class="row-link" onclick={() => onopen(task.index)}>
-                  {#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskNameIn(detail.job, task)}
+                  {#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskNameIn(
+                    detail.job,
+                    task,
+                  )}
                 </button>
                 {#if !showsDetails}<span class="order-first flex"><StateMark {kind} /></span>{/if}
               </div>

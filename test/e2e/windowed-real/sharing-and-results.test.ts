@@ -112,7 +112,7 @@ describe.skipIf(!hasChromium || !hasSandbox)('the sharing rules and a job’s pa
     const { job } = await anna.api.tasks.submit({
       argv: ['cp', '{file}', '{stem}-copy.png'],
       cwd,
-      each: { type: 'files', patterns: ['*.png'] },
+      each: { type: 'files', globs: ['*.png'] },
       outputs: ['{stem}-copy.png'],
     });
     await window.go(`#/tasks/${job}`);

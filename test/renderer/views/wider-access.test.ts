@@ -20,7 +20,10 @@ it.each<[string, Partial<Access>]>([
   ['Give A full rights?', { fullRights: ['a'] }],
   ['Run the work of others without the sandbox?', { sandbox: { on: false, network: false } }],
   ['Let the work of others use the network?', { sandbox: { on: true, network: true } }],
-  ['Let the work of others reach this machine’s servers?', { sandbox: { on: true, network: true, sharesNetwork: true } }],
+  [
+    'Let the work of others reach this machine’s servers?',
+    { sandbox: { on: true, network: true, sharesNetwork: true } },
+  ],
   ['Allow any program?', { only: [] }],
   ['Also allow sh?', { only: ['ffmpeg', 'sh'] }],
   ['Run the work of others without asking?', { asks: false }],

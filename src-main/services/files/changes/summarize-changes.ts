@@ -86,7 +86,10 @@ export function summarize(
     ...noticesOf('unseen', unseen),
     ...noticesOf('to-edit', namesOf(edited)),
     ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
-    ...noticesOf('renamed', renamed.filter((name) => !left.has(name))),
+    ...noticesOf(
+      'renamed',
+      renamed.filter((name) => !left.has(name)),
+    ),
     ...noticesOf(isPreview ? 'to-delete' : 'deleted', [...namesOf(deleted), ...deletedEarlier]),
     ...leftNotices,
     ...noticesOf('waiting', waiting),

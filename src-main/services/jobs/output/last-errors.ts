@@ -56,7 +56,8 @@ export async function readErrorLine(
     .stderrTail(attempt.key, attempt.node, signal)
     .catch(fallbackOnFailure(null));
   if (stderrEnd === null) return null;
-  const line = lastErrorLine(stderrEnd);
+  // If the check of the result has failed the task, the program itself has succeeded.
+  const line = lastErrorLine(stderrEnd.remarks?.at(-1) ?? stderrEnd.text);
   // ImageMagick ends its lines with a position in its own source.
   return { text: line.replace(/ @ \w+\/\S+$/, ''), isUnreadable: peer.programs.reportsUnreadableInput(line) };
 }

@@ -118,16 +118,22 @@ export class OutputReader {
     }
   }
 
-  /** The end of an attempt's stderr, from the locally retained tail if there is one. */
-  async stderrTail(key: AttemptKey, node: NodeId, signal: AbortSignal): Promise<string> {
+  /** The end of an attempt's stderr and Skein's remarks, from the locally retained tail if there is one. */
+  async stderrTail(
+    key: AttemptKey,
+    node: NodeId,
+    signal: AbortSignal,
+  ): Promise<{ readonly text: string } & Pick<OutputRange, 'remarks'>> {
     const tail = (await this.#tailOf(key))?.stderr ?? null;
-    if (tail !== null)
-      return decodeOutput(Buffer.from(tail.base64, 'base64').subarray(-stderrTailBytes), tail.codePage);
+    if (tail !== null) {
+      const bytes = Buffer.from(tail.base64, 'base64').subarray(-stderrTailBytes);
+      return { text: decodeOutput(bytes, tail.codePage), remarks: tail.remarks };
+    }
     const range = { stream: 'stderr', offset: 0, bytesMax: stderrTailBytes, waitMs: 0, hold: false } as const;
     const first = await this.readPiece(key, node, range, signal);
     const offset = first.totalBytes - stderrTailBytes;
     const end = offset <= 0 ? first : await this.readPiece(key, node, { ...range, offset }, signal);
-    return decodeOutput(Buffer.from(end.bytes), end.codePage);
+    return { text: decodeOutput(Buffer.from(end.bytes), end.codePage), remarks: end.remarks };
   }
 
   /** The paths of files that an attempt of a local job created but no output pattern matched. */

@@ -137,7 +137,17 @@ export async function runProcess(
   const { programs, isConfined, logger } = context;
   const run = (ready: ProcessRequest): Promise<VerifiedExit | AttemptEnd> =>
     runVerified(
-      { spec, item, isWhole, probed, request: ready, folder: context.folder, launcher, programs, signal: stoppedOrLockLost },
+      {
+        spec,
+        item,
+        isWhole,
+        probed,
+        request: ready,
+        folder: context.folder,
+        launcher,
+        programs,
+        signal: stoppedOrLockLost,
+      },
       (command) => supervise(work, task, { ...ready, argv: command }, context, { attemptStopped, stoppedOrLockLost }),
     );
   // A job on every machine may be meant to change the real profile, as by installing an extension.

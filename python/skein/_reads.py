@@ -7,7 +7,7 @@ READS = frozenset("""
     swarm/overview swarm/watch swarm/invitations swarm/findLink swarm/requests swarm/recoverPlan swarm/diagnose
     peers/list peers/watch peers/ping peers/loads peers/links peers/knownPrograms peers/programs peers/closest
     outages/watch outages/preview
-    policy/get policy/offers policy/questions
+    policy/get policy/offers policy/running policy/questions
     startup/get
     host/process host/watch host/log
     management/about management/changes

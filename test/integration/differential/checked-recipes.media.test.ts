@@ -73,6 +73,13 @@ describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { time
     expect([await sh('ls'), await reasons()]).toEqual(['a.mov', [expect.stringMatching(/only 1 of the original’s 3/)]]);
   });
 
+  it('keeps its remark on a task apart from the program’s output', async () => {
+    const { sh, submit } = await library('film 2 1 take.mov; ff -i take.mov -an mute.mp4; rm take.mov');
+    await submit('audio', '--on bob');
+    expect(await sh('skein logs last --stderr 2> /dev/null')).not.toContain('no sound');
+    expect(await sh('skein logs last --stderr 2>&1')).toContain('skein: mute.mp4: This file has no sound');
+  });
+
   it('names a clip without sound, and gives each recording its own transcript', async () => {
     const { sh, cwd, submit } =
       await library(`film 2 1 take.mov; ff -i take.mov take.wav other.flac -an mute.mp4; mkdir bin

@@ -36,15 +36,18 @@ describe('a rename with --apply', slow, () => {
   it.each([
     { edited: 'a', files: 'a d e', says: /Renamed here too \(1\): c\..*kept here: a\./s, not: /too \(2\)/ },
     { edited: 'e', files: 'a b c d e', says: /kept here: a, c\./, not: /Renamed here|Replaced/ },
-  ])('names only what is on the disk after undo, an edit of $edited, and apply', async ({ edited, files, says, not }) => {
-    const { sh, said } = await workIn({ a: 'a', c: 'c', e: 'e' });
-    await sh(`skein here --apply -- sh -c 'mv a b; mv c d; echo new > e'; skein undo --yes; echo mine > ${edited}`);
-    await said('apply last --yes');
-    const summary = await said('wait last');
-    expect(await sh('ls | xargs')).toBe(files);
-    expect(summary).toMatch(says);
-    expect(summary).not.toMatch(not);
-  });
+  ])(
+    'names only what is on the disk after undo, an edit of $edited, and apply',
+    async ({ edited, files, says, not }) => {
+      const { sh, said } = await workIn({ a: 'a', c: 'c', e: 'e' });
+      await sh(`skein here --apply -- sh -c 'mv a b; mv c d; echo new > e'; skein undo --yes; echo mine > ${edited}`);
+      await said('apply last --yes');
+      const summary = await said('wait last');
+      expect(await sh('ls | xargs')).toBe(files);
+      expect(summary).toMatch(says);
+      expect(summary).not.toMatch(not);
+    },
+  );
 
   it('swaps and shifts large files without room for a copy, again and again', async () => {
     const { sh } = await workIn({ a: 'a', b: 'b', c: 'c', d: 'd' });

@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { failureSchema, fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { diagnosis } from './diagnosis.ts';
 import { diskUsageSchema } from './disk.ts';
 import { machineStatusSchema } from './machine-status.ts';
@@ -39,10 +39,16 @@ export const pairingRequestSchema = z.object({
   swarm: z.optional(z.string()),
   /** Set if this machine would give up a swarm of its own. Show `notice` before asking for approval. */
   leaves: z.optional(z.object({ notice: textSchema, losesData: z.boolean() })),
-  /** The local user has approved, and the other side has not yet. */
+  /** The other machine came with a link, so only the local user is asked. */
+  hasLink: z.optional(z.boolean()),
+  /** The local user has approved, and the machine has not joined yet. */
   agreed: z.optional(z.boolean()),
 });
 export type PairingRequest = z.infer<typeof pairingRequestSchema>;
+
+/** `failure` is absent if the machine has joined, or the local user has declined. */
+const endedPairingSchema = z.object({ id: z.string(), failure: z.optional(failureSchema) });
+export type EndedPairing = z.infer<typeof endedPairingSchema>;
 
 /** A machine on the same network with which pairing can be started in one click. */
 export const nearbyMachineSchema = z.object({
@@ -86,6 +92,8 @@ export const overviewSchema = z.object({
   }),
   /** Whether other members' tasks run in the sandbox here, and whose do not. Absent while none are accepted. */
   rights: z.optional(z.object({ sandboxed: z.boolean(), fullRights: z.array(nodeRefSchema) })),
+  /** Who can see this machine's new jobs, unless a job says otherwise. Absent outside a swarm. */
+  jobVisibility: z.optional(textSchema),
   /** Whether tasks here fetch the files that they open. Absent during the test at start-up, and on a machine that runs no tasks. */
   filesOnDemand: z.optional(
     z.object({ isOn: z.boolean(), reason: z.optional(textSchema), remedy: z.optional(textSchema) }),
@@ -151,6 +159,8 @@ export const overviewSchema = z.object({
   planQuestions: z.optional(z.array(z.object({ plan: z.number(), name: z.string(), question: questionSchema }))),
   /** Pairing requests that await the local user, whether to admit another machine or to join its swarm. */
   requests: z.array(pairingRequestSchema),
+  /** How the latest pairing requests have ended. */
+  endedRequests: z.optional(z.array(endedPairingSchema)),
   /** Machines that could join this swarm, or admit this machine to theirs. Empty if this machine may not decide that. */
   nearby: z.array(nearbyMachineSchema),
   /** One sentence on why tasks wait although machines are idle; otherwise empty. */
@@ -270,8 +280,8 @@ export const swarm = {
   /** Lists the pairing requests that await the local user. */
   requests: procedure.output(z.array(pairingRequestSchema)),
   /**
-   * Records the user's decision on a pairing request. For a nearby machine, an approval returns only once the other
-   * side has decided too. `asAdmin` admits the other machine as an admin, whatever it was invited as. With
+   * Records the user's decision on a pairing request. An approval returns once the machine has joined, and fails
+   * if it has not. `asAdmin` admits the other machine as an admin, whatever it was invited as. With
    * `fullRights`, its tasks run outside the sandbox here, once they are accepted. Approving a request with `leaves` needs
    * `force`.
    */

@@ -47,7 +47,7 @@ export function createMembershipParts(machine: MachineContext): MembershipParts 
     saveMembership: (membership) => saveMembership(home.root, membership),
     foundMembership: (swarmName) =>
       foundSwarm(identity, { name: swarmName, founderName: currentName(), now: systemClock.wall() }),
-    join: (link, signal, onWords) => joinWithLink(link, { ...self, name: currentName(), signal, onWords }),
+    join: (link, steps) => joinWithLink(link, { ...self, name: currentName(), ...steps }),
     rememberAddresses: (addresses) => rememberAddresses(home.root, addresses, logger),
     open: (opening) => openPeer(machine, opening),
     // A node must start even if its disk is full.

@@ -3,6 +3,7 @@ import {
   FailureError,
   fail,
   toFailure,
+  toResult,
   ok,
   unwrapResult,
   failureError,
@@ -26,7 +27,7 @@ import { unlessAborted } from './common/concurrency.ts';
 import { succeeds } from './common/succeeds.ts';
 import { handOverCopies } from './jobs/handover.ts';
 import { handOverVote } from './consensus/voter-handover.ts';
-import type { PeerHolder } from './common/peer-holder.ts';
+import { requirePeer, type PeerHolder } from './common/peer-holder.ts';
 import type { RunningPeer } from './running-peer.ts';
 import type { InviteParameters, MembershipControl } from './swarm/swarm-service.ts';
 import type { DepartureCleanup } from './swarm/departure-cleanup.ts';
@@ -65,6 +66,12 @@ export interface GrantedMembership {
   readonly words: readonly string[];
 }
 
+interface JoinSteps {
+  readonly signal: AbortSignal;
+  readonly onWords: (shown: WordComparison) => void;
+  readonly enter: (granted: GrantedMembership) => Promise<Result<null>>;
+}
+
 export interface PeerLifecycleOptions {
   readonly self: NodeId;
   /** The name that the node was started with, which replaces the one from an earlier swarm. */
@@ -76,7 +83,7 @@ export interface PeerLifecycleOptions {
   openMembership(folder: string): Promise<Result<MembershipSet | null>>;
   saveMembership(membership: MembershipSet): Promise<Result<void>>;
   foundMembership(name: string): Result<MembershipSet>;
-  join(link: string, signal: AbortSignal, onWords: (shown: WordComparison) => void): Promise<Result<GrantedMembership>>;
+  join(link: string, steps: JoinSteps): Promise<Result<GrantedMembership>>;
   rememberAddresses(addresses: readonly string[]): Promise<void>;
   open(opening: PeerOpening): Promise<OpenedPeer>;
   revoke(membership: MembershipSet, member: NodeId, reason: Text): Result<null>;
@@ -232,8 +239,9 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     onWords: (shown: WordComparison) => void,
   ): Promise<{ peer: RunningPeer; role: Role; words: readonly string[] }> {
     return this.#exclusively(async () => {
-      const joined = unwrapResult(await this.#options.join(link, signal, onWords));
-      return { peer: await this.#adoptMembership(joined), role: joined.role, words: joined.words };
+      const enter: JoinSteps['enter'] = (granted) => toResult(() => this.#adoptMembership(granted).then(() => null));
+      const { role, words } = unwrapResult(await this.#options.join(link, { signal, onWords, enter }));
+      return { peer: requirePeer(this), role, words };
     });
   }
 

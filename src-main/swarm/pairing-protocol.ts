@@ -9,7 +9,8 @@ import { bytesToVerificationWords } from './verification-words.ts';
 
 /**
  * The messages of the pairing protocol, over a channel that has already authenticated both ids: joiner `hello` →
- * inviter `commitment` → joiner `proof` with its nonce → inviter `reveal`, then `admitted` or `refused`.
+ * inviter `commitment` → joiner `proof` with its nonce → inviter `reveal`, then `admitted` or `refused` → joiner
+ * `joined` or `refused`.
  */
 export type PairingMessage =
   /** When pairing without a link: describes the swarm that the joiner would enter. */
@@ -27,6 +28,8 @@ export type PairingMessage =
       readonly swarm?: string | undefined;
       readonly name: string;
       readonly os: string;
+      /** The joiner will answer `admitted`. Skein 0.9 does not. */
+      readonly confirms?: true;
     }
   | { readonly type: 'commitment'; readonly commitment: string; readonly swarm?: string }
   | { readonly type: 'proof'; readonly proof: string; readonly nonce: string }
@@ -39,6 +42,8 @@ export type PairingMessage =
       readonly membership: string;
       readonly addresses: readonly string[];
     }
+  /** The joiner has stored its membership. */
+  | { readonly type: 'joined' }
   | { readonly type: 'refused'; readonly failure: Failure };
 
 /** The data that both proofs are bound to. Fresh nonces from both sides prevent replay. */
@@ -114,12 +119,14 @@ export function decodePairing(bytes: Uint8Array): PairingMessage | null {
   const named = isHex(swarm, 64) ? { swarm } : {};
   switch (type) {
     case 'hello':
-      return isDisplayName(name) && isOs(os) ? { type, ...named, name, os } : null;
+      if (!isDisplayName(name) || !isOs(os)) return null;
+      return { type, ...named, name, os, ...(fields['confirms'] === true && { confirms: true }) };
     case 'offer':
       return isHex(swarm, 64) && isDisplayName(swarmName) && isRole(role) && isDisplayName(name) && isOs(os)
         ? { type, swarm, swarmName, role, name, os }
         : null;
     case 'agreed':
+    case 'joined':
       return { type };
     case 'commitment':
       return isHex(commitment, 64) ? { type, commitment, ...named } : null;

@@ -1,10 +1,10 @@
 import { failureOf, joinSwarm, type SkeinClient } from '../../shared/contract/client.ts';
-import type { PairingRequest } from '../../shared/contract/swarm.ts';
+import type { Overview, PairingRequest } from '../../shared/contract/swarm.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { t } from '../../shared/language/i18n.ts';
 
 /** The other machine. One that is reached by a link has no name yet. */
-export type Partner = Pick<PairingRequest, 'words' | 'caution' | 'swarm'> & { readonly name: string | null };
+export type Partner = Pick<PairingRequest, 'words' | 'caution' | 'swarm' | 'hasLink'> & { readonly name: string | null };
 
 export type PairingStep =
   | { readonly kind: 'connecting'; readonly name: string | null }
@@ -21,6 +21,8 @@ export class Pairing {
   isInviting = $state(false);
   /** The pairing dialog is on the screen, in place of the invitation. */
   isShown = $state(false);
+  /** The latest request that the dialog has shown. */
+  requestId: string | null = null;
   /** Aborts when the dialog is closed. */
   #abort = new AbortController();
   /** Whether the overview has listed the request that is being compared. */
@@ -37,6 +39,7 @@ export class Pairing {
     return this.#run({ kind: 'connecting', name }, async () => {
       const { signal } = this.#abort;
       const { request: id } = await meet();
+      this.requestId = id;
       if (signal.aborted) await client.swarm.decide({ id, admit: false });
       const request = (await client.swarm.requests()).find((each) => each.id === id);
       return request === undefined ? withdrawn(name) : { kind: 'comparing', request };
@@ -48,6 +51,7 @@ export class Pairing {
     request: PairingRequest,
     rights: { asAdmin: boolean; fullRights: boolean },
   ): Promise<void> {
+    this.requestId = request.id;
     return this.#run({ kind: 'waiting', partner: request }, async () => {
       await client.swarm.decide({ id: request.id, admit: true, ...rights, force: request.leaves !== undefined });
       return { kind: 'joined', partner: request };
@@ -72,11 +76,14 @@ export class Pairing {
     });
   }
 
-  /** Notices that the other side has declined or gone while the user compares. */
-  observe(requests: readonly PairingRequest[]): void {
+  /** Notices that the request has ended while the user compares. */
+  observe({ requests, endedRequests }: Pick<Overview, 'requests' | 'endedRequests'>): void {
     if (this.step?.kind !== 'comparing') return;
     const { id, name } = this.step.request;
-    if (requests.some((request) => request.id === id)) this.#wasListed = true;
+    const ended = endedRequests?.find((request) => request.id === id);
+    // Without a failure, it was answered in another window or a terminal.
+    if (ended !== undefined) this.step = ended.failure === undefined ? null : { kind: 'failed', failure: ended.failure };
+    else if (requests.some((request) => request.id === id)) this.#wasListed = true;
     else if (this.#wasListed) this.step = withdrawn(name);
   }
 

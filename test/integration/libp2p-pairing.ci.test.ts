@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { ok } from '../../shared/domain/failure.ts';
 import { nodeId, wallTime } from '../../shared/domain/ids.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
 import { english } from '../../shared/language/message.ts';
@@ -60,8 +61,9 @@ afterEach(async () => {
 
 const open = async (autoApprove = false, machines = 1) =>
   must(await inviter.open({ role: 'worker', ttlMs: 60_000, autoApprove, machines }));
+const enter = async () => ok(null);
 const join = async (link: string) =>
-  joinWithLink(link, { identity: await createIdentity(), name: 'laptop', os: 'linux x64', now: () => now });
+  joinWithLink(link, { identity: await createIdentity(), name: 'laptop', os: 'linux x64', enter, now: () => now });
 const codeOf = (result: Awaited<ReturnType<typeof join>>): string => (result.ok ? 'joined' : result.failure.code);
 
 test('a confirmed joiner becomes a member, and both screens show the same words', async () => {
@@ -73,7 +75,8 @@ test('a confirmed joiner becomes a member, and both screens show the same words'
       identity,
       name: 'laptop',
       os: 'linux x64',
-      onWords: (comparison) => shown.push(comparison),
+      enter,
+    onWords: (comparison) => shown.push(comparison),
       now: () => now,
     }),
   );
@@ -131,7 +134,7 @@ test('an invitation for several machines admits exactly that many, even concurre
 test('a machine that missed its admission reply may retry with the same link', async () => {
   const identity = await createIdentity();
   const { link } = await open(true);
-  const again = () => joinWithLink(link, { identity, name: 'laptop', os: 'linux x64', now: () => now });
+  const again = () => joinWithLink(link, { identity, name: 'laptop', os: 'linux x64', enter, now: () => now });
   expect([codeOf(await again()), codeOf(await again())]).toEqual(['joined', 'joined']);
   expect(inviter.list()).toMatchObject([{ used: 1 }]);
   must(membership.revoke(founder, { member: identity.id, reason: 'lost', now }));
@@ -308,6 +311,7 @@ test('a joiner rejects an inviter whose nonce does not match its commitment, and
     identity: await createIdentity(),
     name: 'laptop',
     os: 'linux x64',
+    enter,
     onWords: (comparison) => shown.push(comparison),
     now: () => now,
   });

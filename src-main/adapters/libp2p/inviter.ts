@@ -18,7 +18,7 @@ import { outwardAddresses, startOnFirstFree, withFallback } from './listening.ts
 import { usableLinks } from './local-addresses.ts';
 import { PairingChannel } from './pairing-channel.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
-import { createPairingNode, pairingProtocol } from './pairing-node.ts';
+import { createPairingNode, isAnswering, pairingProtocol } from './pairing-node.ts';
 
 export interface InviterOptions extends AdmissionContext {
   /** Default: all addresses. */
@@ -215,6 +215,7 @@ class InvitationSession {
         autoApprove: this.#autoApprove,
         bothAgree: false,
         ended: this.#ended.signal,
+        isAnswering: () => isAnswering(this.#node, joiner),
       });
       if (!outcome.ok) await channel.send({ type: 'refused', failure: outcome.failure });
       await channel.finish();

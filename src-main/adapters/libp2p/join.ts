@@ -41,11 +41,13 @@ export interface JoinOptions {
    * inviter.
    */
   readonly agree?: (comparison: WordComparison, disconnected: AbortSignal) => Promise<boolean>;
+  /** Stores the membership. The inviter is told whether that has succeeded. */
+  readonly enter: (joined: JoinedSwarm) => Promise<Result<null>>;
   readonly signal?: AbortSignal;
   readonly now?: () => WallTime;
 }
 
-/** The outcome of joining: a verified membership set and initial addresses. The caller must store them. */
+/** The outcome of joining: a verified membership set and initial addresses. */
 export interface JoinedSwarm {
   readonly membership: MembershipSet;
   readonly addresses: readonly string[];
@@ -152,10 +154,10 @@ export async function requestAdmission(
   const { inviter, secret } = invitation;
   const { name, os, identity } = options;
   const joinerNonce = freshNonce();
-  await channel.send({ type: 'hello', swarm: invitation.swarm, name, os });
+  await channel.send({ type: 'hello', swarm: invitation.swarm, name, os, confirms: true });
   const first = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
   const swarm = invitation.swarm ?? readSwarmId(first);
-  if (first.type !== 'commitment' || swarm === null) return refusalOf(first);
+  if (first.type !== 'commitment' || swarm === null) return channel.failureFor(first);
   const transcript: Transcript = { swarm, inviter, joiner: identity.id, inviterNonce: first.commitment, joinerNonce };
   const proof = computePairingProof(secret, 'joiner', transcript);
   await channel.send({ type: 'proof', proof, nonce: joinerNonce });
@@ -177,7 +179,7 @@ export async function requestAdmission(
     }
   }
   const answer = await answered;
-  if (answer.type !== 'admitted') return refusalOf(answer);
+  if (answer.type !== 'admitted') return channel.failureFor(answer);
   if (!proofsMatch(answer.proof, computePairingProof(secret, 'inviter', transcript)))
     return foreign(msg('join.inviterLacksSecret'));
   const decoded = decodeMembership(answer.membership);
@@ -186,7 +188,18 @@ export async function requestAdmission(
   if (membership.swarm !== swarm) return foreign(msg('join.inviterInOtherSwarm'));
   const member = membership.member(identity.id);
   if (member === undefined) return foreign(msg('join.noValidGrant'));
-  return ok({ membership, addresses: answer.addresses, role: member.role, words: compared.value.words });
+  const joined = { membership, addresses: answer.addresses, role: member.role, words: compared.value.words };
+  const entered = await options.enter(joined);
+  await reportOutcome(channel, entered);
+  return entered.ok ? ok(joined) : entered;
+}
+
+/** Returns once the inviter has read the report and closed the stream. If it is gone, the outcome stands all the same. */
+async function reportOutcome(channel: PairingChannel, entered: Result<null>): Promise<void> {
+  await channel
+    .send(entered.ok ? { type: 'joined' } : { type: 'refused', failure: entered.failure })
+    .then(() => channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs }))
+    .catch(() => undefined);
 }
 
 /**
@@ -203,15 +216,10 @@ async function deriveComparison(
   transcript: Transcript,
 ): Promise<Result<WordComparison>> {
   const reveal = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
-  if (reveal.type !== 'reveal') return refusalOf(reveal);
+  if (reveal.type !== 'reveal') return channel.failureFor(reveal);
   if (commitmentTo(reveal.nonce) !== transcript.inviterNonce) return foreign(msg('join.inviterChangedWords'));
   return ok({ words: comparisonWords(secret, { ...transcript, inviterNonce: reveal.nonce }) });
 }
-
-const refusalOf = (message: PairingMessage): Result<never> =>
-  message.type === 'refused'
-    ? { ok: false, failure: message.failure }
-    : fail('malformed', msg('join.unexpectedInviterMessage'));
 
 const foreign = (message: Text): Result<never> => fail('invitation-foreign', message, msg('join.doNotJoin'));
 

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Libp2p, Stream } from '@libp2p/interface';
 import { defaultPorts } from '../../../shared/domain/address.ts';
-import { fail, ok } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { nodeId, swarmId, wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role, PairingAnswer } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -27,7 +28,7 @@ import { MdnsDiscovery } from './mdns.ts';
 import { isInOwnSubnet } from './own-subnets.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
 import { PairingChannel } from './pairing-channel.ts';
-import { createPairingNode, isUnknownProtocol, pairingHandshakeMs } from './pairing-node.ts';
+import { createPairingNode, isAnswering, isUnknownProtocol, pairingHandshakeMs } from './pairing-node.ts';
 import { dialInParallel } from './parallel-dial.ts';
 
 /** A machine in the local network that could join a swarm, or admit this machine to its own. */
@@ -45,8 +46,6 @@ export interface NearbyMachine {
 export interface MeetingRequest extends JoinRequest {
   /** The swarm that this machine would join. If absent, the other machine is asking to join this one's. */
   readonly swarm?: string;
-  /** Resolves once the users of both machines have decided. */
-  readonly outcome: Promise<Result<null>>;
 }
 
 export interface NearbyOptions {
@@ -70,6 +69,8 @@ interface DiscoveredMachine extends NearbyMachine {
   readonly addresses: readonly string[];
   readonly heardAt: number;
 }
+
+type Confirm = (request: Omit<MeetingRequest, 'outcome'>, signal: AbortSignal) => Promise<PairingAnswer>;
 
 /** A pairing in progress. Resolves to the id of the request shown to the user. */
 type Pairing = Promise<Result<string>>;
@@ -220,18 +221,16 @@ export class NearbyPairing {
     if (begun || this.#pairings.size >= pairingsMax || this.#inboundTimes.length >= inboundPairingsPerHour)
       return channel.close('busy');
     this.#inboundTimes.push(now);
-    await this.#pair(id, async () => channel, id, stream.protocol === inviteProtocol && this.#mayJoin);
+    const name = this.#seen.get(id)?.name ?? msg('join.otherMachine');
+    await this.#pair(id, async () => channel, name, stream.protocol === inviteProtocol && this.#mayJoin);
   }
 
   /** Runs a pairing to its end, but resolves as soon as there is a request to show to the user. */
-  #pair(id: NodeId, open: () => Promise<PairingChannel>, name: string, joins: boolean): Pairing {
+  #pair(id: NodeId, open: () => Promise<PairingChannel>, name: Text, joins: boolean): Pairing {
     if (joins && !this.#mayJoin) return Promise.resolve(hasCompany);
     const shown = Promise.withResolvers<Result<string>>();
     const outcome = Promise.withResolvers<Result<null>>();
-    const confirm = (
-      request: JoinRequest & { readonly swarm?: string },
-      signal: AbortSignal,
-    ): Promise<PairingAnswer> => {
+    const confirm: Confirm = (request, signal) => {
       const approval = this.#options.confirm({ ...request, outcome: outcome.promise }, signal);
       shown.resolve(ok(request.id));
       return approval;
@@ -254,6 +253,7 @@ export class NearbyPairing {
     void run()
       .catch((cause: unknown) => {
         this.#options.logger.debug('an exchange with a nearby machine ended early', { peer: id, cause: String(cause) });
+        if (cause instanceof FailureError) return { ok: false as const, failure: cause.failure };
         if (!joins && isUnknownProtocol(cause))
           return fail('unsupported-version', msg('join.peerTooOld', { name }), msg('join.updateAndInviteAgain'));
         return fail('peer-unreachable', msg('join.peerDisconnected', { name }), msg('join.checkSkeinRuns'));
@@ -269,7 +269,7 @@ export class NearbyPairing {
   async #runAsInviter(
     channel: PairingChannel,
     membership: MembershipSet,
-    confirm: (request: JoinRequest, signal: AbortSignal) => Promise<PairingAnswer>,
+    confirm: Confirm,
   ): Promise<Result<null>> {
     const { identity, name, os, memberAddresses, logger } = this.#options;
     if (!this.#canAdmit(membership)) return notAnAdmin;
@@ -287,17 +287,17 @@ export class NearbyPairing {
     return admitJoiner(
       channel,
       { identity, membership, memberAddresses, confirm: approve, logger },
-      { invitation, autoApprove: false, bothAgree: true, ended: this.#ended.signal },
+      { invitation, autoApprove: false, bothAgree: true, ended: this.#ended.signal, isAnswering: () => isAnswering(this.#node, channel.peer) },
     );
   }
 
   async #runAsJoiner(
     channel: PairingChannel,
-    confirm: (request: JoinRequest & { readonly swarm: string }, signal: AbortSignal) => Promise<PairingAnswer>,
+    confirm: Confirm,
   ): Promise<Result<null>> {
     const { identity, name, os, enter } = this.#options;
     const offer = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: offerTimeoutMs });
-    if (offer.type === 'refused') return { ok: false, failure: offer.failure };
+    if (offer.type === 'refused') return channel.failureFor(offer);
     if (offer.type !== 'offer') return withoutSwarm;
     const { peer } = channel;
     const about = {
@@ -321,12 +321,15 @@ export class NearbyPairing {
           if (agrees) this.#endConflicting(channel);
           return agrees;
         },
+        enter: async (granted) => {
+          if (!this.#mayJoin) return hasCompany;
+          this.#endConflicting(channel);
+          return enter(granted);
+        },
       },
     );
-    if (!this.#mayJoin) return hasCompany;
-    if (!joined.ok) return joined;
-    this.#endConflicting(channel);
-    return enter(joined.value);
+    if (joined.ok) return ok(null);
+    return this.#mayJoin ? joined : hasCompany;
   }
 
   /**
@@ -418,8 +421,8 @@ const discoveryDisabled: { readonly ok: false; readonly failure: Failure } = fai
 
 const notAnAdmin: { readonly ok: false; readonly failure: Failure } = fail(
   'not-authorised',
-  msg('join.peerIsNoAdmin'),
-  msg('join.askAdminMachine'),
+  msg('join.mayNotInvite'),
+  msg('join.askAdminToInvite'),
 );
 
 const withoutSwarm: { readonly ok: false; readonly failure: Failure } = fail(

@@ -2,11 +2,13 @@ import type { Libp2p } from '@libp2p/interface';
 import { ping } from '@libp2p/ping';
 import type { Ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { peerOf } from './connections.ts';
 import { baseLibp2pConfig, silentLibp2pLogger } from './create-node.ts';
 import { parseMultiaddr } from './endpoint.ts';
 import type { Identity } from './identity.ts';
 import type { ListenAt } from './listening.ts';
-import { abortDeadConnections } from './liveness.ts';
+import { abortDeadConnections, ping as pingConnection } from './liveness.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
 
 export const pairingProtocol = '/skein/pair/2';
@@ -18,6 +20,16 @@ export const isUnknownProtocol = (cause: unknown): boolean =>
 /** Longer than the timeout between members: a user is waiting, and the inviter may be busy with many joiners. */
 export const pairingHandshakeMs = 10_000;
 const livenessMs = 5_000;
+
+/** Whether the peer answers now. The connection to a machine that has gone to sleep stays open for a while. */
+export function isAnswering(node: Libp2p | null, peer: NodeId): Promise<boolean> {
+  const signal = AbortSignal.timeout(pairingHandshakeMs);
+  const connections = node?.getConnections().filter((connection) => peerOf(connection) === peer) ?? [];
+  return Promise.any(connections.map((connection) => pingConnection(connection, signal))).then(
+    () => true,
+    () => false,
+  );
+}
 
 interface PairingNodeOptions {
   readonly listen?: ListenAt;

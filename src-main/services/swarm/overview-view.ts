@@ -5,6 +5,7 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import { joined, phrase, sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { hiddenCommandsLevel } from '../../core/levels/feature-levels.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount, type Job } from '../../core/tasks/job.ts';
@@ -168,6 +169,7 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
       undecided: !local.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
     },
     swarm: { id: peer.membership.swarm, name: peer.membership.genesis.name },
+    jobVisibility: msg(peer.replica.state().levels.level >= hiddenCommandsLevel ? 'swarm.commandsHidden' : 'swarm.commandsVisible'),
     ...health,
     members: { total: members.length, reachable },
     versions: versionsView(peer),

@@ -158,6 +158,7 @@ export function createSwarmService({
           ? describeFilesOnDemand(machineViews.flaw, policy.current.limits)
           : undefined,
       requests: requests.list(),
+      endedRequests: requests.ended(),
       nearby: [...neighbours.list()],
       questions: holder.current === null ? [] : pendingApprovals(holder.current, policy.current, clock.wall()),
       taskQuestions: holder.current?.taskQuestions.open() ?? [],

@@ -44,6 +44,7 @@
       : t('common.joined', { name: swarm })}
   >
     <p>{app.isObserver ? t('app.observerHint') : t('pairing.nextStep')}</p>
+    {#if !app.isObserver}<p class="hint">{app.overview.view?.jobVisibility}</p>{/if}
     <div class="grid gap-1.5" {@attach ignoreEarlyInput}>
       <AutostartSwitch />
       <ManagementSwitch />

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import type { PairingRequest } from '../../../shared/contract/swarm.ts';
+  import type { Overview, PairingRequest } from '../../../shared/contract/swarm.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
@@ -37,7 +37,12 @@
     pairing.isShown = isShown;
     return () => (pairing.isShown = false);
   });
-  $effect(() => pairing.observe(overview?.requests ?? []));
+  $effect(() => {
+    const current = overview;
+    if (!current) return;
+    pairing.observe(current);
+    untrack(() => reportFailures(current));
+  });
   $effect(() => {
     if (pairing.step === null) return;
     if (app.paused) app.togglePaused();
@@ -52,6 +57,16 @@
     untrack(() => step?.kind === 'joined' && pairing.close());
   });
 
+  /** The requests in the previous overview. If one of them fails outside the dialog, a notice says why. */
+  let pending: readonly string[] = [];
+
+  function reportFailures({ requests: listed, endedRequests = [] }: Overview): void {
+    const inDialog = pairing.step === null ? null : pairing.requestId;
+    for (const { id, failure } of endedRequests)
+      if (failure !== undefined && id !== inDialog && pending.includes(id)) app.notices.bad(failure);
+    pending = listed.map(({ id }) => id);
+  }
+
   function decline({ id, words, agreed }: PairingRequest): void {
     answered = [...answered, words.join()];
     pairing.close();
@@ -64,7 +79,7 @@
       postponed = step.request.words.join();
     }
     // A confirmation has been sent, and cannot be taken back.
-    if (step?.kind === 'waiting' && step.partner.name !== null)
+    if (step?.kind === 'waiting' && step.partner.name !== null && !step.partner.hasLink)
       app.notices.good(t('pairing.goesOn', { name: step.partner.name }));
     pairing.close();
   }
@@ -92,13 +107,13 @@
     {:else if step.kind === 'joined' && hasCompany && overview?.swarm}
       <JoinedSteps partner={step.partner} swarm={overview.swarm.name} />
     {:else}
-      {const { name, words, caution } = $derived(step.partner)}
+      {const { name, words, caution, hasLink } = $derived(step.partner)}
       <PairingFrame
         at={1}
         other={name}
         title={name === null ? t('firstRun.awaitingApproval') : t('pairing.awaitingOtherSide', { name })}
       >
-        <p>{name === null ? t('firstRun.compareWords') : t('pairing.confirmThere')}</p>
+        {#if !hasLink}<p>{name === null ? t('firstRun.compareWords') : t('pairing.confirmThere')}</p>{/if}
         <PairingWords {words} {caution} />
       </PairingFrame>
     {/if}

@@ -3,6 +3,7 @@ import { failureOf, type SkeinClient } from '../../../../shared/contract/client.
 import { invitationMachinesMax, type Invitation } from '../../../../shared/contract/swarm.ts';
 import { isLoopbackOnly } from '../../../../shared/domain/address.ts';
 import { roles } from '../../../../shared/domain/member.ts';
+import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { parseChoice } from '../arguments/option-values.ts';
@@ -103,7 +104,7 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
   context.note(`Waiting for ${many ? 'them' : 'it'} to ask…`);
   let decided = 0;
   while (context.world.wall() < invitation.expiresAt) {
-    const request = (await client.swarm.requests()).find(({ swarm }) => swarm === undefined);
+    const request = (await client.swarm.requests()).find(({ swarm, agreed }) => swarm === undefined && !agreed);
     if (request === undefined) {
       if (many && !(await hasUsesLeft(client, invitation))) return exitCodes.done;
       await new Promise((resolve) => setTimeout(resolve, requestPollMs));
@@ -118,8 +119,9 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
       await decideJoinRequest(context, request.id, admit, approval);
       decided += 1;
     } catch (error) {
-      if (failureOf(error).code !== 'not-found') throw error;
-      context.note('The request is no longer pending.');
+      const { code, message } = failureOf(error);
+      if (code !== 'not-found' && code !== 'peer-unreachable') throw error;
+      context.note(english(message));
     }
   }
   if (decided > 0) return exitCodes.done;

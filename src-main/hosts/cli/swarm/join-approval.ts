@@ -3,7 +3,7 @@ import type { CliContext } from '../cli-context.ts';
 import { canPrompt, askYesOrNo } from '../terminal/prompt.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { NearbyMachine, PairingRequest } from '../../../../shared/contract/swarm.ts';
-import { formatPolicy } from '../sharing/format-policy.ts';
+import { formatMachines, formatPolicy } from '../sharing/format-policy.ts';
 import { formatAllowlist } from '../../../../shared/domain/accept-limits.ts';
 import { notePausedPlans } from '../plans/kept-plans.ts';
 
@@ -17,8 +17,7 @@ interface Approval {
 }
 
 /**
- * Sends the user's decision on a join request to the node. When pairing with a nearby machine, an approval waits for
- * the other side's.
+ * Sends the user's decision on a join request to the node. An approval waits until the machine has joined.
  */
 export async function decideJoinRequest(
   context: CliContext,
@@ -27,9 +26,10 @@ export async function decideJoinRequest(
   { asAdmin = false, fullRights = false, force = false }: Approval = {},
 ): Promise<number> {
   const { client } = await context.node();
-  const { swarm, name = '' } = (await client.swarm.requests()).find((request) => request.id === id) ?? {};
+  const { swarm, hasLink, name = '' } = (await client.swarm.requests()).find((request) => request.id === id) ?? {};
+  const awaited = hasLink === true ? `“${name}” to join` : `approval on “${name}” too, in its window or with skein requests`;
   const waiting = setTimeout(
-    () => context.note(`Waiting for approval on “${name}” too, in its window or with skein requests…`),
+    () => context.note(`Waiting for ${awaited}…`),
     waitNoticeAfterMs,
   );
   const { decided } = await client.swarm
@@ -63,7 +63,7 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
     );
     return;
   }
-  const how = (await client.sandbox.get()).on ? ', in a sandbox that hides your files' : ' with your permissions';
+  const how = await describeRights(client, policy.fullRights);
   const question = `Allow everyone in “${swarm}” to run commands on this machine${how}?`;
   const from = (await askYesOrNo(context, question)) ? 'everyone' : 'nobody';
   const management =
@@ -78,6 +78,12 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
   context.note(
     `${from === 'everyone' ? 'This machine now runs other members’ jobs.' : 'This machine runs only your own jobs.'} To change it: skein accept`,
   );
+}
+
+async function describeRights(client: SkeinClient, fullRights: readonly string[]): Promise<string> {
+  if (!(await client.sandbox.get()).on) return ' with your permissions';
+  if (fullRights.length === 0) return ', in a sandbox that hides your files';
+  return `, ${await formatMachines(client, fullRights)} with your permissions and the others in a sandbox`;
 }
 
 /** The command that pairs with a nearby machine. Of two that are each alone, either may invite the other. */

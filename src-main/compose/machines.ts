@@ -21,6 +21,7 @@ import { AutoWaker } from '../services/swarm/auto-waker.ts';
 import { folderCreatedAt } from '../services/swarm/folder-fingerprint.ts';
 import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { MachineReports } from '../services/swarm/machine-reports.ts';
+import { CoordinatorContact } from '../services/swarm/coordinator-contact.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
 import { Waker } from '../services/swarm/waker.ts';
 import { installedLocales } from '../adapters/process/local-locale.ts';
@@ -42,7 +43,7 @@ export async function createMachineParts(
   const common = { self, rpc, connected, clock: systemClock };
   const signal = options.wakeSignal ?? createWakeOnLan({ listenHost: options.listenHost });
   const survey = createAttributeProbe(home.root, async () => gpuNames(await gpus.offered, await graphics));
-  const hints = createHints(machine, stack, executor, reports);
+  const hints = createHints(machine, stack, executor, reports, await openContact(machine, stack));
   const clonesRecord = new StoredRecord(records.clones, home.root, { logger });
   return {
     attributePublisher: new AttributePublisher({
@@ -86,11 +87,19 @@ export async function createMachineParts(
   };
 }
 
+async function openContact({ logger }: MachineContext, { self, home, membership }: StackWithJobs): Promise<CoordinatorContact> {
+  const record = new StoredRecord(records.lastContact, home.root, { logger });
+  // Without a record, all that is known is that the data is no older than the membership.
+  const lastAt = (await record.read())?.at ?? membership.member(self)?.joinedAt ?? systemClock.wall();
+  return new CoordinatorContact({ clock: systemClock, lastAt, save: (at) => record.write({ at }) });
+}
+
 function createHints(
   { load: history }: MachineContext,
   { self, network, membership, replica, diskTiming, connected }: StackWithJobs,
   executor: TaskExecutor,
   reports: MachineReports,
+  contact: CoordinatorContact,
 ): HintExchange {
   return new HintExchange({
     self,
@@ -105,6 +114,7 @@ function createHints(
       return 1 - availableBytes / totalBytes;
     },
     reports,
+    contact,
     ownSpeed: createSpeedProbe(),
     committed: () => replica.status().committed,
     sync: () => diskTiming.percentiles(),

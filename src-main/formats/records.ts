@@ -322,6 +322,14 @@ export const swarmRecords = {
     ifDamaged: 'ignore',
     isHint: true,
   }),
+  lastContact: defineRecord({
+    file: '.skein-contact.json',
+    about: 'when this machine last heard from a coordinator, which gives the age of its data',
+    format: json(z.object({ at: timeField })),
+    bytesMax: KiB,
+    ifDamaged: 'ignore',
+    isHint: true,
+  }),
   linkRates: defineRecord({
     file: 'links.json',
     about: 'the measured rates of this machine’s links',

@@ -179,7 +179,7 @@ export function warnIfStale(context: CliContext, frame: Dated): void {
   context.note(
     context.paint(
       'warn',
-      `The coordinator is unreachable: this is the last known state, ${Math.round(ageMs / 1_000)} s old.`,
+      `The coordinator is unreachable: this is the last known state, ${formatTimeSpan(ageMs)} old.`,
     ),
   );
 }
@@ -189,3 +189,4 @@ export const writeAndFlush = (stream: OutputStream, data: string | Uint8Array): 
   new Promise((resolve) => stream.write(data, () => resolve()));
 
 export { usageError as usage } from '../../../shared/domain/failure.ts';
+import { formatTimeSpan } from './terminal/format.ts';

@@ -24,4 +24,5 @@ export interface PeerHints {
   leaseLeftMs(session: SessionId, ttlMs: number): number | null;
   coordinatorSince(): { readonly at: number; readonly reason: Text };
   coordinatorSilentMs(): number;
+  dataAgeMs(): number;
 }

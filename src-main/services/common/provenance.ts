@@ -16,7 +16,7 @@ export interface Frame<View> {
 
 export interface ProvenanceDependencies {
   readonly replica: { status(): { readonly applied: number; readonly coordinator: NodeId | null } };
-  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'dataAgeMs'>;
 }
 
 /** For state that only this machine has, so that the coordinator is not consulted. */
@@ -26,7 +26,7 @@ export const localProvenance: Provenance = { consistency: 'local', ageMs: 0, slo
 export function provenanceOf(peer: ProvenanceDependencies | null): Provenance {
   if (peer === null) return localProvenance;
   const { applied, coordinator } = peer.replica.status();
-  const ageMs = peer.hints.coordinatorSilentMs();
+  const ageMs = peer.hints.dataAgeMs();
   return {
     consistency: coordinator === null ? 'stale' : 'quorum',
     ageMs: coordinator === null ? ageMs : 0,

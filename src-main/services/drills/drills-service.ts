@@ -11,7 +11,7 @@ import type { Drills } from './drills.ts';
 type Frame = ReturnType<SkeinServices['outages']['watch']> extends AsyncIterable<infer One> ? One : never;
 
 export interface OutagesDependencies extends OutageEffectsDependencies {
-  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'dataAgeMs'>;
   readonly drills: Drills;
 }
 

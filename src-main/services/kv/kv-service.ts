@@ -38,7 +38,7 @@ export interface KvDependencies {
   readonly replica: Replica;
   readonly sessionManager: Pick<SessionManager, 'held' | 'waitUntilHeld'>;
   readonly exclusiveLocks: ExclusiveLocks;
-  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'dataAgeMs'>;
 }
 
 /** The API of the swarm's key-value store. */
@@ -153,7 +153,7 @@ function replicaProvenance(peer: KvDependencies): Provenance {
   const { applied, coordinator } = peer.replica.status();
   return {
     consistency: coordinator === null ? 'stale' : 'local',
-    ageMs: peer.hints.coordinatorSilentMs(),
+    ageMs: peer.hints.dataAgeMs(),
     slot: applied,
   };
 }

@@ -54,7 +54,7 @@ export interface LocksDependencies extends LocksViewDependencies {
   readonly sessionManager: SessionManager;
   readonly exclusiveLocks: ExclusiveLocks;
   readonly lockDelayReleaser: LockDelayReleaser;
-  readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'absenceOf' | 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'absenceOf' | 'dataAgeMs'>;
 }
 
 /** The lock API for users and scripts. A hold lasts exactly as long as its caller keeps reading the stream. */

@@ -36,7 +36,7 @@ export interface QueuesDependencies {
   readonly sessionManager: SessionManager;
   readonly exclusiveLocks: ExclusiveLocks;
   readonly store: ContentStore;
-  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'dataAgeMs'>;
   readonly largeBodies: LargeMessageBodies;
 }
 

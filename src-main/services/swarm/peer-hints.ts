@@ -12,6 +12,7 @@ import { messages } from '../../formats/requests.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { PeerHints, ReplicaStatement } from '../common/peer-hints.ts';
+import type { CoordinatorContact } from './coordinator-contact.ts';
 import type { MachineReports } from './machine-reports.ts';
 
 export const loadTopic = 'skein/load/1';
@@ -56,6 +57,7 @@ export interface PeerHintsOptions {
   /** Returns the fraction of the memory that is in use. */
   readonly ownMemory: () => number;
   readonly reports: Pick<MachineReports, 'of' | 'announce'>;
+  readonly contact: Pick<CoordinatorContact, 'ageMs' | 'setHeard' | 'tick' | 'stop'>;
   readonly ownSpeed: () => MachineSpeed;
   /** This machine's committed slot and, in `sync`, its disk latency. Published for display on other machines. */
   readonly committed: () => number;
@@ -105,9 +107,10 @@ export class HintExchange implements PeerHints {
     this.#pingSome();
   }
 
-  stop(): void {
+  stop(): Promise<void> {
     this.#cancelSample?.();
     this.#cancelPing?.();
+    return this.#options.contact.stop();
   }
 
   load(node: NodeId): PeerLoadReport | null {
@@ -200,10 +203,16 @@ export class HintExchange implements PeerHints {
   }
 
   coordinatorHeard(isHeard: boolean): void {
+    this.#options.contact.setHeard(isHeard);
     this.#coordinatorLostAt = isHeard ? null : (this.#coordinatorLostAt ?? this.#options.clock.now());
   }
 
-  /** Returns 0 while there is a coordinator. */
+  /** How long ago this machine's copy of the state was last current, even if that was before a restart. */
+  dataAgeMs(): number {
+    return this.#options.contact.ageMs;
+  }
+
+  /** Counts from this process's start at most. Returns 0 while there is a coordinator. */
   coordinatorSilentMs(): number {
     return this.#coordinatorLostAt === null ? 0 : this.#options.clock.now() - this.#coordinatorLostAt;
   }
@@ -211,6 +220,7 @@ export class HintExchange implements PeerHints {
   /** Samples this machine's load, and publishes a report if one is due. */
   #sample(): void {
     const { clock, connected, running, self, committed, members } = this.#options;
+    this.#options.contact.tick();
     const load = this.#options.ownLoad();
     this.#loads.set(self, { load, running: running(), memoryPercent: this.#memoryPercent, heardAt: clock.now() });
 

@@ -19,7 +19,7 @@ export interface TopicsDependencies {
   readonly clock: Clock;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly hints: Pick<PeerHints, 'dataAgeMs'>;
   readonly topics: Topics;
 }
 

@@ -9,7 +9,7 @@ import { usage, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTimeAgo } from '../terminal/format.ts';
+import { formatTimeAgo, formatTimeSpan } from '../terminal/format.ts';
 import type { WatchFlags } from './kv-watch-command.ts';
 import { rulerFor } from '../terminal/text-width.ts';
 import { defaultLimit } from '../terminal/list-limit.ts';
@@ -245,7 +245,7 @@ const readValue = async (context: CliContext, value: string): Promise<string> =>
 /** Reports the age of a read from the local replica. A quorum read prints no warning. */
 function warnIfLocalRead(context: CliContext, { consistency, ageMs, slot }: Provenance): void {
   if (consistency === 'quorum' || context.format !== 'table') return;
-  const age = consistency === 'local' ? 'as of' : `${Math.round(ageMs / 1_000)} s old, as of`;
+  const age = consistency === 'local' ? 'as of' : `${formatTimeSpan(ageMs)} old, as of`;
   context.note(context.paint('warn', `This machine’s own copy, ${age} #${slot}.`));
 }
 

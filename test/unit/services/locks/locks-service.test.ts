@@ -59,7 +59,7 @@ describe('a lock held through an API call', () => {
       earlierTasksEnded: true,
     });
     const network = { peers: () => [] };
-    const hints = { leaseLeftMs: () => null, absenceOf: () => null, coordinatorSilentMs: () => 0 };
+    const hints = { leaseLeftMs: () => null, absenceOf: () => null, dataAgeMs: () => 0 };
     const peer = {
       self: replica.self,
       replica,

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeId } from '../../../../shared/domain/ids.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
+import { CoordinatorContact } from '../../../../src-main/services/swarm/coordinator-contact.ts';
 import { HintExchange } from '../../../../src-main/services/swarm/peer-hints.ts';
 import { HeldClock } from '../../runtime/fakes.ts';
 
@@ -28,6 +29,7 @@ function tenMinutesAmong(
     ownSpeed: () => ({ core: 1 }),
     ownMemory: () => 0.5,
     reports: { of: () => null, announce: () => undefined },
+    contact: new CoordinatorContact({ clock, lastAt: 0, save: async () => undefined }),
     ownLoad,
     committed: () => (slot += entries),
     sync: () => null,
@@ -62,6 +64,7 @@ test('a machine announces sleep or shutdown, and the others remember that until 
     ownSpeed: () => ({ core: 1 }),
     ownMemory: () => 0.5,
     reports: { of: () => null, isManaged: () => undefined, announce: () => undefined },
+    contact: new CoordinatorContact({ clock, lastAt: 0, save: async () => undefined }),
     onLoadSampled: () => undefined,
     sessions: () => createState().sessions,
     renewed: () => undefined,

@@ -27,7 +27,7 @@ async function start(): Promise<LocalReplica> {
     sessionManager,
     exclusiveLocks: new ExclusiveLocks({ replica, sessionManager, clock }),
     membership: new FakeMembership([]),
-    hints: { coordinatorSilentMs: () => clock.now() },
+    hints: { dataAgeMs: () => clock.now() },
   };
   const kv = createKvService(holderOf(peer), new ChangeNotifier(clock));
   const barrier = createBarriers({ holder: holderOf(peer), kv, clock, stopping: new AbortController().signal });

@@ -1,5 +1,7 @@
 import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import type { Instant } from '../machine/time.ts';
+import { countEntries, nextEntrySlot } from './epochs.ts';
+import type { EpochCut } from './voters.ts';
 
 /** An entry waits at most this long for its second copy; then it is chosen with one copy and reported as such. */
 export const copyWaitMs = 200;
@@ -76,8 +78,9 @@ export class BackupCopies {
   }
 
   /** Returns the entries up to `committed` that would be lost with this machine's disk; null if there are none. */
-  singleCopyRange(committed: Slot): SingleCopyRange | null {
+  singleCopyRange(committed: Slot, cuts: readonly EpochCut[]): SingleCopyRange | null {
     const through = this.#copiedThrough ?? this.#knownFrom;
-    return committed > through ? { firstSlot: slot(through + 1), count: committed - through } : null;
+    const count = countEntries(through, committed, cuts);
+    return count > 0 ? { firstSlot: nextEntrySlot(through, cuts), count } : null;
   }
 }

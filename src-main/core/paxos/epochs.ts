@@ -127,6 +127,16 @@ export function firstConfigOf(
   return { epoch, id: last.id + 1, firstSlot: slot(committed + epochJumpSlots + 1), voters, cuts };
 }
 
+/** Counts the entries after slot `after` up to `through`. The slots that a new epoch has skipped hold none. */
+export function countEntries(after: number, through: number, cuts: readonly EpochCut[]): number {
+  const skipped = cuts.map(({ lastSlot }) => Math.min(through, lastSlot + epochJumpSlots) - Math.max(after, lastSlot));
+  return skipped.reduce((count, slots) => count - Math.max(0, slots), Math.max(0, through - after));
+}
+
+/** The slot of the first entry after `after`. */
+export const nextEntrySlot = (after: number, cuts: readonly EpochCut[]): Slot =>
+  slot(cuts.reduce((last, { lastSlot }) => (last >= lastSlot ? Math.max(last, lastSlot + epochJumpSlots) : last), after) + 1);
+
 /** Returns the last slot of an ended epoch that was carried over into a later one; null if the epoch has not ended. */
 export function lastSlotOfEpoch(epoch: number, cuts: readonly EpochCut[]): Slot | null {
   return cuts.find((cut) => cut.epoch >= epoch)?.lastSlot ?? null;

@@ -334,7 +334,9 @@ export class Proposer<Payload> {
 
   /** Entries that only this disk is known to hold; null if there are none, or with several voters. */
   get singleCopies(): SingleCopyRange | null {
-    return this.#state.type === 'leading' ? (this.#state.copies?.singleCopyRange(this.#log.committed) ?? null) : null;
+    const state = this.#state;
+    if (state.type !== 'leading') return null;
+    return state.copies?.singleCopyRange(this.#log.committed, state.config.cuts) ?? null;
   }
 
   #takeChosen(now: Instant, state: Leading<Payload>): Entry<Payload>[] {

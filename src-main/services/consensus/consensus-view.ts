@@ -2,6 +2,7 @@ import type { ConsensusView, ReplicaView } from '../../../shared/contract/consen
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import { joined, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { countEntries } from '../../core/paxos/epochs.ts';
 import { quorumOf, findVoter, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
@@ -52,7 +53,8 @@ export function consensusView(peer: ConsensusViewDependencies): Unrendered<Conse
       applied,
       snapshot: peer.coordinationHistory.snapshot,
       journalBytes: peer.journalBytes(),
-      singleCopies: singleCopiesOf(peer, config),
+      // A swarm of one machine is shown as alone instead.
+      singleCopies: peer.membership.members().length > 1 ? known.singleCopies : null,
       comparedSlot: known.comparedSlot,
     },
     divergences: divergencesOf(peer, committed),
@@ -121,7 +123,7 @@ function replicaView(
     incarnation: seat?.incarnation ?? null,
     reachable,
     committed,
-    lagEntries: committed === null ? null : Math.max(0, here - committed),
+    lagEntries: committed === null ? null : countEntries(committed, here, config?.cuts ?? []),
     saidAgeMs: committed === null ? null : ageMs,
     roundTripMs: self ? 0 : peer.hints.roundTripMs(node),
     sync: self ? (own === null ? null : { p50Ms: own.p50Ms, p99Ms: own.p99Ms }) : (reported?.sync ?? null),
@@ -147,21 +149,6 @@ function quorumView(
     words:
       describeLostVotes(peer) ?? describeFaultTolerance(count, reachable, needed, mayFail, soleVoterName(peer, config)),
   };
-}
-
-/** The committed slots that exist only on the sole voter. Null in a one-machine swarm, which is shown as alone instead. */
-function singleCopiesOf(
-  peer: ConsensusViewDependencies,
-  config: VoterConfig | null,
-): Unrendered<ConsensusView>['log']['singleCopies'] {
-  const only = config?.voters.length === 1 ? config.voters[0]?.node : undefined;
-  const others = peer.membership.members().filter((member) => member.id !== only);
-  if (only === undefined || others.length === 0) return null;
-  const { committed } = peer.replica.status();
-  const held = (node: NodeId): number =>
-    node === peer.self ? committed : (peer.replica.progress().get(node) ?? peer.hints.replica(node)?.slot ?? 0);
-  const second = Math.max(...others.map((member) => held(member.id)));
-  return second >= committed ? null : { firstSlot: second + 1, count: committed - second };
 }
 
 /** The name of the only voter; empty if there are several. */

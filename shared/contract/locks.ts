@@ -99,11 +99,13 @@ const nameSchema = z.string().check(z.minLength(1), z.maxLength(200));
 
 const namesSchema = z.array(nameSchema).check(z.minLength(1), z.maxLength(16));
 
+export const labelCharsMax = 200;
+
 const requestFields = {
   name: nameSchema,
   /** Further locks in the same mode, acquired all or none in one log entry. */
   also: z._default(z.array(nameSchema).check(z.maxLength(15)), []),
-  label: z._default(z.string().check(z.maxLength(200)), ''),
+  label: z._default(z.string().check(z.maxLength(labelCharsMax)), ''),
   mode: z._default(modeSchema, 'exclusive'),
   /** For mode `permit`: the maximum number of concurrent holders. */
   permits: z._default(z.int().check(z.gte(1), z.lte(1_000)), 1),

@@ -7,11 +7,13 @@ import { createInviter, type Inviter, type IssuedInvitation } from '../adapters/
 import { joinWithLink } from '../adapters/libp2p/join.ts';
 import { NearbyPairing } from '../adapters/libp2p/nearby-pairing.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { records } from '../formats/records.ts';
 import { PeerLifecycle } from '../services/peer-lifecycle.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
 import { DepartureCleanup } from '../services/swarm/departure-cleanup.ts';
 import { PairingRequests } from '../services/swarm/pairing-requests.ts';
 import { saveUndeliveredFiles } from '../services/swarm/undelivered-files.ts';
+import { StoredRecord } from '../store/record.ts';
 import { foundSwarm, openMembership, saveMembership } from '../swarm/membership-file.ts';
 import { omitUndefined } from './consensus.ts';
 import { describeLeftBehind } from './left-behind.ts';
@@ -39,6 +41,7 @@ export function createMembershipParts(machine: MachineContext): MembershipParts 
   const lifecycle: PeerLifecycle = new PeerLifecycle({
     self: identity.id,
     name: options.name === undefined ? undefined : name,
+    chosenName: new StoredRecord(records.chosenName, home.root, { logger }),
     home,
     logger,
     clock: systemClock,

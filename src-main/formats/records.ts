@@ -96,6 +96,14 @@ export const machineRecords = {
     bytesMax: 32 * MiB,
     ifDamaged: 'ignore',
   }),
+  chosenName: defineRecord({
+    file: '.skein-name.json',
+    about: 'the name that you chose for this machine before it was in a swarm',
+    // `startedAs` is the name that the node had been started with. Starting it with another one replaces the choice.
+    format: json(z.object({ name: z.string(), startedAs: z.optional(z.string()) })),
+    bytesMax: KiB,
+    ifDamaged: 'ignore',
+  }),
   departure: defineRecord({
     file: '.skein-departure.json',
     about: 'present while the other members’ data is being deleted, so that this goes on after a restart',

@@ -18,6 +18,7 @@ import { msg } from '../../shared/language/msg.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { StoredRecord } from '../store/record.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { WordComparison } from '../swarm/pairing-protocol.ts';
 import type { ChangeNotifier } from './common/live-view.ts';
@@ -76,6 +77,7 @@ export interface PeerLifecycleOptions {
   readonly self: NodeId;
   /** The name that the node was started with, which replaces the one from an earlier swarm. */
   readonly name: string | undefined;
+  readonly chosenName: Pick<StoredRecord<{ name: string; startedAs?: string | undefined }>, 'read' | 'write' | 'remove'>;
   readonly home: SwarmHome;
   readonly logger: Logger;
   readonly clock: Clock;
@@ -132,9 +134,10 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     return this.#nameIn(this.current?.membership) ?? this.#name;
   }
 
-  nameSelf(name: string): void {
+  async nameSelf(name: string): Promise<void> {
     this.#name = name;
     this.#options.changes.changed();
+    await this.#options.chosenName.write({ name, startedAs: this.#options.name });
   }
 
   #nameIn(membership: MembershipSet | undefined): string | undefined {
@@ -167,6 +170,8 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   async #loadLastMembership(): Promise<void> {
     await this.#completeDeparture();
+    const chosen = await this.#options.chosenName.read();
+    if (chosen !== null && [undefined, chosen.startedAs].includes(this.#options.name)) this.#name = chosen.name;
     const folder = await lastArchivedMembership(this.#options.home);
     // A journal is left if the membership file was moved aside by hand.
     await this.#options.bindPermissions(null, folder !== null || existsSync(this.#options.home.journal));
@@ -398,6 +403,8 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     const membership = peer?.membership ?? (await this.#storedMembership());
     const at = membership === null ? (cleanup.begunAt ?? clock.wall()) : clock.wall();
     if (membership !== null) {
+      // The name in the swarm that ends is newer.
+      await this.#options.chosenName.remove();
       await this.#options.saveUndelivered(membership, peer);
       await cleanup.begin(membership, at);
     }

@@ -65,7 +65,7 @@ export interface SwarmDependencies
 /** The operations by which a machine enters and leaves a swarm. Each ends with either a running peer or none. */
 export interface MembershipControl {
   /** Sets the name that this machine takes into its next swarm. */
-  nameSelf(name: string): void;
+  nameSelf(name: string): Promise<void>;
   /** Fails with `already-exists` while this machine is in a swarm. */
   found(name: string): Promise<{ readonly membership: MembershipSet }>;
   join(
@@ -201,7 +201,7 @@ export function createSwarmService({
       const name = input.name.trim();
       if (!isDisplayName(name))
         throw usageError(msg('swarm.invalidName', { max: nameCharsMax }), msg('swarm.chooseOtherName'));
-      membershipControl.nameSelf(name);
+      await membershipControl.nameSelf(name);
       return { name };
     },
     create: async ({ name }) => {

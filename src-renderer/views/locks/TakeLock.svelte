@@ -1,5 +1,7 @@
 <script lang="ts">
   import { typedName } from '../../format/names.ts';
+  import { labelCharsMax } from '../../../shared/contract/locks.ts';
+  import { limitLength } from '../../components/limit-length.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { StoredValue } from '../../state/stored-value.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
@@ -57,6 +59,7 @@
     <span class="label">{t('locks.forWhatOptional')}</span><input
       class="field"
       bind:value={() => label, (typed) => (draft.value = { name, label: typed })}
+      {@attach limitLength(label, labelCharsMax)}
     /><span class="hint">
       {t('locks.noteHint')}
     </span>

@@ -1,5 +1,7 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
+  import { limitLength } from '../../components/limit-length.ts';
+
   /** A field for the reason for an irreversible action. `note` says who will read it. */
   let {
     value = $bindable(),
@@ -7,11 +9,6 @@
     required = false,
     lengthMax,
   }: { value: string; note?: string; required?: boolean; lengthMax: number } = $props();
-
-  /** `maxlength` would cut a paste without a word. */
-  function refuseIfTooLong(field: HTMLInputElement): void {
-    field.setCustomValidity(value.length > lengthMax ? t('app.reasonTooLong', { max: lengthMax }) : '');
-  }
 </script>
 
 <label>
@@ -20,7 +17,7 @@
   </span><input
     class="field"
     bind:value
-    {@attach refuseIfTooLong}
+    {@attach limitLength(value, lengthMax)}
     {required}
     placeholder={required ? note : undefined}
   />

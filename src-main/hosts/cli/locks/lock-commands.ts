@@ -144,7 +144,7 @@ function runUnderLock(context: CliContext, flags: HoldFlags, name: string, isLat
   const request = parseRequest(flags, name);
   const argv = requireCommand(context, name);
   // The label goes into the consensus log, which every member reads.
-  const label = (flags.label ?? basename(publicProgramOf(argv[0] ?? ''))).slice(0, labelCharsMax);
+  const label = flags.label ?? basename(publicProgramOf(argv[0] ?? '')).slice(0, labelCharsMax);
   return holdAndRun(context, { ...request, label }, { argv, isLatch });
 }
 

@@ -17,6 +17,7 @@ import {
   type LockClaim,
   type LockClient,
 } from './lock-wait-queue.ts';
+import { describeLockLoss, type LockEnded } from './describe-lock-loss.ts';
 
 /** A client that requests a lock again within this time is expected to keep doing so. */
 export const reacquireWindowMs = 100;
@@ -127,7 +128,7 @@ export class LockClaims {
     for (const change of event.events) {
       if (change.type === 'session-ended') this.#reconcile();
       else if (change.type === 'lock-granted') this.#advanceByName(change.name);
-      else if (change.type === 'lock-ended') this.#onEnded(change.name, change, change.cause);
+      else if (change.type === 'lock-ended') this.#onEnded(change);
     }
   }
 
@@ -310,11 +311,11 @@ export class LockClaims {
     });
   }
 
-  #onEnded(name: LockName, ended: Pick<LockClaim, 'session' | 'owner'>, cause: string): void {
-    const queue = this.#queues.get(name);
+  #onEnded(ended: LockEnded): void {
+    const queue = this.#queues.get(ended.name);
     const claim = queue?.claims.find((each) => isSameClaim(each, ended));
     if (queue === undefined) return;
-    if (claim !== undefined) this.#lose(queue, claim, msg('coordination.lockRevoked', { cause }));
+    if (claim !== undefined) this.#lose(queue, claim, describeLockLoss(this.#options.state(), ended));
     else if (queue.ended.has(ended.owner)) this.#onReleaseCommitted(ended.owner);
     this.#advance(queue);
   }

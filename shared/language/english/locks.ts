@@ -90,5 +90,8 @@ export const locks = {
   'locks.heldByYou': 'Held by you',
   'locks.alreadyYours': 'You hold this lock already.',
   'locks.waitingAgain': 'You are waiting for “{name}” again.',
+  'locks.waitInterrupted': 'The wait for “{name}” was interrupted.',
+  'locks.waitInterruptedHint': 'It goes on by itself, from the end of the queue.',
+  'locks.waitEnded': 'You no longer wait for “{name}”. {reason}',
   'locks.waitingAgainHint': 'Reloading the page moved you to the end of the queue.',
 };

@@ -95,5 +95,8 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.heldByYou': 'Von dir gehalten',
   'locks.alreadyYours': 'Du hast diese Sperre schon.',
   'locks.waitingAgain': 'Du wartest wieder auf „{name}“.',
+  'locks.waitInterrupted': 'Das Warten auf „{name}“ wurde unterbrochen.',
+  'locks.waitInterruptedHint': 'Es geht von selbst weiter, am Ende der Warteschlange.',
+  'locks.waitEnded': 'Du wartest nicht mehr auf „{name}“. {reason}',
   'locks.waitingAgainHint': 'Das Neuladen der Seite hat dich ans Ende der Schlange gestellt.',
 };

@@ -208,7 +208,7 @@ class GrantWatch {
       if (change.type === 'session-ended' && change.session === this.#request.session) this.#loseQueuePosition();
       if (change.type === 'lock-granted' && this.#isMine(change)) this.granted(change.token);
       if (change.type === 'lock-ended' && this.#isMine(change))
-        this.#lose(msg('coordination.lockRevoked', { cause: change.cause }));
+        this.#lose(describeLockLoss(this.#replica.state(), change));
     }
   }
 

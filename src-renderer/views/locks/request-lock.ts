@@ -1,5 +1,7 @@
+import { failureOf } from '../../../shared/contract/client.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { isOwnHold } from '../../../shared/domain/lock-status.ts';
-import { t } from '../../../shared/language/i18n.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { formatRoute } from '../../state/router.svelte.ts';
 
@@ -14,7 +16,14 @@ export async function requestLock(app: App, name: string, label: string): Promis
   const lock = app.locks.view?.locks.find((each) => each.name === name);
   // The page of a closed window exists only until the attempt ends.
   await app.notices.attempt(async () => {
-    if (!(await app.lockRequests.acquire(app.client, name, label, lock?.permits ?? null))) return;
+    const onInterrupted = (): void => app.notices.good(t('locks.waitInterrupted', { name }), t('locks.waitInterruptedHint'));
+    const isGranted = await app.lockRequests
+      .acquire(app, { name, label, permits: lock?.permits ?? null, onInterrupted })
+      .catch((error: unknown) => {
+        const { code, message, hint } = failureOf(error);
+        throw failureError(code, t('locks.waitEnded', { name, reason: translated(message) }), hint, error);
+      });
+    if (!isGranted) return;
     const title = t('locks.acquired', { name });
     const hint = t('locks.acquiredHint');
     app.notices.good(title, hint);

@@ -1,6 +1,9 @@
 export const coordination = {
-  'coordination.lockRevoked': 'the lock was revoked: {cause}',
   'coordination.lockRevokedWhileAway': 'the lock was revoked while this machine was disconnected',
+  'coordination.lockForced': 'it was force-released',
+  'coordination.lockForcedBy': 'it was force-released {remark}',
+  'coordination.lockReleased': 'another program on this machine released it',
+  'coordination.lockTaskEnded': 'the task that held it has ended',
   'coordination.keyWithoutSession':
     'This machine has no valid session now, so it cannot create a key that is tied to one.',
   'coordination.waitForCoordinator': 'Wait until a coordinator is reachable again.',

@@ -1,8 +1,11 @@
 import type { coordination as english } from '../../english/node/coordination.ts';
 
 export const coordination: Record<keyof typeof english, string> = {
-  'coordination.lockRevoked': 'die Sperre wurde beendet: <t>{cause}</t>',
   'coordination.lockRevokedWhileAway': 'die Sperre wurde beendet, während dieser Rechner keinen Kontakt hatte',
+  'coordination.lockForced': 'sie wurde zwangsweise freigegeben',
+  'coordination.lockForcedBy': 'sie wurde zwangsweise freigegeben, {remark}',
+  'coordination.lockReleased': 'ein anderes Programm auf diesem Rechner hat sie freigegeben',
+  'coordination.lockTaskEnded': 'die Aufgabe, die sie hielt, ist beendet',
   'coordination.keyWithoutSession':
     'Dieser Rechner hat gerade keine gültige Sitzung, also kann kein Schlüssel mit ihr enden.',
   'coordination.waitForCoordinator': 'Warte, bis wieder ein Koordinator zu hören ist.',

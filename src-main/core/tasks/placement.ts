@@ -420,7 +420,7 @@ function assignmentOf(
 
 /** Prefetched tasks that are waiting for a slot are not counted. */
 export const describeSlotUsage = ({ slots }: Worker, used: TaskResources): Text =>
-  msg('placement.slotsUsed', { used: Math.min(used.slots, slots), slots });
+  msg(slots === 1 ? 'placement.slotUsed' : 'placement.slotsUsed', { used: Math.min(used.slots, slots), slots });
 
 function describePolicy({ assign, policy }: JobSpec, hasEstimate: boolean): Text {
   if (hasEstimate) return msg('placement.fastest');

@@ -40,6 +40,7 @@ export interface AppliedEntry {
 }
 
 export class CoordinationHistory {
+  readonly #self: NodeId;
   readonly #clock: Clock;
   readonly #name: (node: NodeId) => string;
   #events: CoordinationEvent[] = [];
@@ -57,7 +58,8 @@ export class CoordinationHistory {
   #snapshot: { readonly slot: number; readonly at: number | null } | null;
 
   /** `snapshotSlot` is the slot of the snapshot that this node started from; null if it has the whole log. */
-  constructor(clock: Clock, name: (node: NodeId) => string, snapshotSlot: number | null) {
+  constructor(self: NodeId, clock: Clock, name: (node: NodeId) => string, snapshotSlot: number | null) {
+    this.#self = self;
     this.#clock = clock;
     this.#name = name;
     this.#noCoordinatorSince = clock.now();
@@ -163,8 +165,8 @@ export class CoordinationHistory {
       const before = this.#coordinator;
       this.#noCoordinatorSince ??= now;
       this.#coordinator = null;
-      const text =
-        before === null ? msg('log.noCoordinator') : msg('log.coordinatorLost', { machine: this.#name(before) });
+      const ended = before === this.#self ? 'log.coordinatorSteppedDown' : 'log.coordinatorLost';
+      const text = before === null ? msg('log.noCoordinator') : msg(ended, { machine: this.#name(before) });
       this.#addEvent('silence', { node: before, text, reason });
       return;
     }

@@ -151,10 +151,10 @@ export class ActivityFeed {
       case 'session-ended':
         return this.#describeSessionEnd(change);
       case 'lock-granted': {
-        // Keep only a lock's latest grant and release: some locks change hands a thousand times a minute, and would push out all
-        // other entries.
+        // Keep only each machine's latest grant and release of a lock: some locks change hands a thousand times a minute,
+        // and would push out all other entries.
         const text = msg('swarm.lockGranted', { name: change.name, node: this.#nodeOf(change.session) });
-        return { kind: 'lock', text, key: `granted:${change.name}` };
+        return { kind: 'lock', text, key: `granted:${ownerOf(change.session)}:${change.name}` };
       }
       case 'lock-ended':
         return this.#describeLockEnd(change);
@@ -226,7 +226,7 @@ export class ActivityFeed {
     const lock = { name, node: this.#nodeOf(session) };
     if (cause === 'forced') return { kind: 'lock', text: msg('swarm.lockForced', lock) };
     if (cause !== 'session-ended')
-      return { kind: 'lock', text: msg('swarm.lockReleased', lock), key: `released:${name}` };
+      return { kind: 'lock', text: msg('swarm.lockReleased', lock), key: `released:${ownerOf(session)}:${name}` };
     const isGone = this.#departed.has(ownerOf(session));
     return { kind: 'lock', text: msg(isGone ? 'swarm.lockOfFormerMember' : 'swarm.lockEnded', lock) };
   }

@@ -49,6 +49,7 @@ export const coordination = {
   'lock.heldForReading': 'held for reading by {who}',
   'lock.untilReleased': 'until it is released',
   'lock.permitsUsed': '{count} of {permits} shares in use',
+  'lock.permitUsed': '{count} of 1 share in use',
   'lock.jobOn': 'a task of job {job} on {machine}',
   'lock.you': 'you',
   'lock.personAt': 'someone at {machine}',

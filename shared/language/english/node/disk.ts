@@ -2,6 +2,7 @@ export const disk = {
   'disk.hashesMismatch': 'the hashes do not match file {hash}',
   'disk.fetchElsewhere': 'fetch it from another member',
   'disk.piecesMissing': '{missing} pieces of {path} are missing',
+  'disk.pieceMissing': '1 piece of {path} is missing',
   'disk.fileShrank': '{path} got shorter while it was read.',
   'disk.tryAgain': 'Try again.',
   'disk.missingFromStore': '{path} is missing from the file store.',

@@ -54,6 +54,7 @@ export const coordination: Record<keyof typeof english, string> = {
   'lock.heldForReading': 'zum Lesen gehalten von <t>{who}</t>',
   'lock.untilReleased': 'bis sie zurückgegeben wird',
   'lock.permitsUsed': '{count} von {permits} Anteilen belegt',
+  'lock.permitUsed': '{count} von 1 Anteil belegt',
   'lock.jobOn': 'einer Aufgabe von Auftrag {job} auf {machine}',
   'lock.you': 'dir',
   'lock.personAt': 'jemandem an {machine}',

@@ -4,6 +4,7 @@ export const disk: Record<keyof typeof english, string> = {
   'disk.hashesMismatch': 'das sind nicht die Prüfsummen des Inhalts {hash}',
   'disk.fetchElsewhere': 'hol es von einem anderen Mitglied',
   'disk.piecesMissing': '{missing} Stücke von {path} fehlen',
+  'disk.pieceMissing': '1 Stück von {path} fehlt',
   'disk.fileShrank': '{path} wurde kürzer, während es gelesen wurde.',
   'disk.tryAgain': 'Versuch es noch einmal.',
   'disk.missingFromStore': '{path} ist aus dem Dateispeicher verschwunden.',

@@ -22,9 +22,11 @@ export const drill: Record<keyof typeof english, string> = {
   'drill.tasksMove': 'Die Aufgaben {tasks} gehen an {name}',
   'drill.manyTasksMove': 'Die Aufgaben {tasks} und {count} weitere gehen an {name}',
   'drill.doneSoFar': 'Bisher sind {done} von {all} Aufgaben fertig.',
+  'drill.doneSoFarOfOne': 'Bisher ist {done} von 1 Aufgabe fertig.',
   'drill.noJobRan':
     'Inzwischen lief kein Auftrag, also konnte keiner verloren gehen. Starte einen, und zieh den Stecker noch einmal.',
   'drill.noneMissing': '{done} von {all} Aufgaben sind fertig, jede einmal. Keine fehlt.',
+  'drill.onlyTaskNotMissing': 'Die Aufgabe ist noch nicht fertig, und sie fehlt nicht.',
   'drill.taskDone': 'Die Aufgabe ist fertig, einmal: Nichts ging verloren.',
   'drill.allTasksDone': 'Alle {all} Aufgaben sind fertig, jede einmal: Nichts ging verloren.',
   'drill.tasksMissing': 'Auftrag {id} hat {listed} seiner {taskCount} Aufgaben.',

@@ -30,7 +30,7 @@ const applied = (at: number): NodeEvent => ({
 describe('the coordination history', () => {
   it('records each coordinator, the reason, and the preceding time without one', async () => {
     const clock = new ManualClock();
-    const record = new CoordinationHistory(clock, String, null);
+    const record = new CoordinationHistory(nodeId('self'), clock, String, null);
     record.record(coordinates(ada, 'no voter of higher rank answered'));
     await clock.advance(5_000);
     record.record(coordinates(null, 'its connection was closed'));
@@ -47,7 +47,7 @@ describe('the coordination history', () => {
   });
 
   it('keeps the latest divergence of each machine and explains its consequence', () => {
-    const record = new CoordinationHistory(new ManualClock(), String, null);
+    const record = new CoordinationHistory(nodeId('self'), new ManualClock(), String, null);
     const checkpoint = { epoch: 0, slot: slot(1_000), chain: newChain(slot(0)), state: '' };
     const found = (at: number, settled: boolean): NodeEvent => ({
       type: 'diverged',
@@ -71,7 +71,7 @@ describe('the coordination history', () => {
   });
 
   it('keeps a bounded number of events and entries, the newest first', () => {
-    const record = new CoordinationHistory(new ManualClock(), String, 7);
+    const record = new CoordinationHistory(nodeId('self'), new ManualClock(), String, 7);
     for (let at = 1; at <= 1_000; at++) {
       record.record(coordinates(at % 2 === 0 ? ada : null, String(at)));
       record.record(applied(at));
@@ -108,4 +108,11 @@ describe('disk sync timing', () => {
     expect(timing.percentiles()).toEqual({ p50Ms: 51, p99Ms: 100, worstMs: 100, writes: 100 });
     expect(timed.bytes).toBe(12);
   });
+});
+
+it('does not say that a machine has lost contact with itself', () => {
+  const anna = nodeId('anna');
+  const history = new CoordinationHistory(anna, new ManualClock(), String, null);
+  for (const coordinator of [anna, null]) history.record({ type: 'coordinator-changed', coordinator, ballot: null, reason: '' });
+  expect(english(history.events()[0]?.text)).toBe('anna ended its term as coordinator');
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { contentHash, lockName, sessionId, slot } from '../../../../shared/domain/ids.ts';
+import { contentHash, lockName, nodeId, sessionId, slot } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { StateEvent } from '../../../../src-main/core/state-machine/events.ts';
 import { ActivityFeed } from '../../../../src-main/services/swarm/activity-feed.ts';
@@ -30,6 +30,24 @@ it('lists only the latest grant and release of each lock, so that a busy lock do
     '…self released the lock “rare”',
     '…self took the lock “rare”',
     '…self is online',
+  ]);
+});
+
+it('says who had taken a lock after it has passed to another machine', () => {
+  const replica = new LocalReplica();
+  const activity = activityOf(replica);
+  replica.onEvent((event) => activity.onEvent(event));
+  const [first, second] = ['anna', 'boris'].map((name) => {
+    const own = sessionId(`${name}#aa.1`);
+    replica.apply({ type: 'session-opened', session: own, node: nodeId(name), name, ttlMs: 1_000, capacity });
+    return { name: lockName('printer'), session: own, owner: name };
+  });
+  for (const claim of [first!, second!]) replica.apply({ type: 'lock-requested', ...claim, label: '', wait: true });
+  replica.apply({ type: 'lock-abandoned', ...first! });
+  expect(english(activity.entries().map(({ text }) => text)).slice(0, 3)).toEqual([
+    '…boris took the lock “printer”',
+    '…anna released the lock “printer”',
+    '…anna took the lock “printer”',
   ]);
 });
 

@@ -1,7 +1,15 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { failureSchema, fencedFields, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import {
+  failureSchema,
+  fencedFields,
+  nodeRefSchema,
+  procedure,
+  textSchema,
+  viewOf,
+  wallTimeSchema,
+} from './common-schemas.ts';
 import { diagnosis } from './diagnosis.ts';
 import { diskUsageSchema } from './disk.ts';
 import { machineStatusSchema } from './machine-status.ts';

@@ -93,7 +93,10 @@ function holding({ holders, permits }: LockFacts, self: string | undefined): Tex
     ? msg('lock.heldForReading', { who })
     : msg('lock.held', { who });
   const until = holders.every(({ keeps }) => keeps) ? [msg('lock.untilReleased')] : [];
-  const share = permits === null ? [] : [msg(permits === 1 ? 'lock.permitUsed' : 'lock.permitsUsed', { count: holders.length, permits })];
+  const share =
+    permits === null
+      ? []
+      : [msg(permits === 1 ? 'lock.permitUsed' : 'lock.permitsUsed', { count: holders.length, permits })];
   return joined([joined([held, ...until], ', '), ...share], '; ');
 }
 

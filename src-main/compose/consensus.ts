@@ -145,7 +145,12 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
     members: memberIds,
   });
   const activity = new ActivityFeed(systemClock, membership, (id) => replica.state().tasks.job(id));
-  const coordinationHistory = new CoordinationHistory(machine.identity.id, systemClock, nameOf, recovered.snapshot?.slot ?? null);
+  const coordinationHistory = new CoordinationHistory(
+    machine.identity.id,
+    systemClock,
+    nameOf,
+    recovered.snapshot?.slot ?? null,
+  );
   const diskTiming = new DiskTiming();
   const driver: Driver = createDriver({
     node,

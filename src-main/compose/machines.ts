@@ -87,7 +87,10 @@ export async function createMachineParts(
   };
 }
 
-async function openContact({ logger }: MachineContext, { self, home, membership }: StackWithJobs): Promise<CoordinatorContact> {
+async function openContact(
+  { logger }: MachineContext,
+  { self, home, membership }: StackWithJobs,
+): Promise<CoordinatorContact> {
   const record = new StoredRecord(records.lastContact, home.root, { logger });
   // Without a record, all that is known is that the data is no older than the membership.
   const lastAt = (await record.read())?.at ?? membership.member(self)?.joinedAt ?? systemClock.wall();

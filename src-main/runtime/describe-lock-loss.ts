@@ -7,7 +7,10 @@ import type { SwarmStateView } from '../core/state-machine/state.ts';
 export type LockEnded = Extract<StateEvent, { type: 'lock-ended' }>;
 
 /** Tells a holder why it no longer has its lock: for a forced release, who forced it and why. */
-export function describeLockLoss({ locks }: Pick<SwarmStateView, 'locks'>, { name, owner, token, cause }: LockEnded): Text {
+export function describeLockLoss(
+  { locks }: Pick<SwarmStateView, 'locks'>,
+  { name, owner, token, cause }: LockEnded,
+): Text {
   switch (cause) {
     case 'forced': {
       const tenure = locks.get(name)?.history.find((past) => past.token === token && past.owner === owner);

@@ -77,7 +77,10 @@ export interface PeerLifecycleOptions {
   readonly self: NodeId;
   /** The name that the node was started with, which replaces the one from an earlier swarm. */
   readonly name: string | undefined;
-  readonly chosenName: Pick<StoredRecord<{ name: string; startedAs?: string | undefined }>, 'read' | 'write' | 'remove'>;
+  readonly chosenName: Pick<
+    StoredRecord<{ name: string; startedAs?: string | undefined }>,
+    'read' | 'write' | 'remove'
+  >;
   readonly home: SwarmHome;
   readonly logger: Logger;
   readonly clock: Clock;

@@ -30,7 +30,10 @@ export class LockRequests {
   }
 
   /** Resolves with true once the lock is held, and with false if the wait was cancelled. Throws a FailureError. */
-  async acquire(node: { readonly client: SkeinClient }, { name, label, permits, onInterrupted }: LockWait): Promise<boolean> {
+  async acquire(
+    node: { readonly client: SkeinClient },
+    { name, label, permits, onInterrupted }: LockWait,
+  ): Promise<boolean> {
     if (this.#pending.has(name)) return false;
     const abort = new AbortController();
     const { signal } = abort;

@@ -4,7 +4,9 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import { t } from '../../shared/language/i18n.ts';
 
 /** The other machine. One that is reached by a link has no name yet. */
-export type Partner = Pick<PairingRequest, 'words' | 'caution' | 'swarm' | 'hasLink'> & { readonly name: string | null };
+export type Partner = Pick<PairingRequest, 'words' | 'caution' | 'swarm' | 'hasLink'> & {
+  readonly name: string | null;
+};
 
 export type PairingStep =
   | { readonly kind: 'connecting'; readonly name: string | null }
@@ -82,7 +84,8 @@ export class Pairing {
     const { id, name } = this.step.request;
     const ended = endedRequests?.find((request) => request.id === id);
     // Without a failure, it was answered in another window or a terminal.
-    if (ended !== undefined) this.step = ended.failure === undefined ? null : { kind: 'failed', failure: ended.failure };
+    if (ended !== undefined)
+      this.step = ended.failure === undefined ? null : { kind: 'failed', failure: ended.failure };
     else if (requests.some((request) => request.id === id)) this.#wasListed = true;
     else if (this.#wasListed) this.step = withdrawn(name);
   }

@@ -76,7 +76,7 @@ test('a confirmed joiner becomes a member, and both screens show the same words'
       name: 'laptop',
       os: 'linux x64',
       enter,
-    onWords: (comparison) => shown.push(comparison),
+      onWords: (comparison) => shown.push(comparison),
       now: () => now,
     }),
   );

@@ -266,11 +266,7 @@ export class NearbyPairing {
     return pairing;
   }
 
-  async #runAsInviter(
-    channel: PairingChannel,
-    membership: MembershipSet,
-    confirm: Confirm,
-  ): Promise<Result<null>> {
+  async #runAsInviter(channel: PairingChannel, membership: MembershipSet, confirm: Confirm): Promise<Result<null>> {
     const { identity, name, os, memberAddresses, logger } = this.#options;
     if (!this.#canAdmit(membership)) return notAnAdmin;
     const { swarm, genesis } = membership;
@@ -287,14 +283,17 @@ export class NearbyPairing {
     return admitJoiner(
       channel,
       { identity, membership, memberAddresses, confirm: approve, logger },
-      { invitation, autoApprove: false, bothAgree: true, ended: this.#ended.signal, isAnswering: () => isAnswering(this.#node, channel.peer) },
+      {
+        invitation,
+        autoApprove: false,
+        bothAgree: true,
+        ended: this.#ended.signal,
+        isAnswering: () => isAnswering(this.#node, channel.peer),
+      },
     );
   }
 
-  async #runAsJoiner(
-    channel: PairingChannel,
-    confirm: Confirm,
-  ): Promise<Result<null>> {
+  async #runAsJoiner(channel: PairingChannel, confirm: Confirm): Promise<Result<null>> {
     const { identity, name, os, enter } = this.#options;
     const offer = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: offerTimeoutMs });
     if (offer.type === 'refused') return channel.failureFor(offer);

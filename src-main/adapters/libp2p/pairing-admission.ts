@@ -168,7 +168,9 @@ async function awaitApproval(
   const id = randomBytes(4).toString('hex');
   const request = { id, member: channel.peer, name, os, ...shown, role, at: timeOf(context) };
   const decide = async (): Promise<PairingAnswer | 'aborted'> => {
-    const answer = await context.confirm(bothAgree ? request : { ...request, hasLink: true }, signal).catch(() => false);
+    const answer = await context
+      .confirm(bothAgree ? request : { ...request, hasLink: true }, signal)
+      .catch(() => false);
     if (!answer || ((await agreed) && (await isAnswering()))) return answer;
     joinerLeft.abort();
     return 'aborted';

@@ -135,7 +135,10 @@ export function countEntries(after: number, through: number, cuts: readonly Epoc
 
 /** The slot of the first entry after `after`. */
 export const nextEntrySlot = (after: number, cuts: readonly EpochCut[]): Slot =>
-  slot(cuts.reduce((last, { lastSlot }) => (last >= lastSlot ? Math.max(last, lastSlot + epochJumpSlots) : last), after) + 1);
+  slot(
+    cuts.reduce((last, { lastSlot }) => (last >= lastSlot ? Math.max(last, lastSlot + epochJumpSlots) : last), after) +
+      1,
+  );
 
 /** Returns the last slot of an ended epoch that was carried over into a later one; null if the epoch has not ended. */
 export function lastSlotOfEpoch(epoch: number, cuts: readonly EpochCut[]): Slot | null {

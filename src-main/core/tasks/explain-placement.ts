@@ -107,7 +107,13 @@ function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVe
   const live = liveCount(job.counts);
   if (waiting === 0 && live === 0)
     return msg('placement.jobStatus', { state: describeEnd(shownStateOf(view.tasks, job)) });
-  const running = live === 0 ? '' : msg(job.taskCount === 1 ? 'placement.onlyTaskOnMachine' : 'placement.tasksOnMachines', { live, taskCount: job.taskCount });
+  const running =
+    live === 0
+      ? ''
+      : msg(job.taskCount === 1 ? 'placement.onlyTaskOnMachine' : 'placement.tasksOnMachines', {
+          live,
+          taskCount: job.taskCount,
+        });
   if (waiting === 0) return running;
   return sentences(running, msg('placement.waitingCount', { waiting }), waitingSentence(view, job, machines));
 }

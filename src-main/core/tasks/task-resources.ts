@@ -77,16 +77,25 @@ export function describeShortage(capacity: TaskResources, used: TaskResources, w
   if (used.slots + wanted.slots > capacity.slots)
     return used.slots < capacity.slots
       ? msg('placement.slotsShort', { used: used.slots, slots: capacity.slots, needed: wanted.slots })
-      : msg(slots === 1 ? 'placement.slotUsed' : 'placement.slotsUsed', { used: capacity.slots, slots: capacity.slots });
+      : msg(slots === 1 ? 'placement.slotUsed' : 'placement.slotsUsed', {
+          used: capacity.slots,
+          slots: capacity.slots,
+        });
   if (used.cores + wanted.cores > capacity.cores)
-    return msg(capacity.cores === 1 ? 'placement.onlyCoreInUse' : 'placement.coresInUse', { used: used.cores, total: capacity.cores });
+    return msg(capacity.cores === 1 ? 'placement.onlyCoreInUse' : 'placement.coresInUse', {
+      used: used.cores,
+      total: capacity.cores,
+    });
   if (used.memoryBytes + wanted.memoryBytes > capacity.memoryBytes)
     return msg('placement.memoryInUse', {
       used: byteAmount(used.memoryBytes),
       total: byteAmount(capacity.memoryBytes),
     });
   return used.gpus + wanted.gpus > capacity.gpus
-    ? msg(capacity.gpus === 1 ? 'placement.onlyGpuInUse' : 'placement.gpusInUse', { used: used.gpus, total: capacity.gpus })
+    ? msg(capacity.gpus === 1 ? 'placement.onlyGpuInUse' : 'placement.gpusInUse', {
+        used: used.gpus,
+        total: capacity.gpus,
+      })
     : null;
 }
 

@@ -160,7 +160,8 @@ function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): Te
 }
 
 function describeFaultTolerance(count: number, reachable: number, needed: number, mayFail: number, lone: Text): Text {
-  if (reachable < needed) return msg(count === 1 ? 'log.onlyVoterUnreachable' : 'log.noQuorum', { reachable, count, needed });
+  if (reachable < needed)
+    return msg(count === 1 ? 'log.onlyVoterUnreachable' : 'log.noQuorum', { reachable, count, needed });
   if (count === 1) return msg('log.singleVoter', { voter: lone });
   const off = count - reachable;
   if (off === 0 && mayFail > 0) return msg('log.votersMayFail', { mayFail, count });
@@ -182,7 +183,12 @@ function describeBlockedWork(
   const waitingTasks = tasks.jobs().reduce((sum, job) => sum + job.counts.waiting, 0);
   const waiters = locks.list().reduce((sum, lock) => sum + waitersOf(lock).length, 0);
   const names = missing.map((voter) => nodeRef(peer.membership, voter.node).name);
-  const lines = [msg(config.voters.length === 1 ? 'log.waitingForOnlyVoter' : 'log.waitingForVoters', { names: joined(names, ' or '), quorum: quorumOf(config) })];
+  const lines = [
+    msg(config.voters.length === 1 ? 'log.waitingForOnlyVoter' : 'log.waitingForVoters', {
+      names: joined(names, ' or '),
+      quorum: quorumOf(config),
+    }),
+  ];
   if (waitingTasks > 0)
     lines.push(waitingTasks === 1 ? msg('log.oneTaskWaits') : msg('log.tasksWait', { count: waitingTasks }));
   if (waiters > 0) lines.push(waiters === 1 ? msg('log.oneRequestWaits') : msg('log.requestsWait', { count: waiters }));

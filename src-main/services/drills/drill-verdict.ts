@@ -28,7 +28,13 @@ export function summarizeDrillProgress(
 ): NonNullable<Unrendered<DrillReport>['result']> {
   const jobs = jobsOf(tasks, ids);
   const all = sum(jobs, ({ taskCount }) => taskCount);
-  return { good: true, text: msg(all === 1 ? 'drill.doneSoFarOfOne' : 'drill.doneSoFar', { done: sum(jobs, ({ counts }) => counts.succeeded), all }) };
+  return {
+    good: true,
+    text: msg(all === 1 ? 'drill.doneSoFarOfOne' : 'drill.doneSoFar', {
+      done: sum(jobs, ({ counts }) => counts.succeeded),
+      all,
+    }),
+  };
 }
 
 /** Checks in the log, task by task, that these jobs lost no task and completed none twice. */
@@ -43,7 +49,8 @@ export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNulla
   if (problems.length > 0) return { good: false, text: joined(problems.slice(0, sentencesMax), ' ') };
   const all = sum(jobs, ({ taskCount }) => taskCount);
   const done = sum(jobs, ({ counts }) => counts.succeeded);
-  if (done < all) return { good: true, text: msg(all === 1 ? 'drill.onlyTaskNotMissing' : 'drill.noneMissing', { done, all }) };
+  if (done < all)
+    return { good: true, text: msg(all === 1 ? 'drill.onlyTaskNotMissing' : 'drill.noneMissing', { done, all }) };
   return {
     good: true,
     text: all === 1 ? msg('drill.taskDone') : msg('drill.allTasksDone', { all }),

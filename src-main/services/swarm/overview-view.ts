@@ -169,7 +169,9 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
       undecided: !local.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
     },
     swarm: { id: peer.membership.swarm, name: peer.membership.genesis.name },
-    jobVisibility: msg(peer.replica.state().levels.level >= hiddenCommandsLevel ? 'swarm.commandsHidden' : 'swarm.commandsVisible'),
+    jobVisibility: msg(
+      peer.replica.state().levels.level >= hiddenCommandsLevel ? 'swarm.commandsHidden' : 'swarm.commandsVisible',
+    ),
     ...health,
     members: { total: members.length, reachable },
     versions: versionsView(peer),

@@ -73,7 +73,11 @@ export class PairingRequests {
     const open = this.#open.get(id);
     if (open === undefined) {
       const { failure } = this.#ended.find((ended) => ended.id === id) ?? {};
-      return fail('not-found', failure?.message ?? msg('swarm.requestGone'), failure?.hint ?? msg('swarm.maybeAnswered'));
+      return fail(
+        'not-found',
+        failure?.message ?? msg('swarm.requestGone'),
+        failure?.hint ?? msg('swarm.maybeAnswered'),
+      );
     }
     // A program that approves every request expects to admit machines, not to give up its swarm.
     const leaves = admit && !force && open.machine.swarm !== undefined ? this.#leftBehind() : undefined;

@@ -16,7 +16,8 @@ export async function requestLock(app: App, name: string, label: string): Promis
   const lock = app.locks.view?.locks.find((each) => each.name === name);
   // The page of a closed window exists only until the attempt ends.
   await app.notices.attempt(async () => {
-    const onInterrupted = (): void => app.notices.good(t('locks.waitInterrupted', { name }), t('locks.waitInterruptedHint'));
+    const onInterrupted = (): void =>
+      app.notices.good(t('locks.waitInterrupted', { name }), t('locks.waitInterruptedHint'));
     const isGranted = await app.lockRequests
       .acquire(app, { name, label, permits: lock?.permits ?? null, onInterrupted })
       .catch((error: unknown) => {

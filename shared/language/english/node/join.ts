@@ -73,7 +73,8 @@ export const join = {
   'join.membershipListTooLong': 'A membership list has at most {max} records.',
   'join.notAnAdmin': 'This machine may not {what}: it is not an admin of the swarm.',
   'join.askAdmin': 'Ask an admin to do it.',
-  'join.invitationForOtherSwarm': 'The invitation is for a different swarm than the one that the inviting machine is in.',
+  'join.invitationForOtherSwarm':
+    'The invitation is for a different swarm than the one that the inviting machine is in.',
   'join.askThatSwarm': 'Ask a member of that swarm for an invitation.',
   'join.invitationRevoked': 'The invitation was revoked.',
   'join.invitationUsed': 'The invitation has already been used.',

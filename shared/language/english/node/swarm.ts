@@ -30,8 +30,10 @@ export const swarm = {
   'swarm.machineInBand': '{machine} in band {band}',
   'swarm.ranksChanged': 'Coordinator preference, from 0 to 4: {moved}',
   'swarm.levelRaised': 'All machines are updated: the new features are available',
-  'swarm.commandsHidden': 'All members see which programs you run. Admins also see your commands and results, and the machines that may run a job get its command and files.',
-  'swarm.commandsVisible': 'All members see your commands, until every machine is up to date. Admins also see your results, and the machines that may run a job get its files.',
+  'swarm.commandsHidden':
+    'All members see which programs you run. Admins also see your commands and results, and the machines that may run a job get its command and files.',
+  'swarm.commandsVisible':
+    'All members see your commands, until every machine is up to date. Admins also see your results, and the machines that may run a job get its files.',
   'swarm.raisedToBase':
     'The swarm now uses the features of Skein 0.9. A machine with an older version must be updated before it takes part again',
   'swarm.tasksDone': '{succeeded} of {taskCount} tasks done',

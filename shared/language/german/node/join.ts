@@ -43,7 +43,8 @@ export const join: Record<keyof typeof english, string> = {
   'join.keepAwake': 'Halte beide Rechner wach und im Netz, und versuch es noch einmal.',
   'join.peerReports': '{name} meldet: „{reason}“',
   'join.notConfirmedByJoiner': '{name} wurde aufgenommen, hat den Beitritt aber nicht bestätigt.',
-  'join.listedAnyway': '{name} steht in der Liste der Rechner. Bleibt er offline, lass ihn erneut beitreten oder entferne ihn.',
+  'join.listedAnyway':
+    '{name} steht in der Liste der Rechner. Bleibt er offline, lass ihn erneut beitreten oder entferne ihn.',
   'join.notConfirmedInTime': 'Niemand hat sich rechtzeitig entschieden.',
   'join.inviterDeclined': 'Der einladende Rechner hat nein gesagt.',
   'join.compareWords': 'Vergleiche die Wörter auf beiden Bildschirmen und bitte um eine neue Einladung.',

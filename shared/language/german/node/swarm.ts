@@ -33,8 +33,10 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.machineInBand': '{machine} in Gruppe {band}',
   'swarm.ranksChanged': 'Als Koordinator gefragt, von 0 bis 4: <t>{moved}</t>',
   'swarm.levelRaised': 'Alle Rechner sind aktualisiert: Die neuen Funktionen stehen bereit',
-  'swarm.commandsHidden': 'Alle Mitglieder sehen, welche Programme du ausführst. Admins sehen auch deine Befehle und Ergebnisse, und Rechner, die einen Auftrag ausführen dürfen, erhalten seinen Befehl und seine Dateien.',
-  'swarm.commandsVisible': 'Alle Mitglieder sehen deine Befehle, bis jeder Rechner aktuell ist. Admins sehen auch deine Ergebnisse, und Rechner, die einen Auftrag ausführen dürfen, erhalten seine Dateien.',
+  'swarm.commandsHidden':
+    'Alle Mitglieder sehen, welche Programme du ausführst. Admins sehen auch deine Befehle und Ergebnisse, und Rechner, die einen Auftrag ausführen dürfen, erhalten seinen Befehl und seine Dateien.',
+  'swarm.commandsVisible':
+    'Alle Mitglieder sehen deine Befehle, bis jeder Rechner aktuell ist. Admins sehen auch deine Ergebnisse, und Rechner, die einen Auftrag ausführen dürfen, erhalten seine Dateien.',
   'swarm.raisedToBase':
     'Der Schwarm nutzt jetzt die Funktionen von Skein 0.9. Ein Rechner mit einer älteren Version muss aktualisiert werden, bevor er wieder teilnimmt',
   'swarm.tasksDone': '{succeeded} von {taskCount} Aufgaben fertig',

@@ -88,7 +88,13 @@ export class PartialFile implements IncomingBlob {
 
   async finish(hold?: BlobPin): Promise<Result<StoredBlob>> {
     if (this.missing > 0)
-      return fail('internal', msg(this.missing === 1 ? 'disk.pieceMissing' : 'disk.piecesMissing', { missing: this.missing, path: this.#path }));
+      return fail(
+        'internal',
+        msg(this.missing === 1 ? 'disk.pieceMissing' : 'disk.piecesMissing', {
+          missing: this.missing,
+          path: this.#path,
+        }),
+      );
     this.#closed = true;
     await this.#file.close();
     const stored = await this.#owner.keep(hold);

@@ -27,11 +27,9 @@ export async function decideJoinRequest(
 ): Promise<number> {
   const { client } = await context.node();
   const { swarm, hasLink, name = '' } = (await client.swarm.requests()).find((request) => request.id === id) ?? {};
-  const awaited = hasLink === true ? `“${name}” to join` : `approval on “${name}” too, in its window or with skein requests`;
-  const waiting = setTimeout(
-    () => context.note(`Waiting for ${awaited}…`),
-    waitNoticeAfterMs,
-  );
+  const awaited =
+    hasLink === true ? `“${name}” to join` : `approval on “${name}” too, in its window or with skein requests`;
+  const waiting = setTimeout(() => context.note(`Waiting for ${awaited}…`), waitNoticeAfterMs);
   const { decided } = await client.swarm
     .decide({ id, admit, ...(asAdmin && { asAdmin }), ...(fullRights && { fullRights }), ...(force && { force }) })
     .finally(() => clearTimeout(waiting));

@@ -113,6 +113,7 @@ describe('disk sync timing', () => {
 it('does not say that a machine has lost contact with itself', () => {
   const anna = nodeId('anna');
   const history = new CoordinationHistory(anna, new ManualClock(), String, null);
-  for (const coordinator of [anna, null]) history.record({ type: 'coordinator-changed', coordinator, ballot: null, reason: '' });
+  for (const coordinator of [anna, null])
+    history.record({ type: 'coordinator-changed', coordinator, ballot: null, reason: '' });
   expect(english(history.events()[0]?.text)).toBe('anna ended its term as coordinator');
 });

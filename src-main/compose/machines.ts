@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import { wallTime } from '../../shared/domain/ids.ts';
 import { restrictsCommands } from '../../shared/domain/accept-limits.ts';
 import { gpuNames } from '../adapters/process/gpus.ts';
 import { readMachineMemory } from '../adapters/process/machine-memory.ts';
@@ -94,7 +95,7 @@ async function openContact(
   const record = new StoredRecord(records.lastContact, home.root, { logger });
   // Without a record, all that is known is that the data is no older than the membership.
   const lastAt = (await record.read())?.at ?? membership.member(self)?.joinedAt ?? systemClock.wall();
-  return new CoordinatorContact({ clock: systemClock, lastAt, save: (at) => record.write({ at }) });
+  return new CoordinatorContact({ clock: systemClock, lastAt, save: (at) => record.write({ at: wallTime(at) }) });
 }
 
 function createHints(

@@ -74,7 +74,6 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.dhtRecords,
     parts.recordHandover,
     parts.ownInstances,
-    parts.hints,
     parts.reports,
     parts.autoWaker,
     parts.cloneDetector,
@@ -90,7 +89,7 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.packages,
   ])
     part.stop();
-  await Promise.all([parts.topics.stop(), parts.linkRates.stop(), parts.taskActivities.stop()]);
+  await Promise.all([parts.hints.stop(), parts.topics.stop(), parts.linkRates.stop(), parts.taskActivities.stop()]);
   await parts.delivery.stop();
   await parts.recorder.stop();
   await parts.recovery.stop();

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { ok } from '../../shared/domain/failure.ts';
+import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
@@ -18,6 +18,7 @@ interface Machine {
   readonly near: NearbyPairing;
   readonly requests: PairingRequests;
   membership: MembershipSet | null;
+  isDiskFull?: boolean;
 }
 
 let desk: Machine;
@@ -40,6 +41,7 @@ async function machine(name: string, inSwarm: boolean): Promise<Machine> {
       memberAddresses: () => [],
       confirm: (request, signal) => requests.confirm(request, signal),
       enter: async ({ membership }) => {
+        if (made.isDiskFull === true) return fail('disk-full', 'The disk of this machine is full.');
         made.membership = membership;
         return ok(null);
       },
@@ -121,6 +123,24 @@ test('a denial on either side admits nobody, and the other side is notified', as
   await decide(laptop, false);
   expect(codeOf(await admitting)).toBe('peer-unreachable');
   expect([laptop.membership, desk.membership?.members().length]).toEqual([null, 1]);
+});
+
+test('the inviter does not report a join that the joiner could not complete', async () => {
+  laptop.isDiskFull = true;
+  must(await desk.near.meet(laptop.id));
+  expect(english(await Promise.all([decide(desk, true), decide(laptop, true)]))).toMatchObject([
+    { failure: { message: 'laptop reports: “The disk of this machine is full.”' } },
+    { failure: { message: 'The disk of this machine is full.' } },
+  ]);
+});
+
+test('a request whose machine has gone ends with the reason, and names the machine', async () => {
+  must(await desk.near.meet(laptop.id));
+  await expect.poll(() => laptop.requests.list()).toHaveLength(1);
+  await desk.near.stop();
+  await expect
+    .poll(() => english(laptop.requests.ended()[0]?.failure?.message))
+    .toMatch(/^desk was disconnected|^The request was not confirmed/);
 });
 
 test('started on both sides at once, pairing gives one request with one set of words', async () => {

@@ -141,7 +141,8 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
   if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
     const asking = machines.filter(({ verdict }) => awaitsConsent(verdict)).map(({ name }) => name);
     if (asking.length > 0) return msg('placement.waitsForApproval', { machines: joined(asking, ' or ') });
-    return msg('placement.waitsNoneEligible', { count: machines.length });
+    const count = machines.length;
+    return count === 1 ? msg('placement.waitsOnlyIneligible') : msg('placement.waitsNoneEligible', { count });
   }
   if (lock !== null && view.lockBlocker(job) === 'holder') return msg('placement.waitsForHeldLock', { lock });
   if (lock !== null && view.tasks.attemptsUnder(lock) > 0) {

@@ -77,7 +77,7 @@ export function describeShortage(capacity: TaskResources, used: TaskResources, w
   if (used.slots + wanted.slots > capacity.slots)
     return used.slots < capacity.slots
       ? msg('placement.slotsShort', { used: used.slots, slots: capacity.slots, needed: wanted.slots })
-      : msg(slots === 1 ? 'placement.slotUsed' : 'placement.slotsUsed', {
+      : msg(capacity.slots === 1 ? 'placement.slotUsed' : 'placement.slotsUsed', {
           used: capacity.slots,
           slots: capacity.slots,
         });

@@ -6,6 +6,7 @@ import type { LockCommand, LockMode, LockOwner } from '../../core/locks/commands
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
 import type { SessionManager } from '../replica/session-manager.ts';
+import { describeLockLoss } from '../../runtime/describe-lock-loss.ts';
 
 export const noSession = makeFailure(
   'no-coordinator',

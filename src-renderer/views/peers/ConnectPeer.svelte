@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { limitLength } from '../../components/limit-length.ts';
 
   /** For members that cannot find each other, for example after an address change on a network without multicast. */
   const app = useApp();
@@ -26,7 +27,7 @@
       class="field"
       bind:value={address}
       placeholder="192.168.1.20"
-      maxlength="300"
+      {@attach limitLength(address, 300)}
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"

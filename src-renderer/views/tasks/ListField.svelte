@@ -1,5 +1,6 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
+  import { limitLength } from '../../components/limit-length.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { decodeTableFile } from '../../format/table-file.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
@@ -38,7 +39,13 @@
   <input {...attributes} bind:value={draft.numbers} placeholder={t('newJob.numbersPlaceholder')} autocomplete="off" />
   <p class="hint"><code>{'{index}'}</code> {t('newJob.isTheNumber')}</p>
 {:else}
-  <input {...attributes} bind:value={draft.queue} maxlength="200" placeholder={t('common.queue')} autocomplete="off" />
+  <input
+    {...attributes}
+    bind:value={draft.queue}
+    {@attach limitLength(draft.queue, 200)}
+    placeholder={t('common.queue')}
+    autocomplete="off"
+  />
   <p class="hint">{t('newJob.queueHint')}</p>
 {/if}
 

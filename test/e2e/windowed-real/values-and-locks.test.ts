@@ -220,6 +220,28 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
     await window.sees('“disk” was taken from desk.');
   });
 
+  it('keeps the dialog open for a purpose that is too long, and tells a holder who forced its lock', async () => {
+    const dialog = window.page.getByRole('dialog');
+    const holding = await desk().locks.hold({ name: 'camera', delayMs: 0 });
+    const granted = (await holding.next()).value;
+    await window.go('#/locks');
+    await window.click('Take a lock');
+    await dialog.getByLabel('Lock', { exact: true }).fill('camera');
+    const purpose = dialog.getByLabel(/^Purpose/);
+    await purpose.fill('x'.repeat(201));
+    await window.click('Wait for it', dialog);
+    expect(await purpose.evaluate((field: HTMLInputElement) => field.validationMessage)).toContain('200');
+    await window.click('Cancel', dialog);
+
+    await desk().locks.forceRelease({
+      name: 'camera',
+      token: granted?.type === 'granted' ? granted.token : 0,
+      reason: 'urgent',
+    });
+    expect((await holding.next()).value).toEqual({ type: 'lost', reason: 'it was force-released by desk: urgent' });
+    await holding.return(undefined);
+  });
+
   it('goes on waiting for a lock after a reload, and releases it once on a double click', async () => {
     const { page } = window;
     const { token } = await desk().locks.acquire({ name: 'scanner' });

@@ -23,6 +23,7 @@ export const placement = {
     'It waits for one of the {count} machines it can run on: all of them are offline.',
   'placement.waitsForApproval': 'It waits for approval from the owner of {machines}.',
   'placement.waitsNoneEligible': 'It waits because none of {count} machines may run it.',
+  'placement.waitsOnlyIneligible': 'It waits because the only machine may not run it.',
   'placement.waitsForHeldLock': 'It waits because lock {lock} is held.',
   'placement.waitsInLockQueue': 'It waits because others asked for lock {lock} first.',
   'placement.waitsBehindLockUser': 'It waits because another task that needs lock {lock} was placed first.',

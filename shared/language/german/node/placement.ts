@@ -25,6 +25,7 @@ export const placement: Record<keyof typeof english, string> = {
     'Sie wartet auf einen der {count} Rechner, die sie verlangt: Keiner davon ist da.',
   'placement.waitsForApproval': 'Sie wartet, bis der Besitzer von <t>{machines}</t> ja sagt.',
   'placement.waitsNoneEligible': 'Sie wartet, weil keiner von {count} Rechnern sie ausführen darf.',
+  'placement.waitsOnlyIneligible': 'Sie wartet, weil der einzige Rechner sie nicht ausführen darf.',
   'placement.waitsForHeldLock': 'Sie wartet, weil die Sperre {lock} belegt ist.',
   'placement.waitsInLockQueue': 'Sie wartet, weil andere die Sperre {lock} früher angefordert haben.',
   'placement.waitsBehindLockUser':

@@ -42,7 +42,7 @@ function tenMinutesAmong(
   });
   hints.start();
   for (let second = 0; second < 600; second++) clock.pass(1_000);
-  hints.stop();
+  void hints.stop();
   return { messages, pings };
 }
 
@@ -92,7 +92,7 @@ test('a machine announces sleep or shutdown, and the others remember that until 
     expect(here.absenceOf(ben)).toBeNull();
     isHere = true;
   }
-  there.stop();
+  void there.stop();
 
   // Receivers drop reports of over 256 bytes.
   let length = 0;

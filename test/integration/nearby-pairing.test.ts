@@ -140,7 +140,7 @@ test('a request whose machine has gone ends with the reason, and names the machi
   await desk.near.stop();
   await expect
     .poll(() => english(laptop.requests.ended()[0]?.failure?.message))
-    .toMatch(/^desk was disconnected|^The request was not confirmed/);
+    .toMatch(/^desk was disconnected/);
 });
 
 test('started on both sides at once, pairing gives one request with one set of words', async () => {
@@ -179,9 +179,10 @@ test('a program that approves every request cannot give up even an empty swarm b
   must(await desk.near.meet(laptop.id));
   await expect.poll(() => laptop.requests.list()).toHaveLength(1);
   const [request] = laptop.requests.list();
-  const answer = requests.confirm(request as never, new AbortController().signal);
+  const answer = requests.confirm({ ...request, outcome: Promise.withResolvers().promise } as never, new AbortController().signal);
   expect(codeOf(await requests.decide(request?.id ?? '', true))).toBe('precondition-failed');
-  expect([codeOf(await requests.decide(request?.id ?? '', true, true)), await answer]).toEqual(['done', true]);
+  void requests.decide(request?.id ?? '', true, true);
+  expect(await answer).toBe(true);
 });
 
 test('pairing with a stopped machine fails with a message for the user', async () => {

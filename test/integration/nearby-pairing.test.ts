@@ -140,7 +140,7 @@ test('a request whose machine has gone ends with the reason, and names the machi
   await desk.near.stop();
   await expect
     .poll(() => english(laptop.requests.ended()[0]?.failure?.message))
-    .toMatch(/^desk was disconnected/);
+    .toMatch(/^desk and this one lost contact/);
 });
 
 test('started on both sides at once, pairing gives one request with one set of words', async () => {

@@ -23,7 +23,7 @@ export class PairingChannel {
     const chunks = this.#stream.chunks[Symbol.asyncIterator]();
     this.#reader = new ChunkReader(
       () => chunks.next(),
-      () => this.#malformed(),
+      () => this.#disconnected(),
     );
   }
 
@@ -42,8 +42,7 @@ export class PairingChannel {
     }, options.timeoutMs);
     try {
       const payload = await readFrame(this.#reader, options.bytesMax);
-      if (payload === null) throw this.#disconnected();
-      const message = decodePairing(payload);
+      const message = payload === null ? null : decodePairing(payload);
       if (message === null) throw this.#malformed();
       if (message.type === 'hello' || message.type === 'offer') this.#name = message.name;
       return message;

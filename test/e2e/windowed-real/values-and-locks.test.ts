@@ -223,7 +223,8 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
   it('keeps the dialog open for a purpose that is too long, and tells a holder who forced its lock', async () => {
     const dialog = window.page.getByRole('dialog');
     const holding = await desk().locks.hold({ name: 'camera', delayMs: 0 });
-    const granted = (await holding.next()).value;
+    await holding.next();
+    const token = (await desk().locks.show({ name: 'camera' })).view.holder?.token ?? 0;
     await window.go('#/locks');
     await window.click('Take a lock');
     await dialog.getByLabel('Lock', { exact: true }).fill('camera');
@@ -235,7 +236,7 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
 
     await desk().locks.forceRelease({
       name: 'camera',
-      token: granted?.type === 'granted' ? granted.token : 0,
+      token,
       reason: 'urgent',
     });
     expect((await holding.next()).value).toEqual({ type: 'lost', reason: 'it was force-released by desk: urgent' });

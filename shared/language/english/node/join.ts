@@ -36,7 +36,7 @@ export const join = {
   'join.joinedMeanwhile': 'That machine has joined a swarm in the meantime.',
   'join.disconnectedOrDeclined': '{name} has not joined: it went to sleep, disconnected or declined.',
   'join.otherMachine': 'The other machine',
-  'join.connectionLost': '{name} was disconnected before pairing was complete.',
+  'join.connectionLost': '{name} and this one lost contact before pairing was complete.',
   'join.keepAwake': 'Keep both machines awake and on the network, and try again.',
   'join.peerReports': '{name} reports: “{reason}”',
   'join.notConfirmedByJoiner': '{name} was admitted, but has not confirmed that it has joined.',

@@ -61,7 +61,7 @@ export const log = {
   'log.votersUnknown': 'This machine does not know the voters yet.',
   'log.homeBase': 'the home base, {name}',
   'log.noQuorum': '{reachable} of {count} voters can be reached and {needed} are needed: no changes can be committed.',
-  'log.onlyVoterUnreachable': 'The only voter cannot be reached: no changes can be committed.',
+  'log.noQuorumOfOne': 'The only voter cannot be reached: no changes can be committed.',
   'log.singleVoter': 'The swarm depends on {voter}: while it is off, no changes can be committed.',
   'log.waitingForState': 'This machine waits for any member that knows the swarm’s state.',
   'log.electing': 'The voters that are online are electing a coordinator.',

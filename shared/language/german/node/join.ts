@@ -39,7 +39,7 @@ export const join: Record<keyof typeof english, string> = {
   'join.joinedMeanwhile': 'Jener Rechner gehört inzwischen zu einem Schwarm.',
   'join.disconnectedOrDeclined': '{name} ist nicht beigetreten: Er schläft, ist getrennt oder hat abgelehnt.',
   'join.otherMachine': 'Der andere Rechner',
-  'join.connectionLost': '{name} wurde getrennt, bevor der Beitritt abgeschlossen war.',
+  'join.connectionLost': '{name} und dieser haben den Kontakt verloren, bevor der Beitritt abgeschlossen war.',
   'join.keepAwake': 'Halte beide Rechner wach und im Netz, und versuch es noch einmal.',
   'join.peerReports': '{name} meldet: „{reason}“',
   'join.notConfirmedByJoiner': '{name} wurde aufgenommen, hat den Beitritt aber nicht bestätigt.',

@@ -66,7 +66,7 @@ export const log: Record<keyof typeof english, string> = {
   'log.homeBase': 'am Stammrechner, {name}',
   'log.noQuorum':
     '{reachable} von {count} Wählern sind erreichbar, und {needed} sind nötig: Nichts Neues kann entschieden werden.',
-  'log.onlyVoterUnreachable': 'Der einzige Wähler ist nicht erreichbar: Nichts Neues kann entschieden werden.',
+  'log.noQuorumOfOne': 'Der einzige Wähler ist nicht erreichbar: Nichts Neues kann entschieden werden.',
   'log.singleVoter': 'Alles hängt <t>{voter}</t>: Solange er aus ist, kann nichts Neues entschieden werden.',
   'log.waitingForState': 'Dieser Rechner wartet auf irgendein Mitglied, das den Stand des Schwarms kennt.',
   'log.electing': 'Die Wähler, die da sind, wählen einen von sich.',

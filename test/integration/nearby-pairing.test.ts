@@ -179,7 +179,10 @@ test('a program that approves every request cannot give up even an empty swarm b
   must(await desk.near.meet(laptop.id));
   await expect.poll(() => laptop.requests.list()).toHaveLength(1);
   const [request] = laptop.requests.list();
-  const answer = requests.confirm({ ...request, outcome: Promise.withResolvers().promise } as never, new AbortController().signal);
+  const answer = requests.confirm(
+    { ...request, outcome: Promise.withResolvers().promise } as never,
+    new AbortController().signal,
+  );
   expect(codeOf(await requests.decide(request?.id ?? '', true))).toBe('precondition-failed');
   void requests.decide(request?.id ?? '', true, true);
   expect(await answer).toBe(true);

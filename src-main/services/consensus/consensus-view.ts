@@ -160,8 +160,7 @@ function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): Te
 }
 
 function describeFaultTolerance(count: number, reachable: number, needed: number, mayFail: number, lone: Text): Text {
-  if (reachable < needed)
-    return msg(count === 1 ? 'log.noQuorumOfOne' : 'log.noQuorum', { reachable, count, needed });
+  if (reachable < needed) return msg(count === 1 ? 'log.noQuorumOfOne' : 'log.noQuorum', { reachable, count, needed });
   if (count === 1) return msg('log.singleVoter', { voter: lone });
   const off = count - reachable;
   if (off === 0 && mayFail > 0) return msg('log.votersMayFail', { mayFail, count });

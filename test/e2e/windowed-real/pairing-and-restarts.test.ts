@@ -64,7 +64,9 @@ describe.skipIf(!hasChromium)('pairing that fails, and restarts, on real nodes',
       boris.freeze(false);
     }
     await joiner.sees('The machines were not connected');
-    expect(await joiner.page.getByRole('dialog').innerText()).toMatch(/The other machine (and this one lost contact|reports)/);
+    expect(await joiner.page.getByRole('dialog').innerText()).toMatch(
+      /The other machine (and this one lost contact|reports)/,
+    );
     expect(await members()).toBe(1);
     await inviter.inspect('joiner-asleep-inviter');
     await joiner.inspect('joiner-asleep-joiner');

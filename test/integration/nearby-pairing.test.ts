@@ -134,13 +134,13 @@ test('the inviter does not report a join that the joiner could not complete', as
   ]);
 });
 
-test('a request whose machine has gone ends with the reason, and names the machine', async () => {
+test('a request whose machine has gone ends with the reason', async () => {
   must(await desk.near.meet(laptop.id));
   await expect.poll(() => laptop.requests.list()).toHaveLength(1);
   await desk.near.stop();
   await expect
     .poll(() => english(laptop.requests.ended()[0]?.failure?.message))
-    .toMatch(/^desk and this one lost contact/);
+    .toMatch(/^The inviting machine has stopped/);
 });
 
 test('started on both sides at once, pairing gives one request with one set of words', async () => {

@@ -181,9 +181,9 @@ async function awaitApproval(
     if (joinerLeft.signal.aborted)
       return fail('peer-unreachable', msg('join.disconnectedOrDeclined', { name }), msg('join.keepAwake'));
     const checked = open.check(transcript.swarm, timeOf(context));
-    return checked.ok
-      ? fail('invitation-expired', msg('join.notConfirmedInTime'), msg('join.askForNewInvitation'))
-      : checked;
+    if (!checked.ok) return checked;
+    const reason = ended.aborted ? msg('join.inviterStopped') : msg('join.notConfirmedInTime');
+    return fail('invitation-expired', reason, msg('join.askForNewInvitation'));
   }
   if (answer) return ok(answer === 'admin' ? 'admin' : role);
   open.settle();

@@ -92,6 +92,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'placement.freeSlot': 'a free place',
   'placement.tooFewSlots': 'runs {slots} at a time, and a task of this job counts as {needed}',
   'placement.slotsUsed': '{used} of {slots} places taken',
+  'placement.slotUsed': '{used} of 1 place taken',
   'coordination.grantedTooLate': 'the lock was granted too late to rely on it',
   'coordination.leaseNotRenewed': 'this machine was out of contact for too long to keep it',
   'placement.slotsShort': '{used} of {slots} places are taken, and a task takes {needed}',

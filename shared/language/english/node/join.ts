@@ -42,6 +42,7 @@ export const join = {
   'join.notConfirmedByJoiner': '{name} was admitted, but has not confirmed that it has joined.',
   'join.listedAnyway': '{name} is in the list of machines. If it stays offline, let it join again or remove it.',
   'join.notConfirmedInTime': 'The request was not confirmed in time.',
+  'join.inviterStopped': 'The inviting machine has stopped or left its swarm.',
   'join.inviterDeclined': 'The inviting machine declined the request.',
   'join.compareWords': 'Compare the words on both screens and ask for a new invitation.',
   'join.invalidMessage': '{peer} sent an invalid pairing message.',

@@ -46,6 +46,7 @@ export const join: Record<keyof typeof english, string> = {
   'join.listedAnyway':
     '{name} steht in der Liste der Rechner. Bleibt er offline, lass ihn erneut beitreten oder entferne ihn.',
   'join.notConfirmedInTime': 'Niemand hat sich rechtzeitig entschieden.',
+  'join.inviterStopped': 'Der einladende Rechner wurde beendet oder hat seinen Schwarm verlassen.',
   'join.inviterDeclined': 'Der einladende Rechner hat nein gesagt.',
   'join.compareWords': 'Vergleiche die Wörter auf beiden Bildschirmen und bitte um eine neue Einladung.',
   'join.invalidMessage': '{peer} hat etwas geschickt, das nicht in einen Beitritt gehört.',

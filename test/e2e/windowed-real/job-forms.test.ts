@@ -115,6 +115,27 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     await window.inspect('second-drop');
   });
 
+  it('a recipe starts nothing if the last change gives other tasks than its card has shown', async () => {
+    await node.api.jobFiles.save({
+      name: 'repeat',
+      text: "command: echo {file} {n}\neach-file: '*.memo'\neach: 'n=1-{times}'\nfields: { times: { default: '2' } }\n",
+    });
+    await dropNote('third\n');
+    const card = window.page.getByRole('form', { name: 'repeat' });
+    await card.getByText('1 file').waitFor();
+    // In one turn of the page, so that no preview can come in between.
+    await card.getByLabel('times').evaluate((field: HTMLInputElement) => {
+      field.value = '3';
+      field.dispatchEvent(new Event('input', { bubbles: true }));
+      field.form?.requestSubmit();
+    });
+    await window.sees('Nothing has started');
+    await window.inspect('recipe-changed');
+    await window.click(/^Run$/, card);
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    expect((await node.api.tasks.show({ selector: 'last' })).view.job.taskCount).toBe(3);
+  });
+
   it('the long form runs the job file that was typed just before, and nothing if that has a mistake', async () => {
     const folder = await folderWith('typed', {});
     await fillLongForm('touch earlier', folder);

@@ -48,6 +48,7 @@ export const activityVariants = [
   'plan-asks',
   'hosting',
   'unreadable-changes',
+  'continued',
   'disk-full',
   'cloned',
   ...drillVariants,

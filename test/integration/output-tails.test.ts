@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
@@ -15,10 +15,12 @@ it('the submitter retains the output tails and uncollected file names of many sh
   const [ada, ben] = swarm.nodes;
   if (ada === undefined || ben === undefined) throw new Error('two machines were asked for');
   const count = 100;
-  const script = 'case $SKEIN_INDEX in 3) : > left.txt;; *[02468]) echo "task $SKEIN_INDEX";; esac';
+  await writeFile(join(ada.home, 'input.txt'), 'text');
+  const script = 'case $SKEIN_INDEX in 3) : > left.txt;; 5) rm input.txt;; *[02468]) echo "task $SKEIN_INDEX";; esac';
   const { job } = await ada.api.tasks.submit({
     argv: ['sh', '-c', script],
     cwd: ada.home,
+    inputs: ['input.txt'],
     onlyNamed: true,
     on: 'ben',
     createdFiles: false,
@@ -36,5 +38,5 @@ it('the submitter retains the output tails and uncollected file names of many sh
       source: 'tail',
       text: index % 2 === 0 ? `task ${index}\n` : '',
     });
-  expect((await ada.api.tasks.unaskedFiles({ selector })).files).toEqual(['left.txt']);
+  expect(await ada.api.tasks.unaskedFiles({ selector })).toMatchObject({ files: ['left.txt'], deleted: ['input.txt'] });
 });

@@ -87,9 +87,13 @@
   const mayQueue = $derived(sleeping.length > 0 && (lacksProgram || offer?.isRequired === true));
   const isReady = $derived(!busy && !app.savedJobFiles.isAdding && preview !== null && !(watches && watched === ''));
   const input = $derived({ folder, values: { ...values }, files, allowed, resultsIn });
+  const amount = $derived(
+    preview &&
+      `${t('common.fileCount', { count: Math.min(files.length, preview.taskCount) })}, ${formatBytes(preview.inputBytes)}`,
+  );
   /** What the user agrees to by pressing the button. */
   const terms = $derived(
-    JSON.stringify([preview?.taskCount, offer?.name, offer?.size, download, withheld, lacksProgram]),
+    JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram]),
   );
   /** The input that `preview` is about. */
   let previewed: RecipeInput | null = null;
@@ -261,11 +265,7 @@
       >
         {t('recipes.queueFor', { names: sleepingNames })}
       </button>{/if}
-    <span class="hint grow">
-      {#if preview !== null}
-        {t('common.fileCount', { count: Math.min(files.length, preview.taskCount) })}, {formatBytes(preview.inputBytes)}
-      {/if}
-    </span>
+    <span class="hint grow">{amount}</span>
     <button
       type="button"
       class="button button-quiet button-small ms-auto"

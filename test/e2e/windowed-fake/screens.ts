@@ -46,7 +46,7 @@ export const screens: readonly Screen[] = [
     ready: 'The changes to your files could not be read',
     variant: 'unreadable-changes',
   },
-  { name: 'job-continued', route: '#/tasks/211', ready: 'Continued in job 214', variant: 'continued' },
+  { name: 'job-continued', route: '#/tasks/211', ready: 'Continued in job 214' },
   { name: 'timeline', route: '#/tasks/214?tab=timeline', ready: 'moved elsewhere' },
   { name: 'new-job', route: '#/tasks/new', ready: 'The same on the command line' },
   { name: 'new-job-file', route: '#/tasks/new?as=file', ready: 'The same as a file' },

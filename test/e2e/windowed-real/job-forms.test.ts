@@ -115,25 +115,28 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     await window.inspect('second-drop');
   });
 
-  it('a recipe starts nothing if the last change gives other tasks than its card has shown', async () => {
+  it('a recipe starts nothing if the last change sends other files than its card has shown', async () => {
     await node.api.jobFiles.save({
-      name: 'repeat',
-      text: "command: echo {file} {n}\neach-file: '*.memo'\neach: 'n=1-{times}'\nfields: { times: { default: '2' } }\n",
+      name: 'sign',
+      text: "command: cat {file} {footer}\neach-file: '*.memo'\nfields: { footer: { default: short.txt } }\n",
     });
-    await dropNote('third\n');
-    const card = window.page.getByRole('form', { name: 'repeat' });
-    await card.getByText('1 file').waitFor();
+    const folder = await folderWith('letters', { 'a.memo': 'a', 'short.txt': 'b', 'long.txt': 'longer' });
+    await window.go('#/tasks/start');
+    await window.page.getByLabel('Files for the job').setInputFiles((await readdir(folder)).map((name) => join(folder, name)));
+    const card = window.page.getByRole('form', { name: 'sign' });
+    await card.getByText('1 file, 2 B').waitFor();
     // In one turn of the page, so that no preview can come in between.
-    await card.getByLabel('times').evaluate((field: HTMLInputElement) => {
-      field.value = '3';
+    await card.getByLabel('footer').evaluate((field: HTMLInputElement) => {
+      field.value = 'long.txt';
       field.dispatchEvent(new Event('input', { bubbles: true }));
       field.form?.requestSubmit();
     });
     await window.sees('Nothing has started');
+    await card.getByText('1 file, 7 B').waitFor();
     await window.inspect('recipe-changed');
     await window.click(/^Run$/, card);
     expect(await outcomeOfShownJob()).toBe('succeeded');
-    expect((await node.api.tasks.show({ selector: 'last' })).view.job.taskCount).toBe(3);
+    expect((await node.api.tasks.show({ selector: 'last' })).view.argv).toContain('long.txt');
   });
 
   it('the long form runs the job file that was typed just before, and nothing if that has a mistake', async () => {

@@ -402,7 +402,7 @@ export function demoHandlers(
     'tasks.cancel': () => ({ cancelled: 250 }),
     'tasks.stopHere': () => ({ stopped: 1 }),
     'tasks.arrange': (input) => detail(input).job,
-    'tasks.previewRetry': () => (shown === 'continued' ? { rerunAs: 214 } : {}),
+    'tasks.previewRetry': () => ({ rerunAs: 214 }),
     'tasks.retry': () => ({ retried: 3 }),
     'tasks.explain': () => ({
       sentence: 'It waits for render-box, which is expected to finish it sooner than the free machines.',

@@ -48,7 +48,6 @@ export const activityVariants = [
   'plan-asks',
   'hosting',
   'unreadable-changes',
-  'continued',
   'disk-full',
   'cloned',
   ...drillVariants,

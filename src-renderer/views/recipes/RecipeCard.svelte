@@ -92,9 +92,7 @@
       `${t('common.fileCount', { count: Math.min(files.length, preview.taskCount) })}, ${formatBytes(preview.inputBytes)}`,
   );
   /** What the user agrees to by pressing the button. */
-  const terms = $derived(
-    JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram]),
-  );
+  const terms = $derived(JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram]));
   /** The input that `preview` is about. */
   let previewed: RecipeInput | null = null;
   let haveTermsChanged = $state(false);

@@ -122,7 +122,9 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     });
     const folder = await folderWith('letters', { 'a.memo': 'a', 'short.txt': 'b', 'long.txt': 'longer' });
     await window.go('#/tasks/start');
-    await window.page.getByLabel('Files for the job').setInputFiles((await readdir(folder)).map((name) => join(folder, name)));
+    await window.page
+      .getByLabel('Files for the job')
+      .setInputFiles((await readdir(folder)).map((name) => join(folder, name)));
     const card = window.page.getByRole('form', { name: 'sign' });
     await card.getByText('1 file, 2 B').waitFor();
     // In one turn of the page, so that no preview can come in between.

@@ -1,5 +1,6 @@
-import type { SkeinClient } from '../../shared/contract/client.ts';
+import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import type { FailureSummary, Job } from '../../shared/contract/job-views.ts';
+import type { Failure } from '../../shared/domain/failure.ts';
 import { useApp } from './app.svelte.ts';
 import { waitFor } from './live-view.svelte.ts';
 
@@ -8,6 +9,8 @@ const pollMs = 2_000;
 /** Follows the node's summary of a job's failures. Create it while a component initialises. */
 export class JobFailures {
   summary = $state.raw<FailureSummary | null>(null);
+  /** Why the last attempt to read the summary failed. */
+  failure = $state.raw<Failure | null>(null);
 
   constructor(jobOf: () => Job) {
     const app = useApp();
@@ -16,6 +19,7 @@ export class JobFailures {
     const endedAt = $derived(jobOf().endedAt);
     $effect(() => {
       const { client } = app.connection;
+      this.failure = null;
       if (!hasFailures) this.summary = null;
       if (client === null || !hasFailures) return;
       const abort = new AbortController();
@@ -26,10 +30,15 @@ export class JobFailures {
 
   async #follow(client: SkeinClient, selector: string, hasEnded: boolean, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      // The page itself says if the job cannot be read.
-      const summary = await client.tasks.failures({ selector }, { signal }).catch(() => null);
-      if (summary !== null && !signal.aborted) this.summary = summary;
-      if (hasEnded && summary?.isIncomplete === false) return;
+      try {
+        const summary = await client.tasks.failures({ selector }, { signal });
+        if (signal.aborted) return;
+        this.summary = summary;
+        this.failure = null;
+        if (hasEnded && !summary.isIncomplete) return;
+      } catch (error) {
+        if (!signal.aborted) this.failure = failureOf(error);
+      }
       await waitFor(pollMs, signal);
     }
   }

@@ -213,6 +213,7 @@ export const machines = {
   'machines.rename': 'Rename…',
   'machines.nameAndRole': 'Name and role…',
   'machines.changeRole': 'Change role…',
+  'machines.settingsUnanswered': '{name} does not answer, so its settings cannot be changed from here. Trying again…',
   'machines.notManaged': 'To change the settings of {name} from here, its owner must allow management in its Settings.',
   'machines.noAdminTitle': 'No admin is online',
   'machines.noAdminHint':

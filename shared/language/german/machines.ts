@@ -219,6 +219,8 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.rename': 'Umbenennen …',
   'machines.nameAndRole': 'Name und Rolle …',
   'machines.changeRole': 'Rolle ändern …',
+  'machines.settingsUnanswered':
+    '{name} antwortet nicht und lässt sich daher nicht von hier einstellen. Neuer Versuch läuft…',
   'machines.notManaged':
     'Um {name} von hier einzustellen, muss sein Besitzer das Verwalten dort in den Einstellungen erlauben.',
   'machines.noAdminTitle': 'Kein Admin ist erreichbar',

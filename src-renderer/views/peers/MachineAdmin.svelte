@@ -29,17 +29,18 @@
   const update = $derived(updateFor(peer, app.peers.view?.peers ?? []));
   /** The last answer stays while the machine restarts. */
   let info = $state.raw<MachineInfo | null>(null);
+  let isUnanswered = $state(false);
   let dialog = $state<'edit' | 'log' | MachineAction | null>(null);
   const mayRename = $derived(peer.self || (isOnline && info?.isManaged === true));
 
   $effect(() => {
     const { client } = app.connection;
     if (client === null || !isOnline) return;
-    const ask = (): void =>
-      void client.management.about({ machine: id }).then(
-        (answer) => (info = answer.info ?? info),
-        () => undefined,
-      );
+    const show = (answer: { info: MachineInfo | null }): void => {
+      isUnanswered = answer.info === null;
+      info = answer.info ?? info;
+    };
+    const ask = (): void => void client.management.about({ machine: id }).then(show, () => show({ info: null }));
     ask();
     const timer = setInterval(ask, askEveryMs);
     return () => clearInterval(timer);
@@ -74,6 +75,8 @@
     {#if info.isManaged}{#key id}<ManageMachine {peer} onconfirm={(action) => (dialog = action)} />{/key}
     {:else}<p class="hint">{t('machines.notManaged', { name: peer.name })}</p>{/if}
   </section>
+{:else if app.isAdmin && isOnline && isUnanswered}
+  <p class="hint" role="status">{t('machines.settingsUnanswered', { name: peer.name })}</p>
 {/if}
 <div class="action-list">
   {#if app.isAdmin || peer.self}<button type="button" onclick={() => (dialog = 'edit')}>

@@ -3,6 +3,7 @@
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { t } from '../../../shared/language/i18n.ts';
   import type { FailureCause, Job } from '../../../shared/contract/job-views.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { JobFailures } from '../../state/job-failures.svelte.ts';
   import { readLastLines } from '../../state/last-lines.ts';
@@ -58,4 +59,6 @@
         </button>
       </p>{/if}
   </section>
+{:else if failures.failure !== null}
+  <FailureCard title={t('jobs.failuresUnread')} failure={failures.failure} />
 {/if}

@@ -1,4 +1,7 @@
 <script lang="ts">
+  import { failureOf } from '../../../shared/contract/client.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
   import type { Job } from '../../../shared/contract/job-views.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -10,14 +13,20 @@
   const app = useApp();
   const selector = $derived(String(job.id));
   let unasked = $state.raw<UncollectedFiles | null>(null);
+  let failure = $state.raw<Failure | null>(null);
+  let retries = $state(0);
 
   $effect(() => {
+    void retries;
+    failure = null;
     const client = app.connection.client;
     const abort = new AbortController();
     if (client !== null)
       pollUncollectedFiles(client, selector, abort.signal).then(
         (found) => (unasked = found),
-        () => undefined,
+        (error: unknown) => {
+          if (!abort.signal.aborted) failure = failureOf(error);
+        },
       );
     return () => abort.abort();
   });
@@ -32,7 +41,9 @@
   }
 </script>
 
-{#if unasked !== null && unasked.files.length > 0}
+{#if failure !== null}
+  <FailureCard title={t('jobs.unreturnedUnknown')} {failure} onretry={() => (retries += 1)} />
+{:else if unasked !== null && unasked.files.length > 0}
   {const { files, patterns } = $derived(unasked)}
   <div class="caution unasked">
     <p>

@@ -168,7 +168,8 @@ export const results = {
   'changes.becauseNoRoom':
     'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
   'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
-  'changes.becauseExpired': 'Its copy has expired, after {days} days or for lack of room.',
+  'changes.becauseExpired':
+    'Skein has no copy of it. Copies expire after {days} days or for lack of room, and a file that was only renamed has none.',
   'changes.becauseDiskWasFull': 'Its copy was deleted early, because the disk was full.',
   'changes.becauseOverLimit': 'Its copy was deleted early, because of the disk limit that is set for Skein.',
   'changes.becauseUnwritable':

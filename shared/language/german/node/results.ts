@@ -177,7 +177,8 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseNoRoom': 'Für eine Kopie ist kein Platz. Schaffe Platz oder erhöhe die Grenze in den Einstellungen.',
   'changes.becauseNotKept':
     'Es gibt keine Kopie: Sie war ein früheres Ergebnis desselben Befehls, oder es war kein Platz.',
-  'changes.becauseExpired': 'Ihre Kopie ist abgelaufen, nach {days} Tagen oder aus Platzmangel.',
+  'changes.becauseExpired':
+    'Skein hat keine Kopie davon. Kopien laufen nach {days} Tagen oder aus Platzmangel ab, und von einer nur umbenannten Datei gibt es keine.',
   'changes.becauseDiskWasFull': 'Ihre Kopie wurde vorzeitig gelöscht, weil der Datenträger voll war.',
   'changes.becauseOverLimit': 'Ihre Kopie wurde wegen der für Skein eingestellten Speichergrenze vorzeitig gelöscht.',
   'changes.becauseUnwritable':

@@ -165,6 +165,7 @@ describe.skipIf(!hasChromium)('awkward names', { timeout: 120_000 }, () => {
     await desk().policy.set({ accepts: { from: 'listed', members: [await idOf('nas')] } });
     await window.go('#/settings?section=tags');
     await window.page.getByRole('checkbox', { name: named.laptop }).first().click();
+    await confirm('Allow');
     const members = [await idOf('nas'), await idOf('laptop')];
     await expect
       .poll(async () => (await desk().policy.get()).accepts, soon)

@@ -13,12 +13,12 @@ import { isRecipeOrPool } from './submit/resolve/side-effects.ts';
 import { projectRootOf } from './submit/select/project-files.ts';
 import type { Mentions } from './variables/inherited-variables.ts';
 import { namesInFiles, textOf } from './variables/names-in-files.ts';
+import { isOnEachMachine } from './variables/own-programs.ts';
 
 /** Whether the command may start programs that it does not name, and these should be the user's own. */
 export function startsOtherPrograms(submission: CheckedSubmission): boolean {
-  const { each, on, env } = submission;
-  const isOnEachMachine = each.type === 'machines' || [on].flat().includes('all');
-  return !(isOnEachMachine || 'PATH' in env || isBuiltIn(submission) || needsOnlyNamedFiles(submission));
+  if (isOnEachMachine(submission) || 'PATH' in submission.env) return false;
+  return !isBuiltIn(submission) && !needsOnlyNamedFiles(submission);
 }
 
 /** Whether Skein has written the command. A saved job has a `recipe` too, but may be any command. */

@@ -20,6 +20,10 @@ type Variables = Readonly<Record<string, string | undefined>>;
 /** The line by which the launchers that pip writes for a package's commands strip their extension. */
 const pipLauncher = /^\s*sys\.argv\[0\] = .*\.exe/m;
 
+/** With `on: all`, a single command runs on each machine, but a list on any. */
+export const isOnEachMachine = ({ each, on }: Pick<CheckedSubmission, 'each' | 'on'>): boolean =>
+  each.type === 'machines' || (each.type === 'once' && [on].flat().join().toLowerCase() === 'all');
+
 /**
  * The programs that the caller's shell finds in a personal folder, each with its path below the home. A job that brings its own
  * programs, or is about each machine's, has none.
@@ -29,9 +33,8 @@ export async function findOwnPrograms(
   submission: CheckedSubmission,
   env: Variables,
 ): Promise<Surroundings['ownPrograms']> {
-  const { cwd, each, on, uses, setup, with: packages = [] } = submission;
-  const isOnEachMachine = each.type === 'machines' || [on].flat().includes('all');
-  if (isOnEachMachine || packages.length > 0 || (uses ?? setup ?? submission.env['PATH']) !== undefined)
+  const { cwd, uses, setup, with: packages = [] } = submission;
+  if (isOnEachMachine(submission) || packages.length > 0 || (uses ?? setup ?? submission.env['PATH']) !== undefined)
     return undefined;
   const found: Record<string, string> = {};
   for (const name of new Set(programs)) {

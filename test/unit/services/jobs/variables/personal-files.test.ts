@@ -121,3 +121,13 @@ it.each([
     expect((await findReplacedProgram(programs ?? [], { PATH }, false)) !== undefined).toBe(expected);
   },
 );
+
+it.each([
+  [{ on: 'all' }, undefined],
+  [{ on: 'ALL' }, undefined],
+  [{ on: 'all', each: { type: 'lines', lines: ['a'] } }, { tool: 'bin/tool' }],
+])('a job with %j uses these programs of the submitter: %j', async (options, expected) => {
+  const cwd = await homeWith({ 'bin/tool': '#!/bin/sh' });
+  const submission = submissionSchema.parse({ argv: ['tool'], cwd, ...options });
+  expect(await findOwnPrograms(['tool'], submission, { PATH: join(cwd, 'bin') })).toEqual(expected);
+});

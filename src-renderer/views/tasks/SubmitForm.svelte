@@ -89,9 +89,9 @@
       <FailureCard title={t('newJob.submitFailed')} failure={operation.failure} scrollsIntoView />
     </div>{/if}
   {#if tried && problems.length > 0 && draft.steps === null}
-    <ul class="problems order-first w-full" role="alert">
-      {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}
-    </ul>
+    <div class="problems order-first w-full" role="alert">
+      {#each problems as problem (problem.field + problem.message)}<p>{problem.message}</p>{/each}
+    </div>
   {/if}
   <div class="ms-auto flex flex-wrap items-center justify-end gap-3">
     {#if app.overview.view?.state === 'no-quorum'}<span class="text-bad">{t('newJob.noMajorityHint')}</span>{/if}

@@ -6,7 +6,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { records } from '../../../formats/records.ts';
 import { leftoverPathsMax } from '../../../formats/tails.ts';
 import { StoredRecord } from '../../../store/record.ts';
-import type { Difference } from '../task-changes/change-set.ts';
+import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import type { AttemptFolder } from './attempt-folder.ts';
 
 /** Leftover files are reported only for this many tasks, the first to succeed. */
@@ -19,6 +19,12 @@ export const leftoverSampleTasks = 20;
 export const isInLeftoverSample = (index: number, succeeded: number): boolean =>
   index < leftoverSampleTasks || succeeded < leftoverSampleTasks;
 
+interface TaskChanges {
+  readonly created: readonly SelectedEntry[];
+  readonly edited: readonly SelectedEntry[];
+  readonly deleted: readonly string[];
+}
+
 /** What a task has done in a folder that is discarded. */
 export interface DiscardedChanges {
   /** The files that it created or changed. */
@@ -30,7 +36,7 @@ export interface DiscardedChanges {
  * Records, next to the output text, the changes of a process that nobody requested, since its folder is about to be
  * deleted. Returns whether there are any.
  */
-export async function recordLeftoverFiles(folder: AttemptFolder, changes: Difference): Promise<boolean> {
+export async function recordLeftoverFiles(folder: AttemptFolder, changes: TaskChanges): Promise<boolean> {
   const left = [...changes.created, ...changes.edited].flatMap(({ type, path }) => (type === 'file' ? path : []));
   const { deleted } = changes;
   if (left.length > 0) await new StoredRecord(records.leftoverFiles, folder.root).write(firstNames(left));

@@ -283,7 +283,7 @@ READS = frozenset("""
     startup/get
     host/process host/watch host/log
     management/about management/changes
-    tasks/inputWanted tasks/findProject tasks/feed tasks/watchSubmission tasks/reading tasks/questions tasks/dryRun tasks/preview tasks/list tasks/watch tasks/watchChanges tasks/show tasks/watchOne tasks/timeline tasks/swarmTimeline tasks/previewRetry tasks/asked tasks/findByFile tasks/explain tasks/readLog tasks/readOutput tasks/giveWay tasks/lastErrors tasks/failures tasks/unaskedFiles
+    tasks/inputWanted tasks/findProject tasks/answers tasks/feed tasks/watchSubmission tasks/reading tasks/questions tasks/dryRun tasks/preview tasks/list tasks/watch tasks/watchChanges tasks/show tasks/watchOne tasks/timeline tasks/swarmTimeline tasks/previewRetry tasks/asked tasks/findByFile tasks/explain tasks/readLog tasks/readOutput tasks/giveWay tasks/lastErrors tasks/failures tasks/unaskedFiles
     plans/latest plans/times plans/list plans/watch plans/show
     jobFiles/read jobFiles/reread jobFiles/write jobFiles/saved
     locks/list locks/watch locks/hold locks/show locks/guard locks/barrier
@@ -306,7 +306,7 @@ FENCED_WRITES = frozenset("""
     swarm/invite swarm/uninvite swarm/decide swarm/revoke
     peers/pin
     management/call management/rename management/setRole
-    tasks/submit tasks/submitPrivate tasks/answers tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
+    tasks/submit tasks/submitPrivate tasks/cancel tasks/stopHere tasks/retry tasks/arrange tasks/remove
     plans/add plans/addWorkflow plans/edit plans/follow plans/pause plans/resume plans/now plans/retry plans/answer plans/remove
     jobFiles/save jobFiles/forget
     locks/forceRelease

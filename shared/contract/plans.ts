@@ -185,7 +185,7 @@ export const plans = {
    * Answers the plan's `question`, and submits a run that waits for that. The plan keeps the answers, and they are remembered for the
    * folder too, except that a wide folder travels. Fails with `precondition-failed` if they are not about its present question.
    */
-  answer: procedure.input(z.extend(selected, { answers: answersSchema })).output(planSchema),
+  answer: procedure.input(z.extend(selected, { answers: answersSchema, ...fencedFields })).output(planSchema),
   /** Removes the plan. Jobs that are already running continue. */
   remove: procedure.input(z.extend(selected, fencedFields)).output(planSchema),
 };

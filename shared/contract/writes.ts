@@ -17,6 +17,7 @@ export const reads: { readonly [Area in keyof SkeinContract]: readonly (keyof Sk
   tasks: [
     'inputWanted',
     'findProject',
+    'answers',
     'feed',
     'watchSubmission',
     'reading',

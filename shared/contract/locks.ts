@@ -88,6 +88,8 @@ export const lockSchema = z.object({
       cause: z.string(),
       mode: modeSchema,
       remark: textSchema,
+      /** The parts of `remark`, if the release was forced. */
+      forced: z.optional(z.object({ by: z.string(), reason: z.string() })),
     }),
   ),
 });

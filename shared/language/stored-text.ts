@@ -10,11 +10,19 @@ const parser = new MessageParser(stored);
 export const currentWording = (text: Text): Text =>
   typeof text === 'string' ? (withUserReason(text) ?? storedText(reword(text))) : text;
 
+/** The parts of the stored remark on a forced release. */
+export function parseForcedBy(remark: string): { by: string; reason: string } | undefined {
+  const [, by, reason = ''] = /^by (.+?): (.*)$/s.exec(remark) ?? [];
+  return by === undefined ? undefined : { by, reason };
+}
+
 /** Two stored texts end in a reason that a person typed, which is neither reworded nor translated. */
 function withUserReason(text: string): Text | undefined {
-  const [, cancelled, by, reason = ''] = /^(cancelled )?by (.+?): (.*)$/s.exec(text) ?? [];
-  if (by === undefined || by === 'Skein') return undefined;
-  return cancelled === undefined
+  const remark = text.replace(/^cancelled /, '');
+  const parts = parseForcedBy(remark);
+  if (parts === undefined || parts.by === 'Skein') return undefined;
+  const { by, reason } = parts;
+  return remark === text
     ? msg('stored.forcedBy', { by, reason })
     : phrase`${msg('stored.cancelledBy', { by, because: '' })}: ${reason}`;
 }

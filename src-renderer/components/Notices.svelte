@@ -21,7 +21,7 @@
     <div class="notice {notice.tone}">
       {#if notice.tone === 'good'}<CircleCheck size={17} />{:else}<TriangleAlert size={17} />{/if}
       <div class="grow">
-        <p>{notice.text}</p>
+        <p class="whitespace-pre-line">{notice.text}</p>
         {#if notice.hint !== ''}<p class="hint">{notice.hint}</p>{/if}
       </div>
       <button

@@ -50,6 +50,11 @@ export class Notices {
     this.list = this.list.filter((notice) => notice.id !== id);
   }
 
+  /** Removes the notices with this text, which is no longer true. */
+  withdraw(text: string): void {
+    this.list = this.list.filter((notice) => notice.text !== text);
+  }
+
   #add(notice: Omit<Notice, 'id'>): number {
     const id = this.#next++;
     this.list = [...this.list, { id, ...notice }].slice(-shownMax);

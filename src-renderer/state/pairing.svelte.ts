@@ -12,7 +12,19 @@ export type PairingStep =
   | { readonly kind: 'connecting'; readonly name: string | null }
   | { readonly kind: 'comparing'; readonly request: PairingRequest }
   | { readonly kind: 'waiting' | 'joined'; readonly partner: Partner }
-  | { readonly kind: 'failed'; readonly failure: Failure };
+  | FailedStep;
+
+interface FailedStep {
+  readonly kind: 'failed';
+  readonly failure: Failure;
+  readonly name: string | null;
+  /** Whether the machines had found each other. */
+  readonly wasFound: boolean;
+  /** Null if the other machine has asked: only it can ask again. */
+  readonly retry: Retry | null;
+}
+
+type Retry = (client: SkeinClient) => Promise<void>;
 
 /** The pairing that the user has started or confirmed. It outlasts the change from the first screen to the swarm's pages. */
 export class Pairing {
@@ -24,7 +36,10 @@ export class Pairing {
   /** The pairing dialog is on the screen, in place of the invitation. */
   isShown = $state(false);
   /** The latest request that the dialog has shown. */
-  requestId: string | null = null;
+  #requestId: string | null = null;
+  /** The latest request whose failure the dialog has shown. */
+  #failedId: string | null = null;
+  #retry: Retry | null = null;
   /** Aborts when the dialog is closed. */
   #abort = new AbortController();
   /** Whether the overview has listed the request that is being compared. */
@@ -35,16 +50,23 @@ export class Pairing {
     return this.step !== null && this.step.kind !== 'joined';
   }
 
+  /** Whether the dialog shows how the request ends, or has shown it, so that a notice would repeat it. */
+  reportsOn(id: string): boolean {
+    return id === this.#failedId || (this.step !== null && id === this.#requestId);
+  }
+
   /** `meet` contacts the machine, and returns the id of the request that both then show. */
   start(client: SkeinClient, name: string, meet: () => Promise<{ readonly request: string }>): Promise<void> {
     this.#wasListed = false;
+    this.#requestId = null;
+    this.#retry = (current) => this.start(current, name, meet);
     return this.#run({ kind: 'connecting', name }, async () => {
       const { signal } = this.#abort;
       const { request: id } = await meet();
-      this.requestId = id;
+      this.#requestId = id;
       if (signal.aborted) await client.swarm.decide({ id, admit: false });
       const request = (await client.swarm.requests()).find((each) => each.id === id);
-      return request === undefined ? withdrawn(name) : { kind: 'comparing', request };
+      return request === undefined ? this.#failed(withdrawn(name)) : { kind: 'comparing', request };
     });
   }
 
@@ -53,7 +75,8 @@ export class Pairing {
     request: PairingRequest,
     rights: { asAdmin: boolean; fullRights: boolean },
   ): Promise<void> {
-    this.requestId = request.id;
+    if (request.id !== this.#requestId) this.#retry = null;
+    this.#requestId = request.id;
     return this.#run({ kind: 'waiting', partner: request }, async () => {
       await client.swarm.decide({ id: request.id, admit: true, ...rights, force: request.leaves !== undefined });
       return { kind: 'joined', partner: request };
@@ -62,6 +85,8 @@ export class Pairing {
 
   /** With a link, only the inviter confirms. */
   join(client: SkeinClient, link: string): Promise<void> {
+    this.#requestId = null;
+    this.#retry = (current) => this.join(current, link);
     return this.#run({ kind: 'connecting', name: null }, async (show) => {
       let partner: Partner = { name: null, words: [] };
       const { name: swarm, words } = await joinSwarm(
@@ -84,10 +109,9 @@ export class Pairing {
     const { id, name } = this.step.request;
     const ended = endedRequests?.find((request) => request.id === id);
     // Without a failure, it was answered in another window or a terminal.
-    if (ended !== undefined)
-      this.step = ended.failure === undefined ? null : { kind: 'failed', failure: ended.failure };
+    if (ended !== undefined) this.#show(ended.failure === undefined ? null : this.#failed(ended.failure));
     else if (requests.some((request) => request.id === id)) this.#wasListed = true;
-    else if (this.#wasListed) this.step = withdrawn(name);
+    else if (this.#wasListed) this.#show(this.#failed(withdrawn(name)));
   }
 
   close(): void {
@@ -98,14 +122,33 @@ export class Pairing {
   async #run(first: PairingStep, work: (show: (step: PairingStep) => void) => Promise<PairingStep>): Promise<void> {
     const { signal } = (this.#abort = new AbortController());
     const show = (step: PairingStep): void => {
-      if (!signal.aborted) this.step = step;
+      if (!signal.aborted) this.#show(step);
     };
     show(first);
-    show(await work(show).catch((error: unknown) => ({ kind: 'failed', failure: failureOf(error) })));
+    show(await work(show).catch((error: unknown) => this.#failed(failureOf(error))));
+  }
+
+  /** The step that follows the present one if it fails. */
+  #failed(failure: Failure): FailedStep {
+    const { step } = this;
+    return {
+      kind: 'failed',
+      failure,
+      name: step && partnerName(step),
+      wasFound: step?.kind !== 'connecting',
+      retry: this.#retry,
+    };
+  }
+
+  #show(step: PairingStep | null): void {
+    if (step?.kind === 'failed') this.#failedId = this.#requestId;
+    this.step = step;
   }
 }
 
-const withdrawn = (name: string): PairingStep => ({
-  kind: 'failed',
-  failure: { code: 'not-found', message: t('pairing.withdrawn', { name }) },
-});
+function partnerName(step: PairingStep): string | null {
+  if (step.kind === 'comparing') return step.request.name;
+  return 'partner' in step ? step.partner.name : step.name;
+}
+
+const withdrawn = (name: string): Failure => ({ code: 'not-found', message: t('pairing.withdrawn', { name }) });

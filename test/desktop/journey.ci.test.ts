@@ -84,7 +84,7 @@ test('two new apps find each other, and pair by the same four words', async () =
         .evaluate((button) => button.getBoundingClientRect().toJSON() as DOMRect);
     const confirmed = await boxOf(/^Same words/);
     await app.click(/^Same words/);
-    expect((await boxOf(/^Yes, for all/)).bottom).toBeLessThan(confirmed.top);
+    expect((await boxOf(/^Yes, for all/)).right).toBeLessThan(confirmed.left + confirmed.width / 2);
     await app.click(/^Yes, for all/);
     await app.click('Done');
   };

@@ -309,6 +309,7 @@ export const jobs = {
   'jobs.fewerRemarks': 'Show less',
   'jobs.causeOn': 'On {names}: {cause}',
   'jobs.itemsFailed': 'Failed: {names}',
+  'jobs.tasksFailedWith': '{count, plural, one {# task} other {# tasks}} failed: {cause}',
   'jobs.assignedByEach': 'Each machine takes its own share of the tasks.',
   'jobs.assignedByCoordinator': 'The coordinator assigns the tasks. {policy}.',
   'jobs.assignedBySubmitter': '{name} assigns the tasks, as a load balancer. {policy}.',

@@ -76,6 +76,8 @@ export const locks = {
   'locks.waitForIt': 'Wait for it',
   'locks.stopWaiting': 'Stop waiting',
   'locks.lost': 'Your lock “{name}” was force-released {remark}',
+  'locks.quotedReason': '“{reason}”',
+  'locks.takenAwayBy': '{by} took away your lock “{name}”.',
   'locks.lostHint': 'Stop using what it protects: somebody else may use it now.',
   'locks.youWait':
     'You are number {position} in the queue, until you quit the app or close the browser’s tab. Ahead of you: {names}.',

@@ -13,9 +13,11 @@ export const pairing = {
   'pairing.confirmThere': 'Confirm the same words there, too.',
   'pairing.admitted': '{name} belongs to “{swarm}” now.',
   'pairing.nextStep': 'Drop files on this window to start a job.',
+  'pairing.whoSeesWhat': 'Who sees what?',
   'pairing.sandboxedExcept':
     'They can then run programs here. Tasks from {names} have full rights, and can use your files. Those from any other machine run in a sandbox that hides them.',
   'pairing.failed': 'The machines were not connected',
+  'pairing.retryThere': 'A new attempt starts on {name}.',
   'pairing.withdrawn': '{name} has declined, or is no longer there.',
   'pairing.alreadyMember': 'This machine is already in “{swarm}”',
   'pairing.leaveFirst':

@@ -1,8 +1,9 @@
 export const send = {
   'send.incoming': '{name} sends {content}',
   'send.receivedFrom': '{content} from {name}',
-  'send.sent': 'sent',
-  'send.sends': 'sends',
+  'send.sent': 'sent {content}',
+  'send.sends': 'sends {content}',
+  'send.wantsToSend': 'wants to send you {content}',
   'send.aText': 'a text',
   'send.moreArrivals': 'And {count} more',
   'send.about': 'Files and texts for the person at another machine, who is asked first.',

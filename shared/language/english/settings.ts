@@ -222,6 +222,8 @@ export const settings = {
   'settings.allowThereWarning': 'They can then run commands on {name}, within the rules of that machine.',
   'settings.allowFullRightsTitle': 'Give {names} full rights?',
   'settings.allowNoSandboxTitle': 'Run the work of others without the sandbox?',
+  'settings.keepSandboxOn': 'Keep it on',
+  'settings.turnSandboxOff': 'Turn sandbox off',
   'settings.ownRightsWarning': 'Their commands then run with your rights: they can read, change and delete your files.',
   'settings.allowNetworkTitle': 'Let the work of others use the network?',
   'settings.allowNetworkWarning':

@@ -12,7 +12,7 @@ export const topics = {
   'topics.noMessages': 'Nothing yet. Messages published from now on appear here.',
   'topics.publishPlaceholder': 'Message for all who listen',
   'topics.publishFailed': 'The message was not published',
-  'topics.totalNeedsMajority': 'Too many machines are offline for this order. Choose another, or wait for them.',
+  'topics.totalNeedsMajority': 'Too many machines are offline. Choose “{order}”, or wait.',
   'topics.waitingForMajority': 'Waiting for most of the machines to agree on the order…',
   'topics.tell': 'Publish',
   'topics.about': 'A topic is a channel: each message goes to all programs and people who are listening to it.',

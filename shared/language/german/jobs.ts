@@ -73,7 +73,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.withheldFiles': '{count, plural, one {# Datei wurde} other {# Dateien wurden}} nicht gesendet',
   'jobs.furtherFiles': 'und {count, number} weitere',
   'jobs.tookAndEnded': 'dauerte {duration}, endete {time}',
-  'jobs.retryUnfinished': '{count} nicht fertige wiederholen',
+  'jobs.retryUnfinished': '{count, plural, one {# Aufgabe} other {# Aufgaben}} wiederholen',
   'jobs.retryChangedFiles':
     'Diese Dateien haben sich seit dem Abschicken geändert: {names}. Mit den aktuellen Dateien führt ein neuer Auftrag nur die Aufgaben aus, die nicht gelungen sind.',
   'jobs.succeeded': 'Gelungen',
@@ -317,6 +317,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.fewerRemarks': 'Weniger zeigen',
   'jobs.causeOn': 'Auf {names}: {cause}',
   'jobs.itemsFailed': 'Fehlgeschlagen: {names}',
+  'jobs.tasksFailedWith': '{count, plural, one {# Aufgabe} other {# Aufgaben}} fehlgeschlagen: {cause}',
   'jobs.assignedByEach': 'Jeder Rechner nimmt sich seinen Anteil der Aufgaben.',
   'jobs.assignedByCoordinator': 'Der Koordinator teilt die Aufgaben zu. {policy}.',
   'jobs.assignedBySubmitter': '{name} teilt die Aufgaben zu, als Lastverteiler. {policy}.',

@@ -81,6 +81,8 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.waitForIt': 'Darauf warten',
   'locks.stopWaiting': 'Nicht mehr warten',
   'locks.lost': 'Deine Sperre „{name}“ wurde weggenommen {remark}',
+  'locks.quotedReason': '„{reason}“',
+  'locks.takenAwayBy': '{by} hat dir die Sperre „{name}“ entzogen.',
   'locks.lostHint': 'Benutze nicht weiter, was sie schützt: Das darf jetzt jemand anderes.',
   'locks.youWait':
     'Du bist Nummer {position} in der Schlange, bis du die App beendest oder den Tab im Browser schließt. Vor dir: {names}.',

@@ -131,8 +131,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.itNeeds': 'Es braucht',
   'newJob.prefer': 'Bevorzugen',
   'newJob.preferHint': 'Solange Platz ist',
-  'newJob.preferPlaceholder': 'ein Rechner pro Zeile, oder tag:fast',
-  'newJob.machinePerLine': 'ein Rechner pro Zeile',
+  'newJob.preferOther': 'Rechner bevorzugen mit',
+  'newJob.preferPlaceholder': 'oder zum Beispiel gpu oder ram>=8G',
   'newJob.atMost': 'Höchstens',
   'newJob.memoryPlaceholder': 'etwa 4G',
   'newJob.coresPlaceholder': 'etwa 2',
@@ -201,14 +201,15 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.trialFiles': 'Erzeugt oder geändert:',
   'newJob.trialOutputsAutomatic': 'Solche Dateien kommen von selbst zurück. Wenn du nur einige willst, wähle sie aus:',
   'newJob.trialOutputsExplicit': 'Dateien kommen nur zurück, wenn „Zurückbringen“ sie nennt:',
-  'newJob.trialDeleted': 'Der Befehl hat seine Kopie von {names} gelöscht oder umbenannt.',
-  'newJob.runDeletesOriginals': '„Ausführen“ macht dasselbe mit deinen Originalen.',
+  'newJob.trialDeleted': 'Der Probelauf hat seine Kopie von {names} gelöscht oder umbenannt.',
+  'newJob.runDeletesOriginals':
+    '„Ausführen“ wird deine Originale löschen oder umbenennen, wie der Probelauf seine Kopie von {names}.',
   'newJob.runKeepsOriginals': '„Ausführen“ lässt deine Originale, wo sie sind.',
   'newJob.trialSeesNoFiles':
     'Mit einem ganzen Ordner zeigt ein Probelauf nicht, welche Dateien der Befehl anlegt, ändert oder löscht.',
   'newJob.trialOutdated': 'Der Auftrag wurde seither geändert.',
   'newJob.trialSucceededHint':
-    'Die Dateien des Probelaufs sind mit seinem Ordner verschwunden. „Ausführen“ startet den ganzen Auftrag.',
+    'Der Probelauf hat mit Kopien gearbeitet und keine Dateien zurückgebracht. „Ausführen“ startet den ganzen Auftrag.',
   'newJob.trialFailedHint': 'Sonst ist nichts gelaufen. Ändere den Auftrag, und probier es noch einmal.',
   'newJob.onceLater': 'Einmal, später',
   'newJob.exampleTomorrow': 'morgen 7:00',
@@ -285,6 +286,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.projectFolder': 'Ordner zum Mitschicken',
   'newJob.noProjectFolder': 'Keiner: Start in einem leeren Ordner; neue Dateien kommen in deinen Benutzerordner',
   'newJob.canRunOn': 'Kann auf {names} laufen',
+  'newJob.cannotRunOn': 'Kann nicht auf {names} laufen:',
   'newJob.askFolder': 'Das Projekt mitschicken?',
   'newJob.askNamed': 'Nur die genannten Dateien mitschicken?',
   'newJob.homeIsNeverSent':

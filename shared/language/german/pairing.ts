@@ -15,9 +15,11 @@ export const pairing: Record<keyof typeof english, string> = {
   'pairing.confirmThere': 'Bestätige dieselben Wörter auch dort.',
   'pairing.admitted': '{name} gehört jetzt zu „{swarm}“.',
   'pairing.nextStep': 'Zieh Dateien auf dieses Fenster, um einen Auftrag zu starten.',
+  'pairing.whoSeesWhat': 'Wer sieht was?',
   'pairing.sandboxedExcept':
     'Sie können dann hier Programme ausführen. Aufgaben von {names} haben volle Rechte und können deine Dateien nutzen. Die aller anderen Rechner laufen in einer Sandbox, die sie verbirgt.',
   'pairing.failed': 'Die Rechner wurden nicht verbunden',
+  'pairing.retryThere': 'Ein neuer Versuch beginnt auf {name}.',
   'pairing.withdrawn': '{name} hat abgelehnt oder ist nicht mehr da.',
   'pairing.alreadyMember': 'Dieser Rechner ist schon in „{swarm}“',
   'pairing.leaveFirst':

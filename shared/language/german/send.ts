@@ -3,8 +3,9 @@ import type { send as english } from '../english/send.ts';
 export const send: Record<keyof typeof english, string> = {
   'send.incoming': '{name} schickt {content}',
   'send.receivedFrom': '{content} von {name}',
-  'send.sent': 'hat geschickt:',
-  'send.sends': 'schickt',
+  'send.sent': 'hat {content} geschickt',
+  'send.sends': 'schickt {content}',
+  'send.wantsToSend': 'möchte dir {content} schicken',
   'send.aText': 'einen Text',
   'send.moreArrivals': 'Und {count} weitere',
   'send.about': 'Dateien und Texte für die Person an einem anderen Rechner; sie wird zuerst gefragt.',

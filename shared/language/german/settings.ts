@@ -234,6 +234,8 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.allowThereWarning': 'Sie können dann Befehle auf {name} ausführen, nach den Regeln dieses Rechners.',
   'settings.allowFullRightsTitle': '{names} volle Rechte geben?',
   'settings.allowNoSandboxTitle': 'Arbeit anderer ohne Abschottung ausführen?',
+  'settings.keepSandboxOn': 'Eingeschaltet lassen',
+  'settings.turnSandboxOff': 'Abschottung ausschalten',
   'settings.ownRightsWarning':
     'Deren Befehle laufen dann mit deinen Rechten: Sie können deine Dateien lesen, ändern und löschen.',
   'settings.allowNetworkTitle': 'Arbeit anderer das Netzwerk nutzen lassen?',

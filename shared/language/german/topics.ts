@@ -14,8 +14,7 @@ export const topics: Record<keyof typeof english, string> = {
   'topics.noMessages': 'Noch nichts. Was ab jetzt gesagt wird, erscheint hier.',
   'topics.publishPlaceholder': 'Nachricht an alle, die zuhören',
   'topics.publishFailed': 'Die Nachricht wurde nicht veröffentlicht',
-  'topics.totalNeedsMajority':
-    'Für diese Reihenfolge sind zu viele Rechner offline. Wähle eine andere oder warte auf sie.',
+  'topics.totalNeedsMajority': 'Zu viele Rechner sind offline. Wähle „{order}“ oder warte.',
   'topics.waitingForMajority': 'Warten, bis sich die meisten Rechner auf die Reihenfolge geeinigt haben …',
   'topics.tell': 'Veröffentlichen',
   'topics.about': 'Ein Thema ist ein Kanal: Jede Nachricht geht an alle Programme und Menschen, die ihm zuhören.',

@@ -2,7 +2,7 @@ import type { Lock as LockView } from '../../../shared/contract/locks.ts';
 import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
-import { currentWording } from '../../../shared/language/stored-text.ts';
+import { currentWording, parseForcedBy } from '../../../shared/language/stored-text.ts';
 import { jobOfClaim, jobsSession } from '../../core/locks/job-waiters.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
 import { isStandbyClaim } from '../../core/locks/local-handoff.ts';
@@ -82,6 +82,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<Lo
       cause: tenure.cause ?? '',
       mode: tenure.mode.type,
       remark: currentWording(tenure.remark),
+      ...(tenure.cause === 'forced' ? { forced: parseForcedBy(tenure.remark) } : {}),
     })),
   };
   return { ...facts, status: lockStatus(facts, coordinator !== null, peer.self) };

@@ -11,12 +11,19 @@
   /** The holds that the window last saw. They are stored, since a lock can be lost while no page is open. */
   const held = new StoredValue<readonly { name: string; token: number; owner: string }[]>('localStorage', 'heldLocks');
 
+  function describeLoss(name: string, { forced, remark }: Lock['history'][number]): string {
+    if (forced === undefined) return t('locks.lost', { name, remark });
+    const headline = t('locks.takenAwayBy', { by: forced.by, name });
+    return forced.reason === '' ? headline : `${headline}\n${t('locks.quotedReason', { reason: forced.reason })}`;
+  }
+
   function announceLosses(locks: readonly Lock[], self: string): void {
     for (const { name, token, owner } of held.value ?? []) {
       const history = locks.find((lock) => lock.name === name)?.history;
       const ended = history?.find((past) => past.token === token && past.owner === owner);
       if (ended?.cause !== 'forced') continue;
-      const message = t('locks.lost', { name, remark: ended.remark });
+      app.notices.withdraw(t('locks.acquired', { name }));
+      const message = describeLoss(name, ended);
       const hint = t('locks.lostHint');
       app.notices.bad({ code: 'precondition-failed', message, hint });
     }

@@ -13,7 +13,7 @@
   import { formatAgo, formatClock, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { reportsFailure, splitEntry } from './summaries.ts';
+  import { reportsFailure, splitAtName, splitEntry } from './summaries.ts';
 
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
@@ -78,13 +78,14 @@
     {#each shown as entry (entry.id)}
       {const look = $derived(reportsFailure(entry) ? failureLook : looks[entry.kind])}
       {const [line, rest] = $derived(splitEntry(entry))}
+      {const [before, name, after] = $derived(splitAtName(line))}
       <li>
         <details>
           <summary class="line-row">
             <span class="flex h-lh flex-none items-center" style:color="var(--{look.tone}-ink)">
               <look.icon size={14} />
             </span>
-            <span class="text">{line}<span class="rest">{rest}</span></span>
+            <span class="text">{before}<bdi>{name}</bdi>{after}<span class="rest">{rest}</span></span>
             <time class="hint" datetime={new Date(entry.at).toISOString()}>{shortTime(entry.at)}</time>
           </summary>
           <p class="hint ps-9.5 pe-4 pb-1.5">{entry.details} {formatClock(entry.at, app.clock.wallTime)}</p>

@@ -23,7 +23,7 @@
           <span class="flex h-lh flex-none items-center" style:color="var(--{look.tone}-ink)">
             <look.icon size={14} />
           </span>
-          <span class="flex-1 truncate">{name}</span>
+          <span class="flex-1 truncate"><bdi>{name}</bdi></span>
           {#if status.kind !== 'held'}<span class="sr-only">{look.word}</span>{/if}
           {#if waiters.length > 0}
             <span class="hint flex items-center" aria-hidden="true"><Hourglass size={11} />{waiters.length}</span>

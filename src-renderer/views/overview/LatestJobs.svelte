@@ -38,7 +38,7 @@
         href={formatRoute({ place: 'tasks', item: String(job.id), filters: {} })}
         title="{newsOf(job)} · {ageOf(job)}"
       >
-        <span class="flex-1 truncate">{jobTitle(job)}</span>
+        <span class="flex-1 truncate"><bdi>{jobTitle(job)}</bdi></span>
         {#if (kind === 'running' || isLastKnown) && job.taskCount > 1}
           <span class="hint tabular-nums">{formatNumber(job.counts.succeeded)}/{formatNumber(job.taskCount)}</span>
           <span class="w-18 flex-none"><SegmentedBar segments={jobSegments(job)} total={job.taskCount} /></span>

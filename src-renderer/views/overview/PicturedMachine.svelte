@@ -9,6 +9,7 @@
   import { tasksByJob } from '../parts/assigned-tasks.ts';
   import { slotsInUse, takesTasks } from '../parts/machine-labels.ts';
   import MachineDisc from '../parts/MachineDisc.svelte';
+  import MachineName from '../parts/MachineName.svelte';
   import Popover from '../parts/Popover.svelte';
   import MachineMenu from './MachineMenu.svelte';
 
@@ -57,18 +58,18 @@
   <button type="button" popovertarget={id} {...attributes}>
     <MachineDisc {peer} />
     <span class="caption">
-      <strong>{peer.name}{peer.self ? ` ${t('common.you')}` : ''}</strong>
+      <strong><MachineName name={peer.name} isSelf={peer.self} /></strong>
       {#if peer.coordinator}<span class="sr-only">{t('overview.coordinator')}</span>{/if}
       <span class="hint" title={peer.status.text} aria-hidden="true">{caption}</span>
       <span class="sr-only">{peer.status.text}</span>
       {#if takesTasks(peer.status)}<span class="sr-only">{caption}</span>{/if}
       {#each work as { text, task }, at (at)}
-        {#if task === null}<span class="job" title={text}>{text}</span>
+        {#if task === null}<span class="job" title={text}><bdi>{text}</bdi></span>
         {:else}
           <span class="work" title={text}>
             <span class={['progress', { unknown: task.percent === undefined }]} style:--share="{task.percent ?? 0}%"
             ></span>
-            <span class="truncate">{text}</span>
+            <span class="truncate"><bdi>{text}</bdi></span>
             {#if task.percent !== undefined}<span class="sr-only">{Math.round(task.percent)} %</span>{/if}
           </span>
         {/if}
@@ -78,7 +79,7 @@
         {const Mark = $derived(side === 'holders' ? LockKeyhole : Hourglass)}
         <span class="claims" title={claimsText} aria-hidden="true">
           <span class="chip {side}">
-            <Mark size={11} class="flex-none" />{#if lines > 2}<span class="truncate">{name}</span>{/if}
+            <Mark size={11} class="flex-none" />{#if lines > 2}<span class="truncate"><bdi>{name}</bdi></span>{/if}
           </span>
           {#if claims.length > 1}<span class="hint">+{claims.length - 1}</span>{/if}
         </span>

@@ -22,6 +22,13 @@ export function splitEntry({ kind, text }: Entry): [string, string] {
   return colon < 0 ? [text, ''] : [text.slice(0, colon), text.slice(colon)];
 }
 
+/** Splits an entry's line around the name in it, quoted or after an outcome, which may be written from right to left. */
+export function splitAtName(line: string): [string, string, string] {
+  const [, before = line, name = '', after = ''] =
+    /^([^·“„]+ · )(.*)$/s.exec(line) ?? /^(.*?[“„])(.*)([”“].*)$/s.exec(line) ?? [];
+  return [before, name, after];
+}
+
 export function reportsFailure({ text }: Entry): boolean {
   const outcome = jobEntry.exec(text)?.[1] ?? '';
   return ['failed', 'timed-out'].some((state) => outcome.endsWith(translatedTerm(state)));

@@ -31,9 +31,9 @@
 {#if app.overview.view?.self.undecided}
   <PairingFrame at={2} other={partner.name ?? swarm} title={t('machines.permissionQuestion', { swarm })}>
     <PermissionMeaning />
-    <PermissionButtons />
     <p class="hint">{t('machines.permissionChangeHint')}</p>
     {@render unconfirmedWords()}
+    {#snippet buttons()}<div class="grow"><PermissionButtons /></div>{/snippet}
   </PairingFrame>
 {:else}
   <PairingFrame
@@ -44,7 +44,10 @@
       : t('common.joined', { name: swarm })}
   >
     <p>{app.isObserver ? t('app.observerHint') : t('pairing.nextStep')}</p>
-    {#if !app.isObserver}<p class="hint">{app.overview.view?.jobVisibility}</p>{/if}
+    {#if !app.isObserver}<details>
+        <summary class="disclosure hint min-h-6">{t('pairing.whoSeesWhat')}</summary>
+        <p class="hint">{app.overview.view?.jobVisibility}</p>
+      </details>{/if}
     <div class="grid gap-1.5" {@attach ignoreEarlyInput}>
       <AutostartSwitch />
       <ManagementSwitch />

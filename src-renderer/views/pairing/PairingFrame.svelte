@@ -1,10 +1,12 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
+  import X from '@lucide/svelte/icons/x';
   import type { Snippet } from 'svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { ignoreEarlyInput } from '../../components/ignore-early-input.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import MachineDisc from '../parts/MachineDisc.svelte';
+  import MachineName from '../parts/MachineName.svelte';
 
   interface Props {
     /** The index of the current step. */
@@ -12,11 +14,13 @@
     /** The other side's name, if it is known. */
     other?: string | null;
     title: string;
+    /** Whether pairing has ended at this step. */
+    hasFailed?: boolean;
     children: Snippet;
     buttons?: Snippet;
   }
-  /** One step of pairing. Its buttons are always at the bottom, where the step that grants permission has none. */
-  const { at, other = null, title, children, buttons }: Props = $props();
+  /** One step of pairing. Its buttons are always at the bottom. */
+  const { at, other = null, title, hasFailed = false, children, buttons }: Props = $props();
   const app = useApp();
   const isJoined = $derived(at >= 2);
   const steps = [t('pairing.stepFound'), t('pairing.stepCompare'), t('pairing.stepAllow'), t('common.done')];
@@ -29,19 +33,26 @@
 
 <ol>
   {#each steps as step, index (step)}
-    <li class={{ reached: index <= at }} aria-current={index === at ? 'step' : undefined}>
-      {#if index < at}<Check size={13} />{/if}{step}
+    <li
+      class={{ reached: index <= at, failed: hasFailed && index === at }}
+      aria-current={index === at ? 'step' : undefined}
+    >
+      {#if index < at}<Check size={13} />{:else if hasFailed && index === at}<X size={13} />{/if}{step}
     </li>
   {/each}
 </ol>
 <div class="pair" aria-hidden="true">
   <MachineDisc />
   <span class={['line', { joined: isJoined }]}>
-    {#if isJoined}<span class="chip tone-good"><Check size={14} /></span>{/if}
+    {#if isJoined}<span class="chip tone-good"><Check size={14} /></span>{:else if hasFailed}<span
+        class="chip tone-bad"
+      >
+        <X size={14} />
+      </span>{/if}
   </span>
   <MachineDisc />
-  <span class="name">{app.overview.view?.self.name} {t('common.you')}</span>
-  <span class="name col-start-3">{other}</span>
+  <span class="name"><MachineName name={app.overview.view?.self.name ?? ''} isSelf /></span>
+  <span class="name col-start-3"><bdi>{other}</bdi></span>
 </div>
 <div class="content">
   <h3 tabindex="-1" {@attach focusInDialog}>{title}</h3>
@@ -70,6 +81,10 @@
   [aria-current] {
     color: var(--accent-ink);
     font-weight: 600;
+  }
+  .failed {
+    border-color: var(--bad-fill);
+    color: var(--bad-ink);
   }
   .pair {
     display: grid;

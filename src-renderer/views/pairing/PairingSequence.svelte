@@ -58,13 +58,21 @@
   });
 
   /** The requests in the previous overview. If one of them fails outside the dialog, a notice says why. */
-  let pending: readonly string[] = [];
+  let pending: readonly PairingRequest[] = [];
+  /** Those notices. Each lasts until its machine asks again. */
+  let reported: readonly { name: string; text: string }[] = [];
 
   function reportFailures({ requests: listed, endedRequests = [] }: Overview): void {
-    const inDialog = pairing.step === null ? null : pairing.requestId;
-    for (const { id, failure } of endedRequests)
-      if (failure !== undefined && id !== inDialog && pending.includes(id)) app.notices.bad(failure);
-    pending = listed.map(({ id }) => id);
+    for (const { id, failure } of endedRequests) {
+      const request = pending.find((each) => each.id === id);
+      if (failure === undefined || request === undefined || pairing.reportsOn(id)) continue;
+      app.notices.bad(failure);
+      reported = [...reported, { name: request.name, text: translated(failure.message) }];
+    }
+    const outdated = reported.filter(({ name }) => listed.some((request) => request.name === name));
+    for (const { text } of outdated) app.notices.withdraw(text);
+    reported = reported.filter((notice) => !outdated.includes(notice));
+    pending = listed;
   }
 
   function decline({ id, words, agreed }: PairingRequest): void {
@@ -99,10 +107,21 @@
       {const request = $derived(step.request)}
       {#key request.words.join()}<CompareStep {request} ondecline={() => decline(request)} />{/key}
     {:else if step.kind === 'failed'}
-      <PairingFrame at={0} title={t('pairing.failed')}>
+      {const { name, wasFound, retry } = $derived(step)}
+      <PairingFrame at={wasFound ? 1 : 0} other={name} title={t('pairing.failed')} hasFailed>
         <p role="alert">{translated(step.failure.message)}</p>
         <p class="hint">{translated(step.failure.hint ?? '')}</p>
-        {#snippet buttons()}<button type="button" class="button" onclick={close}>{t('desktop.ok')}</button>{/snippet}
+        {#if retry === null && name !== null}<p class="hint">{t('pairing.retryThere', { name })}</p>{/if}
+        {#snippet buttons()}
+          <button type="button" class="button" onclick={close}>{t('desktop.ok')}</button>
+          {#if retry !== null}<button
+              type="button"
+              class="button button-primary"
+              onclick={() => void retry(app.client)}
+            >
+              {t('common.tryAgain')}
+            </button>{/if}
+        {/snippet}
       </PairingFrame>
     {:else if step.kind === 'joined' && hasCompany && overview?.swarm}
       <JoinedSteps partner={step.partner} swarm={overview.swarm.name} />

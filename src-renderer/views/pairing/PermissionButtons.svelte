@@ -28,7 +28,8 @@
 {#if isChoosing}
   <div class="grid gap-2">
     {#each others as { id, name } (id)}<CheckBox bind:checked={ticked[id]} text={name} />{/each}
-    <div class="flex gap-2">
+    <div class="flex justify-end gap-2">
+      <button type="button" class="button" onclick={() => (isChoosing = false)}>{t('common.cancel')}</button>
       <button
         type="button"
         class="button button-primary"
@@ -37,11 +38,11 @@
       >
         {t('pairing.stepAllow')}
       </button>
-      <button type="button" class="button" onclick={() => (isChoosing = false)}>{t('common.cancel')}</button>
     </div>
   </div>
 {:else}
-  <div class="flex flex-wrap gap-2" {@attach ignoreEarlyInput}>
+  <!-- The yes comes first, away from the corner where the previous step of pairing was confirmed. -->
+  <div class="flex flex-wrap justify-end gap-2" {@attach ignoreEarlyInput}>
     <button
       type="button"
       class="button button-primary"

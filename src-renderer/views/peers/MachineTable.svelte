@@ -165,8 +165,8 @@
   th button:hover {
     color: var(--text);
   }
-  .name {
-    width: 166px;
+  .status {
+    width: 19%;
   }
   .processor {
     width: 132px;
@@ -207,11 +207,17 @@
     .accepts {
       display: none;
     }
+    .status {
+      width: 23%;
+    }
   }
   @container (width < 790px) {
     .system,
     .version {
       display: none;
+    }
+    .status {
+      width: 26%;
     }
   }
   @container (width < 590px) {
@@ -219,8 +225,8 @@
     .memory {
       display: none;
     }
-    .name {
-      width: 38%;
+    .status {
+      width: 45%;
     }
   }
 </style>

@@ -22,7 +22,9 @@
 
   const meet = ({ id, name, swarm }: NearbyMachine, join: boolean): Promise<void> =>
     app.pairing.start(app.client, name, async () => {
-      if (!isMember && swarm === null) await app.client.swarm.create({ name: newSwarm.trim() || t('common.home') });
+      // A second attempt finds the swarm that the first has created, and this list is gone by then.
+      if (!app.overview.view?.swarm && swarm === null)
+        await app.client.swarm.create({ name: newSwarm.trim() || t('common.home') });
       return app.client.swarm.meet({ id, join });
     });
 </script>

@@ -2,11 +2,11 @@
   import Inbox from '@lucide/svelte/icons/inbox';
   import ClampedText from '../../components/ClampedText.svelte';
   import Meter from '../../components/Meter.svelte';
-  import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
   import {
     bannerTransfers,
+    formatArrival,
     formatOfferedNames,
     formatTransferContent,
     formatTransferState,
@@ -27,11 +27,8 @@
       <Inbox size={17} />
       <div class="ask-about wrap-anywhere">
         <p>
-          <strong>{parcel.machine.name}</strong>
-          {parcel.state === 'done' ? t('send.sent') : t('send.sends')}
-          {#if parcel.text === null}<strong>{formatTransferContent(parcel)}</strong>, {formatBytes(
-              parcel.bytes,
-            )}{:else}{t('send.aText')}{/if}
+          <strong><bdi>{parcel.machine.name}</bdi></strong>
+          {formatArrival(parcel)}
         </p>
         {#if parcel.text !== null}<ClampedText text={parcel.text} />
         {:else if parcel.state !== 'asked'}<p class="far">

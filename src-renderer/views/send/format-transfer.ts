@@ -49,6 +49,16 @@ export function formatOfferedNames(parcel: UserTransfer): string {
   return nameCount === names.length ? shown : t('common.listWithMore', { shown, count: nameCount - names.length });
 }
 
+/** What follows the sender's name in the banner. A request that lists its names below only counts its files. */
+export function formatArrival(parcel: UserTransfer): string {
+  const { state, text, fileCount, bytes } = parcel;
+  const isCounted = formatOfferedNames(parcel) !== '' && fileCount > 0;
+  const content = isCounted ? t('common.fileCount', { count: fileCount }) : formatTransferContent(parcel);
+  const size = text === null ? `, ${formatBytes(bytes)}` : '';
+  if (state === 'asked') return t('send.wantsToSend', { content }) + size;
+  return (state === 'done' ? t('send.sent', { content }) : t('send.sends', { content })) + size;
+}
+
 /** Describes a transfer's state, from this user's side. */
 export function formatTransferState(parcel: UserTransfer, peers: readonly Pick<Peer, 'id' | 'state'>[]): string {
   const { incoming, machine, state, text, paths } = parcel;

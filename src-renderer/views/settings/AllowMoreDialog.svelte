@@ -9,8 +9,16 @@
 
 <Dialog title={question.title} onclose={() => answer(false)}>
   <p>{question.warning}</p>
-  <div class="flex justify-end gap-2">
-    <button type="button" class="button" onclick={() => answer(false)}>{t('common.cancel')}</button>
-    <button type="button" class="button button-primary" onclick={() => answer(true)}>{t('pairing.stepAllow')}</button>
+  <div class="flex flex-wrap justify-end gap-2">
+    <button type="button" class="button" onclick={() => answer(false)}>
+      {question.danger?.keep ?? t('common.cancel')}
+    </button>
+    <button
+      type="button"
+      class="button {question.danger ? 'button-danger' : 'button-primary'}"
+      onclick={() => answer(true)}
+    >
+      {question.danger?.act ?? t('pairing.stepAllow')}
+    </button>
   </div>
 </Dialog>

@@ -12,6 +12,8 @@ export interface Access extends Pick<Policy, 'accepts' | 'fullRights' | 'only' |
 export interface AccessQuestion {
   readonly title: string;
   readonly warning: string;
+  /** The labels of the buttons, if the change removes a protection. The one that acts is then red. */
+  readonly danger?: { readonly keep: string; readonly act: string };
 }
 
 type Check = (before: Access, after: Access, nameOf: (id: string) => string) => AccessQuestion | null;
@@ -52,7 +54,12 @@ const moreFullRights: Check = (before, after, nameOf) => {
 
 const weakerSandbox: Check = ({ sandbox: before }, { sandbox: after }) => {
   if (!before.on) return null;
-  if (!after.on) return { title: t('settings.allowNoSandboxTitle'), warning: t('settings.ownRightsWarning') };
+  if (!after.on)
+    return {
+      title: t('settings.allowNoSandboxTitle'),
+      warning: t('settings.ownRightsWarning'),
+      danger: { keep: t('settings.keepSandboxOn'), act: t('settings.turnSandboxOff') },
+    };
   if (after.network && after.sharesNetwork === true && before.sharesNetwork !== true)
     return { title: t('settings.allowServersTitle'), warning: t('settings.allowServersWarning') };
   if (after.network && !before.network)

@@ -98,7 +98,7 @@
   </div>
   {#if hint}<div class="mt-1.5">{@render hint()}</div>{/if}
 </div>
-<div class="chips" role="radiogroup" aria-labelledby="{id}-on">
+<div class="choice-chips" role="radiogroup" aria-labelledby="{id}-on">
   <span class="hint" id="{id}-on">{t('newJob.runOn')}</span>
   {#each chips as chip, at (at)}
     <!-- After a click the user types on. The arrow keys keep the focus in the group. -->
@@ -124,35 +124,6 @@
 {#if startsBackground(draft.command, draft.shell)}<p class="caution">{t('newJob.backgroundEnds')}</p>{/if}
 
 <style>
-  .chips {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 6px;
-    max-height: 112px;
-    margin: -4px;
-    padding: 4px;
-    overflow-y: auto;
-  }
-  .chip {
-    position: relative;
-    min-height: 26px;
-    padding-inline: 12px;
-  }
-  .chip:has(:checked) {
-    background: var(--accent-fill);
-    color: var(--on-accent);
-  }
-  .chip input {
-    position: absolute;
-    inset: 0;
-    width: 100%;
-    height: 100%;
-    border: 0;
-    border-radius: inherit;
-    appearance: none;
-    cursor: pointer;
-  }
   .shell {
     width: auto;
     min-height: 26px;

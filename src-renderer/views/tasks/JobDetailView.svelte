@@ -26,6 +26,7 @@
   import JobNotes from './JobNotes.svelte';
   import JobProgress from './JobProgress.svelte';
   import JobTimeline from './JobTimeline.svelte';
+  import JobWarnings from './JobWarnings.svelte';
   import MachineAnswers from './MachineAnswers.svelte';
   import ResultList from './ResultList.svelte';
   import TaskOutputPane from './TaskOutputPane.svelte';
@@ -115,6 +116,11 @@
     if (step !== 0)
       app.router.filter('tab', tabs[(tabs.indexOf(tab) + step + tabs.length) % tabs.length] ?? 'progress');
   }
+
+  const listsFailures = $derived(
+    tab === 'progress' && isReadable && !showsAnswers && (isAboutFiles || (ended && (job?.taskCount ?? 0) > 1)),
+  );
+  const leadsWithFailures = $derived(listsFailures && (job?.counts.failed ?? 0) > 0);
 </script>
 
 <svelte:window onkeydown={press} />
@@ -150,7 +156,7 @@
             {/each}
           </div>
         </div>
-        <JobNotes {detail} {isOwn} dryRuns={changes.reports} />
+        <JobNotes {detail} {isOwn} dryRuns={changes.reports} showsWarnings={!leadsWithFailures} />
       </section>
     {/if}
   </header>
@@ -173,9 +179,8 @@
         />{/if}
     {/snippet}
     {#if showsLanes}<JobTimeline {detail} isCompact onopen={openOutput} />{/if}
-    {#if tab === 'progress' && isReadable && !showsAnswers && (isAboutFiles || (ended && job.taskCount > 1))}
-      <FailedItems {job} onopen={openOutput} />
-    {/if}
+    {#if listsFailures}<FailedItems {job} onopen={openOutput} />{/if}
+    {#if leadsWithFailures}<JobWarnings notices={detail.notices} />{/if}
     {#if tab !== 'details' && (leadsWithChanges || changes.failure !== null)}{@render changedFiles()}{/if}
 
     <div id="job-part" role="tabpanel" aria-labelledby="tab-{tab}">

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import TriangleAlert from '@lucide/svelte/icons/triangle-exclamation-point';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ReachMachine from '../peers/ReachMachine.svelte';
@@ -7,6 +6,7 @@
   import DeferredResults from './DeferredResults.svelte';
   import FileRemarks from './FileRemarks.svelte';
   import HandoverNote from './HandoverNote.svelte';
+  import JobWarnings from './JobWarnings.svelte';
   import OwnerSwitch from './OwnerSwitch.svelte';
   import UnreturnedFiles from './UnreturnedFiles.svelte';
 
@@ -14,9 +14,11 @@
     detail: JobDetail;
     isOwn: boolean;
     dryRuns: DryRuns | null;
+    /** False if they follow the job's failures, which matter more. */
+    showsWarnings: boolean;
   }
   /** What the user must know or do about a job. Usually there is nothing. */
-  const { detail, isOwn, dryRuns }: Props = $props();
+  const { detail, isOwn, dryRuns, showsWarnings }: Props = $props();
   const app = useApp();
   const job = $derived(detail.job);
   /** An unreachable machine that the job is waiting for. */
@@ -32,11 +34,7 @@
 {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
     <ReachMachine peer={absent} />
   </div>{/if}
-{#each detail.notices ?? [] as notice (notice)}
-  <p class="caution flex items-start gap-2 py-1.5 wrap-anywhere">
-    <TriangleAlert size={16} class="mt-0.5 shrink-0" />{notice}
-  </p>
-{/each}
+{#if showsWarnings}<JobWarnings notices={detail.notices} />{/if}
 {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
 {#if job.delivery}
   {#if job.delivery.error !== ''}<p class="text-bad">{job.delivery.error}</p>{/if}

@@ -3,6 +3,7 @@
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import type { JobOption } from './job-options.ts';
   import ListField from './ListField.svelte';
+  import MachineChoice from './MachineChoice.svelte';
   import WhenFields from './WhenFields.svelte';
 
   const { draft, option, invalid }: { draft: SubmitDraft; option: JobOption; invalid: boolean } = $props();
@@ -30,7 +31,8 @@
   <WhenFields {draft} {invalid} />
 {:else}
   <div class="field-row">
-    <label class="label" for={id}>{label}</label>
+    {#if control.type === 'machines'}<span class="label">{label}</span>
+    {:else}<label class="label" for={id}>{label}</label>{/if}
     <div class="grid grid-cols-1 gap-1.5">
       {#if control.type === 'list'}
         <ListField {draft} kind={control.kind} {id} {invalid} />
@@ -39,6 +41,8 @@
           <select class="field" {...attributes} bind:value={control.get, control.set}>
             {#each control.choices as { value, word } (value)}<option {value}>{word}</option>{/each}
           </select>
+        {:else if control.type === 'machines'}
+          <MachineChoice bind:value={control.get, control.set} {label} takesRequirements={control.takesRequirements} />
         {:else if control.type === 'count'}
           <input
             type="number"

@@ -127,7 +127,7 @@
   .folders {
     display: grid;
     grid-template-columns: repeat(auto-fit, minmax(min(260px, 100%), 1fr));
-    gap: 0 12px;
+    gap: 12px;
     align-items: start;
     /* The line below a folder's field already keeps the distance. */
     margin-block-end: -4px;

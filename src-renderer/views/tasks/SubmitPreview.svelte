@@ -122,7 +122,7 @@
         )}
         <li class={{ able: reason === null }}>
           {#if reason === null}<Check size={14} />{t('newJob.canRunOn', { names })}
-          {:else}<Minus size={14} />{names}<span class="hint">{reason}</span>{/if}
+          {:else}<Minus size={14} /><span>{t('newJob.cannotRunOn', { names })} {reason}</span>{/if}
         </li>
       {/each}
     </ul>

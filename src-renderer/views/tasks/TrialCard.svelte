@@ -56,6 +56,21 @@
   <div class="card-body grid gap-3">
     {#if trial.failure}<FailureCard title={t('newJob.trialFailed')} failure={trial.failure} />
     {:else}
+      {#if trial.state === 'succeeded' && deleted.length > 0}
+        {const names = $derived(formatNameSummary(deleted, 6))}
+        <div class="caution grid gap-2">
+          <p class="wrap-anywhere" role="status">
+            {#if changesOriginals === true}<strong>{t('newJob.runDeletesOriginals', { names })}</strong>
+            {:else}{t('newJob.trialDeleted', { names })}
+              {#if changesOriginals === false}{t('newJob.runKeepsOriginals')}{/if}{/if}
+          </p>
+          {#if mayKeepOriginals}<CheckBox
+              checked={draft.copied.apply === false}
+              text={t('newJob.keepOriginals')}
+              onchange={(keeps) => (draft.copied.apply = keeps ? false : undefined)}
+            />{/if}
+        </div>
+      {/if}
       <p role="status">
         {#if task?.label && draft.each !== 'once'}<strong class="about">{task.label}:</strong>{/if}{job === undefined
           ? t('newJob.trialStarting')
@@ -93,20 +108,6 @@
                 <code>{pattern}</code>
               </button>
             {/each}
-          </div>
-        {/if}
-        {#if deleted.length > 0}
-          <div class="caution grid gap-2">
-            <p class="wrap-anywhere" role="status">
-              {t('newJob.trialDeleted', { names: formatNameSummary(deleted, 6) })}
-              {#if changesOriginals === true}<strong>{t('newJob.runDeletesOriginals')}</strong>
-              {:else if changesOriginals === false}{t('newJob.runKeepsOriginals')}{/if}
-            </p>
-            {#if mayKeepOriginals}<CheckBox
-                checked={draft.copied.apply === false}
-                text={t('newJob.keepOriginals')}
-                onchange={(keeps) => (draft.copied.apply = keeps ? false : undefined)}
-              />{/if}
           </div>
         {/if}
       {/if}

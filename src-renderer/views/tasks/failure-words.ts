@@ -26,8 +26,14 @@ export function describeCause(cause: FailureCause, isAboutFiles: boolean): { hea
     nameCount > shown.length
       ? t('common.listWithMore', { shown: shown.join(', '), count: nameCount - shown.length })
       : formatNameSummary(shown, shown.length);
-  return { headline: cause.commonText ?? text, remarks: [t('jobs.itemsFailed', { names: items }) + where, ...killed] };
+  return { headline: headlineOf(cause), remarks: [t('jobs.itemsFailed', { names: items }) + where, ...killed] };
 }
+
+/** Many programs begin an error with the item, which differs between the tasks. Their number takes its place. */
+const headlineOf = ({ text, commonText, taskCount }: FailureCause): string =>
+  commonText === undefined
+    ? text
+    : t('jobs.tasksFailedWith', { count: taskCount, cause: commonText.replace(/^…: /, '') });
 
 /** A task's last lines, or nothing if they would only repeat the cause. */
 export const linesBeside = ({ text }: FailureCause, lines: string): string =>

@@ -19,6 +19,7 @@ interface Choice {
 
 type Control =
   | ({ readonly type: 'text'; readonly isMultiline: boolean } & Value<string>)
+  | ({ readonly type: 'machines'; readonly takesRequirements: boolean } & Value<string>)
   | ({ readonly type: 'count'; readonly least: number; readonly most?: number } & Value<number | undefined>)
   | ({ readonly type: 'choice'; readonly choices: readonly Choice[] } & Value<string>)
   | ({ readonly type: 'switch' } & Value<boolean>)
@@ -67,6 +68,11 @@ const text = (value: Value<string>, isMultiline = false): Binding => ({
   control: { type: 'text', isMultiline, ...value },
   isSet: () => value.get() !== '',
   reset: () => value.set(''),
+});
+
+const machines = (value: Value<string>, { takesRequirements = false } = {}): Binding => ({
+  ...text(value),
+  control: { type: 'machines', takesRequirements, ...value },
 });
 
 const count = (value: Value<number | undefined>, range: { least: number; most?: number }, usual?: number): Binding => ({
@@ -216,11 +222,10 @@ export function jobOptions(draft: SubmitDraft): readonly OptionGroup[] {
         option('needs', t('newJob.itNeeds'), text(field('needs')), {
           placeholder: 'gpu, ram>=8G, os=linux, tag:studio, ffmpeg>=6',
         }),
-        option('prefer', t('newJob.prefer'), text(field('prefer'), true), {
+        option('prefer', t('newJob.prefer'), machines(field('prefer'), { takesRequirements: true }), {
           hint: t('newJob.preferHint'),
-          placeholder: t('newJob.preferPlaceholder'),
         }),
-        option('notOn', t('common.neverOn'), text(field('notOn'), true), { placeholder: t('newJob.machinePerLine') }),
+        option('notOn', t('common.neverOn'), machines(field('notOn'))),
         option('realHome', t('newJob.realHome'), copiedSwitch('realHome'), { hint: t('newJob.realHomeHint') }),
         option('memory', t('common.memoryPerTask'), text(field('memory')), {
           hint: t('newJob.atMost'),

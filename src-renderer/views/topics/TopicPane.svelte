@@ -131,7 +131,7 @@
     </div>
     {#if operation.busy && order === 'total'}<p class="hint" role="status">{t('topics.waitingForMajority')}</p>
     {:else if !app.isObserver && !isPossible(order)}<p class="caution" role="status">
-        {t('topics.totalNeedsMajority')}
+        {t('topics.totalNeedsMajority', { order: translated(topicOrderLabels.sender) })}
       </p>{/if}
   </form>
 </DetailPane>

@@ -195,7 +195,7 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await window.click('Publish');
     await window.sees('Waiting for most of the machines');
     await Promise.all([ben.kill(), cleo.kill()]);
-    await window.sees('Too many machines are offline for this order');
+    await window.sees('Too many machines are offline. Choose “in each sender’s order”, or wait.');
     await page.locator('main').getByRole('alert').waitFor();
     expect(await page.getByRole('button', { name: 'Publish' }).isDisabled()).toBe(true);
     await window.inspect('topic-without-majority');

@@ -102,7 +102,8 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     const { holder } = (await desk.api.locks.show({ name: 'printer' })).view;
     expect(holder?.label).toBe('');
     await desk.api.locks.forceRelease({ name: 'printer', token: holder?.token ?? 0, reason: 'urgent' });
-    await window.sees(/Your lock “printer” was force-released by desk: urgent/);
+    await window.sees('desk took away your lock “printer”. “urgent”');
+    expect(await window.page.getByText('“printer” is yours.').count()).toBe(0);
   });
 
   it('finds an action in the palette', async () => {

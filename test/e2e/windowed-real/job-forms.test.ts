@@ -167,13 +167,35 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     expect((await readdir(folder)).toSorted()).toEqual([`sum (from job ${shownJob()}).txt`, 'sum.txt']);
   });
 
+  it('takes machines and requirements as chips, in the order in which they are chosen', async () => {
+    const { name } = (await node.api.swarm.overview()).view.self;
+    const chip = (option: string, entry: string) =>
+      window.page.getByRole('group', { name: option }).getByRole('checkbox', { name: entry });
+    await fillLongForm('true', await folderWith('chips', {}));
+    await addOption('Never on');
+    await chip('Never on', name).check();
+    await window.sees(`Cannot run on ${name}: the job excludes it`);
+    await addOption('Prefer');
+    await window.page.getByLabel('Prefer machines that have').fill('tag:fast');
+    await window.press('Enter');
+    await chip('Prefer', name).check();
+    expect(await chip('Prefer', 'tag:fast').isChecked()).toBe(true);
+    await window.inspect('machine-chips');
+    await chip('Never on', name).uncheck();
+    await window.click(/^Run$/);
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    const { prefer, notOn } = (await node.api.tasks.show({ selector: shownJob() ?? '' })).view;
+    expect([prefer, notOn]).toEqual([['tag:fast', name], undefined]);
+  });
+
   it('a trial says that the real run deletes the originals, and offers to keep them', async () => {
     const folder = await folderWith('logs', { 'a.txt': 'a', 'b.txt': 'b' });
     await fillLongForm('gzip {file}', folder);
     await window.page.getByRole('textbox', { name: 'Each file' }).fill('*.txt');
     await window.click('Try with one');
-    await window.sees('It deleted or renamed its copy of a.txt.');
-    await window.sees('“Run” does the same to your originals.');
+    await window.sees('“Run” will delete or rename your originals, as the trial did with its copy of a.txt.');
+    const firstLine = window.page.getByRole('region', { name: 'Trial run' }).getByRole('status').first();
+    expect(await firstLine.innerText()).toContain('your originals');
     await window.inspect('trial-deletes');
     await window.page.getByRole('region', { name: 'Trial run' }).getByText('Keep my files as they are').click();
     await window.sees('“Run” leaves your originals in place.');

@@ -343,11 +343,12 @@ describe.skipIf(!hasChromium)('awkward names', { timeout: 120_000 }, () => {
     await field('Folder on this machine').fill(cwd);
     await field(/^Each file/).fill('*.txt');
     await field(/^Name/).fill(name);
-    const options = { 'Never on': `${named.laptop}\n${named.nas}`, Prefer: named.desk, Lock: lock };
-    for (const [label, value] of Object.entries(options)) {
+    for (const [label, machines] of Object.entries({ 'Never on': [named.laptop, named.nas], Prefer: [named.desk] })) {
       await addOption(label);
-      await field(label).fill(value);
+      for (const machine of machines) await field(label).getByRole('checkbox', { name: machine, exact: true }).check();
     }
+    await addOption('Lock');
+    await field('Lock').fill(lock);
     await window.page.reload();
     await window.sees('3 tasks');
     await expectFit('the job form');

@@ -21,6 +21,9 @@ describe.skipIf(!hasChromium)('pairing that fails, and restarts, on real nodes',
 
   const members = async (): Promise<number> => (await anna.api.swarm.overview()).view.members.total;
 
+  const edgesOf = (name: RegExp) =>
+    inviter.page.getByRole('button', { name }).evaluate((button) => button.getBoundingClientRect().toJSON() as DOMRect);
+
   async function askToJoin(window: RealWindow): Promise<void> {
     const { link } = await anna.api.swarm.invite({});
     await window.page.getByLabel('Invitation', { exact: true }).fill(link);
@@ -70,20 +73,31 @@ describe.skipIf(!hasChromium)('pairing that fails, and restarts, on real nodes',
     expect(await members()).toBe(1);
     await inviter.inspect('joiner-asleep-inviter');
     await joiner.inspect('joiner-asleep-joiner');
-    for (const window of [inviter, joiner]) await window.click('OK');
+    const dialog = inviter.page.getByRole('dialog');
+    expect(await dialog.locator('.failed').innerText()).toBe('Compare');
+    await dialog.getByText('boris', { exact: true }).waitFor();
+    await inviter.sees('A new attempt starts on boris.');
+    await inviter.click('OK');
+    await expect.poll(async () => (await anna.api.swarm.requests()).length, soon).toBe(0);
+    expect(await inviter.page.getByText('boris has not joined').count()).toBe(0);
   });
 
   it('says who has full rights, and who sees a job', async () => {
     const { on: hasSandbox } = await anna.api.sandbox.get();
-    await askToJoin(joiner);
+    await joiner.click('Try again');
+    await inviter.sees('asks to join');
     await inviter.page.getByRole('checkbox').first().check();
     if (hasSandbox) await inviter.page.getByLabel(/^Give it full rights/).check();
+    const confirmed = await edgesOf(/^Same words/);
     await inviter.click(/^Same words/);
     await inviter.sees(hasSandbox ? 'Tasks from boris have full rights' : 'with your rights');
     await inviter.inspect('allow-with-full-rights');
+    expect((await edgesOf(/^Yes, for all/)).right).toBeLessThan(confirmed.left);
     await inviter.click('Yes, for all');
-    await inviter.sees('All members see which programs you run');
+    await inviter.sees('Who sees what?');
     await inviter.inspect('done-with-visibility');
+    await inviter.page.getByText('Who sees what?').click();
+    await inviter.sees('All members see which programs you run');
     await inviter.click('Done');
   });
 

@@ -79,11 +79,11 @@ describe.skipIf(!hasChromium || !hasSandbox)('the sharing rules and a job’s pa
     await sandboxBox().click();
     await window.sees('Run the work of others without the sandbox?');
     await window.inspect('settings-allow-more');
-    await answer('Cancel');
+    await answer('Keep it on');
     await expect.poll(() => sandboxBox().isChecked(), soon).toBe(true);
     expect((await anna.api.sandbox.get()).on).toBe(true);
     await sandboxBox().click();
-    await answer('Allow');
+    await answer('Turn sandbox off');
     await expect.poll(async () => (await anna.api.sandbox.get()).on, soon).toBe(false);
   });
 
@@ -99,7 +99,7 @@ describe.skipIf(!hasChromium || !hasSandbox)('the sharing rules and a job’s pa
     await window.go(`#/tasks/${job}`);
     const failures = window.page.getByRole('region', { name: 'Failed' });
     await failures.getByText(/ada, ben, cleo and dora on (anna and boris|boris and anna)/).waitFor(soon);
-    await failures.getByText('…: no such customer', { exact: true }).waitFor();
+    await failures.getByText('4 tasks failed: no such customer', { exact: true }).waitFor();
     await window.inspect('job-failure-group');
   });
 

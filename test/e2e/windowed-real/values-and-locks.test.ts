@@ -203,7 +203,8 @@ describe.skipIf(!hasChromium)('values, messages and locks', { timeout: 120_000 }
     const token = (await desk().locks.show({ name: 'printer' })).view.holder?.token ?? 0;
     await desk().locks.forceRelease({ name: 'printer', token, reason: 'urgent' });
     await page.goto(address);
-    await window.sees('Your lock “printer” was force-released');
+    await window.sees('desk took away your lock “printer”. “urgent”');
+    await window.inspect('lock-taken-away');
   });
 
   it('refuses a reason that is too long instead of cutting it', async () => {

@@ -56,7 +56,9 @@ describe('the summary of a job', () => {
       headline: 'no such column',
       remarks: ['Failed: a, b and 68 more on desk and berta'],
     });
-    expect(describeCause({ ...cause, text: 'a: empty', commonText: '…: empty' }, false).headline).toBe('…: empty');
+    expect(describeCause({ ...cause, text: 'a: empty', commonText: '…: empty' }, false).headline).toBe(
+      '70 tasks failed: empty',
+    );
     expect(linesBeside(cause, 'no such column')).toBe('');
     expect(linesBeside(cause, '  line 3\nno such column')).toBe('  line 3\nno such column');
   });

@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest';
 import { translated } from '../../../shared/language/i18n.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { hasFreshFailure, reportsFailure, splitEntry } from '../../../src-renderer/views/overview/summaries.ts';
+import {
+  hasFreshFailure,
+  reportsFailure,
+  splitAtName,
+  splitEntry,
+} from '../../../src-renderer/views/overview/summaries.ts';
 import { otherSubmitters, tasksByJob } from '../../../src-renderer/views/parts/assigned-tasks.ts';
 import { holderNames } from '../../../src-renderer/views/parts/lock-labels.ts';
 import { demoJobs } from '../fake/demo-swarm.ts';
@@ -99,4 +104,13 @@ it('names the job of every task on a machine once', () => {
 it('names each other member whose tasks are on a machine once', () => {
   const first = [anna, boris, boris].map((submitter) => ({ ...task, submitter }));
   expect(otherSubmitters({ ...anna, assigned: { count: 3, first } })).toEqual(['boris']);
+});
+
+it.each([
+  ['Succeeded · ', 'صور “2026”!', ''],
+  ['anna submitted “', 'صور · 2026!', '”'],
+  ['anna hat „', 'صور!', '“ abgeschickt'],
+  ['anna is online', '', ''],
+])('sets the name apart from the sentence: %s%s%s', (...parts) => {
+  expect(splitAtName(parts.join(''))).toEqual(parts);
 });

@@ -1,7 +1,13 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
-import { folderAnswersSchema, replySchema, subjectSchema, taskQuestionSchema } from './questions.ts';
+import {
+  folderAnswersSchema,
+  listedAnswersSchema,
+  replySchema,
+  subjectSchema,
+  taskQuestionSchema,
+} from './questions.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 const pathSchema = z.string().check(z.minLength(1), z.maxLength(4_096));
@@ -48,7 +54,7 @@ export const files = {
   answers: procedure.output(
     z.object({
       folders: z.array(
-        z.extend(folderAnswersSchema, {
+        z.extend(listedAnswersSchema, {
           /** The folder no longer exists, or its disk is not attached. */
           isMissing: z.optional(z.boolean()),
         }),

@@ -91,6 +91,12 @@ export const folderAnswersSchema = z.object({
 });
 export type FolderAnswers = z.infer<typeof folderAnswersSchema>;
 
+export const listedAnswersSchema = z.extend(folderAnswersSchema, {
+  /** Tasks may read and change the `paths` that travel, except these, which they may only read. */
+  readOnly: z.optional(z.array(z.string())),
+});
+export type ListedAnswers = z.infer<typeof listedAnswersSchema>;
+
 export const replySchema = z.enum(['file', 'folder', 'no']);
 export type Reply = z.infer<typeof replySchema>;
 
@@ -104,6 +110,7 @@ export const taskQuestionSchema = z.object({
   access: z.enum(['list', 'open', 'change']),
   reason: z.enum(['setting', 'secret', 'wide', 'elsewhere']),
   path: z.string(),
+  isFolder: z.optional(z.boolean()),
   /** What the reply `folder` would send. Null if only the file itself can be sent. */
   folder: z.nullable(z.string()),
   /** That folder collects unrelated files, so the reply `folder` holds only for this job. */
@@ -114,6 +121,8 @@ export const taskQuestionSchema = z.object({
   home: z.optional(z.string()),
   /** Says who wants what, in a sentence. */
   text: textSchema,
+  /** The same as a question, which names the file without its folder. */
+  prompt: z.optional(textSchema),
   /** The command that allows it, when run in `root`. */
   command: z.string(),
 });

@@ -146,7 +146,11 @@ export function summarize({
       program,
       command: command.slice(0, textCharsMax),
     })),
-    taskQuestions: (overview.taskQuestions ?? []).map(({ id, job, text }) => ({ id, job, text })),
+    taskQuestions: (overview.taskQuestions ?? []).map(({ id, job, text, prompt = text }) => ({
+      id,
+      job,
+      text: prompt,
+    })),
     planQuestions: (overview.planQuestions ?? []).map(({ plan, name, question }) => ({
       plan,
       name,

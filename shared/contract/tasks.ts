@@ -13,7 +13,7 @@ import {
   swarmTimelineSchema,
 } from './job-views.ts';
 import { adviceSchema } from './machine-status.ts';
-import { folderAnswersSchema, questionSchema } from './questions.ts';
+import { listedAnswersSchema, questionSchema } from './questions.ts';
 import { text } from './submission-fields.ts';
 import { submissionSchema, jobTemplateSchema } from './submission.ts';
 import { logChunkSchema, outputCursorSchema, outputSchema, outputStreams } from './task-output.ts';
@@ -87,7 +87,7 @@ export const tasks = {
   /** The top folder of the project that contains `cwd`. */
   findProject: procedure.input(z.object({ cwd: text(4_096) })).output(z.object({ root: z.string() })),
   /** The remembered answers that count for a job which is submitted in `cwd`: those of its repository, or else of that folder. */
-  answers: procedure.input(z.object({ cwd: text(4_096) })).output(folderAnswersSchema),
+  answers: procedure.input(z.object({ cwd: text(4_096) })).output(listedAnswersSchema),
   /** Supplies part of a job's standard input. */
   feed: procedure
     .input(

@@ -282,8 +282,8 @@ export const newJob = {
   'newJob.homeIsNeverSent':
     'Skein never sends your home folder or a whole disk. If the command needs other files, add them under “{field}”, or move them into a folder of their own and run it there.',
   'newJob.askIgnored': 'Which ignored files do the tasks need?',
-  'newJob.askProfile': 'Which variables may other machines get?',
-  'newJob.profileIsRemembered': 'Skein remembers your answer for every folder.',
+  'newJob.askProfile': 'Which settings may other machines get?',
+  'newJob.profileIsRemembered': 'Skein remembers your answer for all your jobs.',
   'newJob.askSecrets': 'Which secrets do the tasks need?',
   'newJob.moreThan': 'more than {size}',
   'newJob.sendWholeFolder': 'Send the project',

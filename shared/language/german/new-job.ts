@@ -292,8 +292,8 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.homeIsNeverSent':
     'Skein schickt nie deinen persönlichen Ordner oder ein ganzes Laufwerk mit. Wenn der Befehl weitere Dateien braucht, trage sie unter „{field}“ ein, oder lege sie in einen eigenen Ordner und starte ihn dort.',
   'newJob.askIgnored': 'Welche ignorierten Dateien brauchen die Aufgaben?',
-  'newJob.askProfile': 'Welche Variablen dürfen andere Rechner bekommen?',
-  'newJob.profileIsRemembered': 'Skein merkt sich deine Antwort für alle Ordner.',
+  'newJob.askProfile': 'Welche Einstellungen dürfen andere Rechner bekommen?',
+  'newJob.profileIsRemembered': 'Skein merkt sich deine Antwort für alle deine Aufträge.',
   'newJob.askSecrets': 'Welche Geheimnisse brauchen die Aufgaben?',
   'newJob.moreThan': 'mehr als {size}',
   'newJob.sendWholeFolder': 'Projekt mitschicken',

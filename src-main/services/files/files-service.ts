@@ -3,7 +3,7 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
-import type { FolderAnswers } from '../../../shared/contract/questions.ts';
+import type { FolderAnswers, ListedAnswers } from '../../../shared/contract/questions.ts';
 import { FailureError, failureError, usageError } from '../../../shared/domain/failure.ts';
 import { compareText, jobId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -16,6 +16,8 @@ import type { JobUploads } from './inputs/job-uploads.ts';
 import type { RecentFolders } from './inputs/recent-folders.ts';
 import { statIfPresent } from './paths/existence.ts';
 import type { RememberedAnswers } from './projects/remembered-answers.ts';
+import { machineFoldersOf } from './view/job-scope.ts';
+import { markReadOnly } from './view/read-only-answers.ts';
 import type { TaskQuestions } from './view/task-questions.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
@@ -26,6 +28,7 @@ const entriesMax = 500;
 export function createFilesService(
   recent: RecentFolders,
   holder: PeerHolder<{
+    readonly nodeHome: string;
     readonly jobUploads: JobUploads;
     readonly store: ContentStore;
     readonly answers: RememberedAnswers;
@@ -38,7 +41,11 @@ export function createFilesService(
     look: async ({ path }) => listFolder(path),
     expand: async ({ folder, paths }) =>
       expandDropped(absolutePath(folder), paths, requirePeer(holder).store.statReader),
-    answers: async () => ({ folders: await Promise.all((await requirePeer(holder).answers.all()).map(markIfMissing)) }),
+    answers: async () => {
+      const { answers, nodeHome } = requirePeer(holder);
+      const mark = async (entry: FolderAnswers) => markIfMissing(await markReadOnly(entry, machineFoldersOf(nodeHome)));
+      return { folders: await Promise.all((await answers.all()).map(mark)) };
+    },
     storeAnswers: async ({ folder, answers }) => {
       await requirePeer(holder).answers.add(absolutePath(folder), answers);
       await requirePeer(holder).taskQuestions.settleBySecrets(absolutePath(folder), answers);
@@ -76,7 +83,7 @@ export function createFilesService(
   };
 }
 
-async function markIfMissing(entry: FolderAnswers): Promise<FolderAnswers & { isMissing?: boolean }> {
+async function markIfMissing(entry: ListedAnswers): Promise<ListedAnswers & { isMissing?: boolean }> {
   // A folder that may not be read is still there.
   const isMissing = (await statIfPresent(entry.folder).catch(() => undefined)) === null;
   return isMissing ? { ...entry, isMissing } : entry;

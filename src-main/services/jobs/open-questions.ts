@@ -1,10 +1,12 @@
 /** Finds the questions that a submission still has, for `tasks.questions` and for plans, which must ask before they run. */
-import type { FolderAnswers, Question } from '../../../shared/contract/questions.ts';
+import type { ListedAnswers, Question } from '../../../shared/contract/questions.ts';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { gitRulesFor } from '../files/inputs/git-rules.ts';
 import { realFolder } from '../files/paths/real-path.ts';
+import { machineFoldersOf } from '../files/view/job-scope.ts';
+import { markReadOnly } from '../files/view/read-only-answers.ts';
 import { planOnly } from './preview-submission.ts';
 import { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { expandOnAll } from './submit/plan/each-machine.ts';
@@ -29,9 +31,10 @@ export async function openQuestions(
 }
 
 /** The answers that make questions needless for a job that is submitted in `cwd`. */
-export async function rememberedFor({ answers }: TasksDependencies, cwd: string): Promise<FolderAnswers> {
+export async function rememberedFor({ answers, nodeHome }: TasksDependencies, cwd: string): Promise<ListedAnswers> {
   const folder = await realFolder(await projectRootOf({ cwd }));
-  return { folder, answers: [...(await answers.of(folder))], paths: [...(await answers.pathsOf(folder))] };
+  const entry = { folder, answers: [...(await answers.of(folder))], paths: [...(await answers.pathsOf(folder))] };
+  return markReadOnly(entry, machineFoldersOf(nodeHome));
 }
 
 /** The submission with its folder's answers, for a plan that will run when nobody can be asked. Throws an OpenQuestionError. */

@@ -8,6 +8,8 @@
   const app = useApp();
   const verdicts = {
     allowed: { label: t('settings.answerAllowed'), tone: 'tone-good' },
+    readable: { label: t('settings.answerMayRead'), tone: 'tone-good' },
+    changeable: { label: t('settings.answerMayChange'), tone: 'tone-good' },
     refused: { label: t('settings.answerRefused'), tone: 'tone-quiet' },
     limited: { label: t('settings.answerLimited'), tone: 'tone-quiet' },
   };
@@ -19,7 +21,7 @@
   }
 </script>
 
-<ul>
+<ul class="@container">
   {#each showsAll ? rows : rows.slice(0, shownMax) as row (row.key)}
     <li>
       <span class={['chip justify-self-start', verdicts[row.verdict].tone]}>{verdicts[row.verdict].label}</span>
@@ -44,10 +46,19 @@
 <style>
   li {
     display: grid;
-    grid-template-columns: 6.5rem minmax(0, 1fr) auto;
+    grid-template-columns: 9.5rem minmax(0, 1fr) auto;
     align-items: center;
     gap: 10px;
     padding-block: 5px;
     border-block-start: 1px solid var(--line);
+  }
+  @container (width < 480px) {
+    li {
+      grid-template-columns: minmax(0, 1fr) auto;
+      row-gap: 2px;
+    }
+    .chip {
+      grid-column: 1 / -1;
+    }
   }
 </style>

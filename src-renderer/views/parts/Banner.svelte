@@ -94,7 +94,7 @@
     {/if}
     {#if kind !== 'serious'}<button
         type="button"
-        class="button button-quiet button-icon button-small"
+        class="button button-quiet button-icon button-small banner-close"
         aria-label={t('app.dismiss')}
         onclick={() => (dismissed = text)}
       >
@@ -110,7 +110,6 @@
     align-items: center;
     gap: 6px 10px;
     min-height: 42px;
-    padding: 8px min(28px, 4vw);
     border-block-end: 1px solid var(--line);
   }
   .banner > :global(svg) {

@@ -1,5 +1,5 @@
 /** Puts remembered answers into words. */
-import type { Answer, FolderAnswers, PathAnswer, Subject } from '../../../shared/contract/questions.ts';
+import type { Answer, ListedAnswers, PathAnswer, Subject } from '../../../shared/contract/questions.ts';
 import { subjectKey, subjectLabel } from '../../../shared/contract/subjects.ts';
 import { abbreviateHome } from '../../../shared/domain/abbreviate-home.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
@@ -7,7 +7,7 @@ import { t } from '../../../shared/language/i18n.ts';
 
 export interface AnswerRow {
   readonly key: string;
-  readonly verdict: 'allowed' | 'refused' | 'limited';
+  readonly verdict: 'allowed' | 'readable' | 'changeable' | 'refused' | 'limited';
   readonly text: string;
   /** The input of `files.forgetAnswers` that takes it back. */
   readonly forget: { readonly folder: string } & ({ readonly subject: Subject } | { readonly path: string });
@@ -15,7 +15,7 @@ export interface AnswerRow {
 
 export const formatPath = (path: string, home: string): string => abbreviateHome(readableName(path), home);
 
-export function answerRows({ folder, answers, paths = [] }: FolderAnswers, home: string): AnswerRow[] {
+export function answerRows({ folder, answers, paths = [], readOnly = [] }: ListedAnswers, home: string): AnswerRow[] {
   return [
     ...answers.map((answer) => ({
       key: subjectKey(answer.subject),
@@ -25,7 +25,7 @@ export function answerRows({ folder, answers, paths = [] }: FolderAnswers, home:
     })),
     ...paths.map((answer) => ({
       key: `path\0${answer.path}`,
-      verdict: answer.travels ? ('allowed' as const) : ('refused' as const),
+      verdict: verdictOfPath(answer, readOnly),
       text: describePath(answer, home),
       forget: { folder, path: answer.path },
     })),
@@ -35,6 +35,11 @@ export function answerRows({ folder, answers, paths = [] }: FolderAnswers, home:
 function verdictOf({ subject, travels }: Answer): AnswerRow['verdict'] {
   if (travels) return 'allowed';
   return subject.type === 'folder' ? 'limited' : 'refused';
+}
+
+function verdictOfPath({ path, travels }: PathAnswer, readOnly: readonly string[]): AnswerRow['verdict'] {
+  if (!travels) return 'refused';
+  return readOnly.includes(path) ? 'readable' : 'changeable';
 }
 
 function describeAnswer({ subject, travels, workers }: Answer, home: string): string {

@@ -104,7 +104,7 @@
       />{/if}
     <button
       type="button"
-      class="button button-quiet button-icon button-small"
+      class={['button button-quiet button-icon button-small', closes && 'banner-close']}
       disabled={busy}
       aria-label={closes ? t('send.dismissTransfer', { what }) : t('send.removeTransfer', { what })}
       onclick={dismiss}

@@ -57,7 +57,7 @@
     {#each projects as project (project.folder)}
       <div class="grid grid-cols-1 gap-1.5" role="group" aria-label={project.name}>
         <div class="flex flex-wrap items-center gap-x-3 gap-y-1">
-          <h3 class="wrap-anywhere">{project.name}</h3>
+          <h3 class="wrap-anywhere">{t('settings.answersOfFolder', { folder: project.name })}</h3>
           {#if project.isMissing}<span class="hint">{t('settings.answersFolderMissing')}</span>{/if}
           {#if project.rows.length > 1}<button
               type="button"

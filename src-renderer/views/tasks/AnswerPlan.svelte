@@ -5,7 +5,13 @@
   import FileQuestion, { questionTitle } from './FileQuestion.svelte';
 
   /** The button that opens the question for which a schedule, a watch or a workflow step waits. */
-  const { plan, question, isSmall = false }: { plan: number; question: Question; isSmall?: boolean } = $props();
+  interface Props {
+    plan: number;
+    name: string;
+    question: Question;
+    isSmall?: boolean;
+  }
+  const { plan, name, question, isSmall = false }: Props = $props();
   /** The question as it was when the dialog opened, so that the answer is to what the user has read. */
   let opened = $state.raw<Question | null>(null);
   const close = (): void => void (opened = null);
@@ -15,7 +21,7 @@
   {t('jobs.answerQuestion')}
 </button>
 {#each opened ? [opened] : [] as asked (asked)}
-  <Dialog title={questionTitle(asked)} width="wide" onclose={close}>
+  <Dialog title={t('jobs.planQuestionTitle', { name, question: questionTitle(asked) })} width="wide" onclose={close}>
     <FileQuestion question={asked} {plan} onanswered={close} oncancel={close} />
   </Dialog>
 {/each}

@@ -30,7 +30,7 @@
     <ul>
       {#each plan.runs as run (run.dueAt)}
         <li>
-          <PlanRunMark {run} />
+          <PlanRunMark {run} {plan} />
           <span class="min-w-[17ch] tabular-nums">{formatMoment(run.dueAt)}</span>
           <span class="text-soft min-w-[11ch]">{translated(planRunLabels[run.state])}</span>
           {#if run.job !== null}<a class="link" href="#/tasks/{run.job}">{t('jobs.job')} {run.job}</a>{/if}

@@ -16,12 +16,12 @@
     <section class="ask" aria-label={t('jobs.planWaitsForAnswer', { name })}>
       <CalendarClock size={17} />
       <div class="ask-about wrap-anywhere">
-        <p class="font-medium">
+        <p class="font-semibold">
           <a class="link" href="#/tasks?plan={plan}">{t('jobs.planWaitsForAnswer', { name })}</a>
         </p>
         <p class="hint">{translated(question.reason)}</p>
       </div>
-      <AnswerPlan {plan} {question} />
+      <AnswerPlan {plan} {name} {question} />
     </section>
   {/each}
   {#if more > 0}<a class="ask" href="#/tasks">{t('common.moreItems', { count: more })}</a>{/if}

@@ -15,7 +15,7 @@
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import AnswerPlan from './AnswerPlan.svelte';
   import IconButton from './IconButton.svelte';
-  import { isStuck, planName, planOutlook, planTrigger, runTone } from './plan-rows.ts';
+  import { isStuck, planName, planOutlook, planTrigger, runTone, wasSkipped } from './plan-rows.ts';
   import PlanDetails from './PlanDetails.svelte';
   import PlanRunMark from './PlanRunMark.svelte';
 
@@ -27,8 +27,8 @@
   const selector = $derived(String(plan.id));
   const isOpen = $derived(app.router.route.filters['plan'] === selector);
   const { problem, question } = $derived(plan);
-  /** The latest run, if its reason is worth showing. */
-  const last = $derived(isStuck(plan) || plan.runs[0]?.isOutdated === true ? undefined : plan.runs[0]);
+  const last = $derived(plan.runs[0]);
+  const tone = $derived(question !== undefined ? 'tone-warn' : problem !== undefined ? 'tone-bad' : 'tone-accent');
   const failedCount = $derived(plan.watch?.failed.length ?? 0);
   const isPaused = $derived(plan.state === 'paused');
   let isRemoving = $state(false);
@@ -58,7 +58,7 @@
     onclick={() => app.router.filter('plan', isOpen ? '' : selector)}
   >
     <ChevronRight size={15} class={['flex-none text-(--text-faint)', isOpen && 'rotate-90']} />
-    <span class={['icon', isStuck(plan) ? 'tone-bad' : 'tone-accent']}>
+    <span class={['icon', tone]}>
       {#if isStuck(plan)}<TriangleAlert size={16} />{:else}<CalendarClock size={16} />{/if}
     </span>
     <span class="grid min-w-0 grid-cols-1">
@@ -69,17 +69,21 @@
   <div class="past">
     <span class="flex gap-1">
       {#each plan.runs.slice(0, runsShown).toReversed() as run (run.dueAt)}
-        <span role="img" aria-label={describeRun(run)} title={describeRun(run)}><PlanRunMark {run} /></span>
+        <span role="img" aria-label={describeRun(run)} title={describeRun(run)}><PlanRunMark {run} {plan} /></span>
       {:else}<span class="hint">{t('jobs.noRunYet')}</span>{/each}
     </span>
-    {#if last !== undefined && runTone(last) === 'bad'}<span class="text-bad">
-        {last.reason || translated(planRunLabels[last.state])}
-      </span>
-    {:else if last?.reason}<span class="hint">{last.reason}</span>{/if}
+    {#if last !== undefined && wasSkipped(last, plan)}<span class="hint">{t('jobs.lastRunSkipped')}</span>
+    {:else if last !== undefined && !isStuck(plan)}
+      {#if runTone(last, plan) === 'bad'}<span class="text-bad">
+          {last.reason || translated(planRunLabels[last.state])}
+        </span>
+      {:else if last.reason}<span class="hint">{last.reason}</span>{/if}
+    {/if}
   </div>
-  <span class="hint">{planOutlook(plan)}</span>
+  {#if question !== undefined}<span class="font-medium text-warn">{t('jobs.needsAnswer')}</span>
+  {:else}<span class="hint">{planOutlook(plan)}</span>{/if}
   <div class="acts">
-    {#if question !== undefined}<AnswerPlan plan={plan.id} {question} isSmall />
+    {#if question !== undefined}<AnswerPlan plan={plan.id} {name} {question} isSmall />
     {:else if failedCount > 0}<button
         type="button"
         class="button button-small"
@@ -112,10 +116,9 @@
       <IconButton icon={Trash} label={t('common.removeNamed', { name })} onclick={() => (isRemoving = true)} />
     </span>
   </div>
-  {#if question !== undefined}<p class="problem text-bad">
-      {t('jobs.planNeedsAnswer', { reason: translated(question.reason) })}
-    </p>
-  {:else if problem !== undefined}<p class="problem text-bad">{t('jobs.planCannotRun', { reason: problem })}</p>{/if}
+  {#if question === undefined && problem !== undefined}<p class="problem text-bad">
+      {t('jobs.planCannotRun', { reason: problem })}
+    </p>{/if}
   {#if isOpen}<div class="details"><PlanDetails {plan} /></div>{/if}
   {#if isRemoving}
     <ConfirmDialog

@@ -3,12 +3,12 @@
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import Minus from '@lucide/svelte/icons/minus';
   import X from '@lucide/svelte/icons/x';
-  import type { PlanRun } from '../../../shared/contract/plans.ts';
+  import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
   import { runTone } from './plan-rows.ts';
 
-  const { run }: { run: PlanRun } = $props();
+  const { run, plan }: { run: PlanRun; plan: Plan } = $props();
   const marks = { good: Check, bad: X, busy: Ellipsis, quiet: Minus };
-  const tone = $derived(runTone(run));
+  const tone = $derived(runTone(run, plan));
   const Mark = $derived(marks[tone]);
 </script>
 

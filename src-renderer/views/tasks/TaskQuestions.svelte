@@ -6,7 +6,7 @@
   import { ignoreEarlyInput } from '../../components/ignore-early-input.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LiveView } from '../../state/live-view.svelte.ts';
-  import { formatPath } from '../parts/answer-rows.ts';
+  import { finePrint, labelOfFolder, labelOfPath, whereAndHowLong } from './task-question-words.ts';
 
   /** Shows the questions for which this machine's jobs wait, on every page, until they are answered or gone. */
   const app = useApp();
@@ -39,36 +39,24 @@
     answering = '';
     app.questions.revision += 1;
   }
-
-  /** Says what “its folder” allows, unless that is simply the folder which the question shows. */
-  function aboutFolder({ path, folder, isWide, home = '' }: TaskQuestion): string {
-    if (folder === null) return '';
-    const shown = formatPath(folder, home);
-    if (isWide) return t('jobs.wideFolderHoldsOnce', { folder: shown });
-    return /[\\/]/.test(path.slice(folder.length + 1)) ? t('jobs.itsFolderIs', { folder: shown }) : '';
-  }
-
-  const labelOfFile = ({ access }: TaskQuestion): string =>
-    ({ open: t('jobs.allowFile'), list: t('jobs.allowNames'), change: t('jobs.allowChange') })[access];
 </script>
 
 <svelte:document bind:visibilityState={visibility} />
 
-<div aria-live="polite">
+<div class="asks" aria-live="polite">
   {#each questions.slice(0, shownMax) as question, position (question.id)}
-    {const { id, job, text, path, folder, root, home = '' } = $derived(question)}
+    {const { id, job, text, prompt = text, folder, home } = $derived(question)}
     <section class="ask" aria-label={t('jobs.waitsForAnswer', { id: job })}>
       <FileLock size={17} />
       <div class="ask-about wrap-anywhere">
-        <p class="font-medium">{text}</p>
+        <p class="font-semibold text-(--text)">{prompt}</p>
         <p class="hint">
-          <a class="link" href="#/tasks/{job}">{t('common.jobTitle', { id: job })}</a>
-          · {t('jobs.answerIsRemembered', { root: formatPath(root, home) })}
-          {aboutFolder(question)}
+          {whereAndHowLong(question)} · <a class="link" href="#/tasks/{job}">{t('common.jobTitle', { id: job })}</a>
         </p>
+        <p class="hint empty:hidden">{finePrint(question)}</p>
       </div>
       <!-- A question that moves up takes the place of the one that the user was about to answer. -->
-      {#key position}<div class="flex flex-wrap items-center gap-2" {@attach ignoreEarlyInput}>
+      {#key position}<div class="replies" {@attach ignoreEarlyInput}>
           <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, 'no')}>
             {t('jobs.dontAllow')}
           </button>
@@ -80,7 +68,7 @@
               disabled={answering === id}
               onclick={() => void answer(question, 'folder')}
             >
-              {folder === path ? t('jobs.allowFiles') : t('jobs.allowFolder')}
+              {labelOfFolder(folder, home)}
             </button>
           {/if}
           <button
@@ -89,10 +77,29 @@
             disabled={answering === id}
             onclick={() => void answer(question, 'file')}
           >
-            {labelOfFile(question)}
+            {labelOfPath(question)}
           </button>
         </div>{/key}
     </section>
   {/each}
   {#if more > 0}<p class="ask">{t('common.moreItems', { count: more })}</p>{/if}
 </div>
+
+<style>
+  .replies {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 8px;
+  }
+  /* A folder's name may be long. */
+  .button {
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+  @media (max-width: 560px) {
+    .replies {
+      flex-direction: column;
+      width: 100%;
+    }
+  }
+</style>

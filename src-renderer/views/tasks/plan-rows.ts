@@ -38,7 +38,13 @@ export function planOutlook(plan: Plan): string {
   return when.type === 'watch' ? t('jobs.watching') : '';
 }
 
-export function runTone({ state }: PlanRun): 'good' | 'bad' | 'busy' | 'quiet' {
+/** The run has not started, for a reason that the user has dealt with, or is being asked about. */
+export const wasSkipped = (run: PlanRun, { question, runs }: Plan): boolean =>
+  run.state === 'refused' && (run.isOutdated === true || (question !== undefined && run.dueAt === runs[0]?.dueAt));
+
+export function runTone(run: PlanRun, plan: Plan): 'good' | 'bad' | 'busy' | 'quiet' {
+  const { state } = run;
+  if (wasSkipped(run, plan)) return 'quiet';
   if (state === 'succeeded') return 'good';
   if (state === 'failed' || state === 'refused' || state === 'lost') return 'bad';
   return state === 'going' || state === 'submitting' ? 'busy' : 'quiet';

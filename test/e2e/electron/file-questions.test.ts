@@ -38,7 +38,7 @@ test.runIf(hasFuse())(
     };
 
     await computer.skein('submit', '--on', 'boris', '--', 'sh', 'job.sh');
-    const aboutFile = 'cat on boris wants to read ~/notes/refs.bib';
+    const aboutFile = 'Allow “cat” on boris to read refs.bib?';
     await records('notification', aboutFile);
     expect([await trayEntries(), await app.ask('isShown')]).toEqual([expect.arrayContaining([aboutFile]), false]);
     await computer.skein('answers', '--send', 'notes/refs.bib');
@@ -46,7 +46,7 @@ test.runIf(hasFuse())(
     expect(await trayEntries()).not.toContain(aboutFile);
 
     // The user is at the computer, so the task also asks for a settings file.
-    const aboutSetting = 'cat on boris wants to read ~/.paperrc';
+    const aboutSetting = 'Allow “cat” on boris to read .paperrc?';
     await records('notification', aboutSetting);
     await app.ask('clickNotification');
     expect(await app.ask('isShown')).toBe(true);

@@ -75,7 +75,7 @@ export const screens: readonly Screen[] = [
   { name: 'send-banner', route: '#/locks', ready: 'Always accept from', variant: 'sending' },
   { name: 'join-request', route: '#/tasks', ready: 'kitchen-pc asks to join', variant: 'joining' },
   { name: 'task-asks', route: '#/tasks', ready: 'Waits for your answer', variant: 'opening' },
-  { name: 'plan-asks', route: '#/tasks', ready: 'Cannot run until you answer', variant: 'plan-asks' },
+  { name: 'plan-asks', route: '#/tasks', ready: 'Waits for your answer', variant: 'plan-asks' },
   { name: 'asked-first', route: '#/tasks', ready: 'wants to run', variant: 'lending' },
   { name: 'may-run-here', route: '#/overview', ready: 'May this machine work for the others', variant: 'joined' },
   { name: 'send-empty', route: '#/send', ready: 'No other machine', variant: 'empty' },

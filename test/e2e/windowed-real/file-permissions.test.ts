@@ -65,16 +65,17 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     const field = window.page.getByLabel('Folder on this machine', { exact: true });
     await field.focus();
     await submit('cat ../notes/refs.bib ../data/a.csv ../data/b.csv ../drafts/old.txt > read.txt; true');
-    await window.sees('cat on boris wants to read ~/notes/refs.bib');
+    await window.sees('Allow “cat” on boris to read refs.bib?');
+    await window.sees('In ~/notes · Remembered for jobs in ~/paper');
     await window.press('Enter');
     expect(await field.evaluate((element) => element === document.activeElement)).toBe(true);
     expect((await api().files.questions()).questions).toHaveLength(1);
     await window.go('#/tasks');
     await window.inspect('task-asks');
     await window.click('Allow this file');
-    await window.sees('cat on boris wants to read ~/data/a.csv');
-    await window.click('Allow its folder');
-    await window.sees('cat on boris wants to read ~/drafts/old.txt');
+    await window.sees('Allow “cat” on boris to read a.csv?');
+    await window.click('Allow all of “data”');
+    await window.sees('Allow “cat” on boris to read old.txt?');
     await window.click('Don’t allow');
     await expect.poll(() => read('paper/read.txt'), patiently).toBe('refs\na\nb\n');
   });
@@ -84,18 +85,25 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await window.click('Take back: ~/notes/refs.bib');
     await window.page.getByText('~/notes/refs.bib').waitFor({ state: 'detached' });
     const selector = await submit('cat ../notes/refs.bib');
-    await window.sees('cat on boris wants to read ~/notes/refs.bib');
+    await window.sees('Allow “cat” on boris to read refs.bib?');
     await api().tasks.cancel({ selector });
     await question().waitFor({ state: 'detached' });
   });
 
   it('asks for a settings file, and before it changes a file outside the project', async () => {
-    await submit('cat ~/.paperrc > ../notes/new.txt');
-    await window.sees('cat on boris wants to read ~/.paperrc');
+    const job = await submit('cat ~/.paperrc > ../notes/new.txt');
+    await window.sees('Allow “cat” on boris to read .paperrc?');
     await window.click('Allow this file');
-    await window.sees('sh on boris wants to write to ~/notes/new.txt');
-    await window.click('Allow only this');
+    await window.sees('Allow “sh” on boris to write to new.txt?');
+    await window.go(`#/tasks/${job}`);
+    await window.sees('Keep this machine on: a task waits for your answer');
+    await window.inspect('task-asks-to-write');
+    await window.click('Allow this file');
     await expect.poll(() => read('notes/new.txt'), patiently).toBe('setting\n');
+    await window.go('#/settings/files');
+    const rows = window.page.getByRole('listitem');
+    await rows.filter({ hasText: '~/.paperrc' }).getByText('May read', { exact: true }).waitFor();
+    await rows.filter({ hasText: '~/notes/new.txt' }).getByText('May read and change').waitFor();
   });
 
   it('gets a variable of the profile once the user has agreed', async () => {
@@ -105,15 +113,16 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await window.page.getByRole('textbox', { name: 'Command' }).fill('sh job.sh');
     await window.page.getByRole('radio', { name: 'boris' }).check();
     await window.click(/^Run/);
-    const dialog = window.page.getByRole('dialog', { name: 'Which variables may other machines get?' });
+    const dialog = window.page.getByRole('dialog', { name: 'Which settings may other machines get?' });
     await dialog.getByRole('checkbox', { name: '$PAPER_STYLE' }).check();
+    expect(await dialog.innerText()).toMatch(/Tick those that other machines may get\.\n/);
     await window.inspect('question-profile');
     await window.click('Send this one', dialog);
     await expect.poll(() => read('paper/env.txt'), patiently).toBe('PAPER_STYLE=plain\n');
     await window.go('#/settings/files');
-    await window.sees('The variable PAPER_STYLE of your profile');
+    await window.sees('The setting PAPER_STYLE from your account');
     await window.inspect('settings-permissions');
-    await window.click('Take back: The variable PAPER_STYLE');
-    await window.page.getByRole('group', { name: 'In every project' }).waitFor({ state: 'detached' });
+    await window.click('Take back: The setting PAPER_STYLE');
+    await window.page.getByRole('group', { name: 'All your jobs' }).waitFor({ state: 'detached' });
   });
 });

@@ -149,7 +149,8 @@ describe.skipIf(!hasChromium)('the window asks which files travel', () => {
     await window.sees(new RegExp(`“${kind}.*” waits for your answer`));
     if (kind === 'schedule') await window.inspect('plan-asks');
     await window.click('Answer…', kind === 'schedule' ? window.page.getByRole('main') : window.page);
-    await window.click(/^Send the project$/, window.page.getByRole('dialog'));
+    await window.click(/^Send the project$/, window.page.getByRole('dialog', { name: `“${kind}` }));
+    if (kind === 'schedule') await window.sees('Last run skipped');
     // Its run was given up, so the user decides whether to make up for it.
     if (kind === 'schedule') await window.click('Run now');
     await expect.poll(() => seenIn(cwd), patiently).toContain('notes.txt');

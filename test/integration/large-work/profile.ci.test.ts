@@ -39,7 +39,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task', () => 
     const { type, shows, close } = openTerminal(cwd, env);
     onTestFinished(close);
     type('. ~/.profile; for name in bob cy; do skein run --on $name -- sh a.sh; done\n');
-    await shows(/Your profile.*\$SHOP_RATE.*\[y\/n\]/s);
+    await shows(/settings from your account.*\$SHOP_RATE.*\[y\/n\]/s);
     type('y\n');
     await shows(/\$SHOP_TOKEN.*\[y\/n\]/s);
     type('y\n');

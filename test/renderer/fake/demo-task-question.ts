@@ -16,6 +16,7 @@ export const demoTaskQuestion: TaskQuestion = {
   root: '/home/ada/reels',
   home: '/home/ada',
   text: 'ffmpeg on studio-mac wants to read ~/Downloads/logo.png',
+  prompt: 'Allow “ffmpeg” on studio-mac to read logo.png?',
   command: 'skein answers --send /home/ada/Downloads/logo.png',
 };
 

@@ -298,6 +298,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'Tasks on other machines run without these variables of your profile, and may give another result: {names}.',
   'submit.secretsInFilesStay':
     'Files of this folder name variables that look like secrets, so other machines do not get them: {names}.',
+  'question.profileVariables':
+    'Programs may need these settings from your account. Tick those that other machines may get.',
   'question.profileFlags': 'Choose which of them to send.',
   'question.secretFlags': 'Choose which of them to send.',
   'changes.fetchFirst': 'Fetch them first.',

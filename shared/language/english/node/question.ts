@@ -29,7 +29,8 @@ export const question = {
   'question.namesSecretVariables': 'The command or its script names variables of yours that look like secrets.',
   'question.filesNameSecretVariables': 'Files of this folder name variables of yours that look like secrets.',
   'question.profileVariables':
-    'Your profile sets variables that programs may read. Other machines get them only if you agree, together with what tasks open in the folders of a search path such as PYTHONPATH.',
+    'Programs may need these settings from your account. Other machines get only those that you choose.',
+  'question.profileSearchPaths': 'With {names}, they also get the files that tasks open in the folders listed there.',
   'question.profileFlags': 'To send them from now on: skein answers --send-profile {names}',
   'question.secretVariables': 'They are: {names}.',
   'question.variableFlags':
@@ -39,6 +40,10 @@ export const question = {
   'question.wantsSecret': '{program} on {machine} wants to read {path}, which looks like a secret',
   'question.wantsToList': '{program} on {machine} wants to list the folder {path}',
   'question.wantsToChange': '{program} on {machine} wants to write to {path}',
+  'question.allowRead': 'Allow “{program}” on {machine} to read {name}?',
+  'question.allowSecret': 'Allow “{program}” on {machine} to read {name}? It looks like a secret.',
+  'question.allowList': 'Allow “{program}” on {machine} to list the folder {name}?',
+  'question.allowChange': 'Allow “{program}” on {machine} to write to {name}?',
   'question.nobodyToAsk': '{wish}, and there is no terminal to ask on',
   'question.waits': 'waits for your answer: {wish}',
   'question.noLongerOpen': 'That question is no longer open.',

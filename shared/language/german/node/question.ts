@@ -26,7 +26,9 @@ export const question: Record<keyof typeof english, string> = {
   'question.namesSecretVariables': 'Der Befehl oder sein Skript nennt Variablen von dir, die geheim aussehen.',
   'question.filesNameSecretVariables': 'Dateien dieses Ordners nennen Variablen von dir, die geheim aussehen.',
   'question.profileVariables':
-    'Dein Profil setzt Variablen, die Programme lesen könnten. Andere Rechner bekommen sie nur, wenn du zustimmst, samt dem, was Aufgaben in den Ordnern eines Suchpfads wie PYTHONPATH öffnen.',
+    'Programme brauchen womöglich diese Einstellungen aus deinem Konto. Hake an, welche andere Rechner bekommen dürfen.',
+  'question.profileSearchPaths':
+    'Mit {names} bekommen sie auch die Dateien, die Aufgaben in den dort genannten Ordnern öffnen.',
   'question.profileFlags': 'Wähle, welche davon gesendet werden.',
   'question.secretVariables': 'Es sind: {names}.',
   'question.variableFlags': 'Wähle, welche davon gesendet werden.',
@@ -35,6 +37,10 @@ export const question: Record<keyof typeof english, string> = {
   'question.wantsSecret': '{program} auf {machine} möchte {path} lesen, was wie ein Geheimnis aussieht',
   'question.wantsToList': '{program} auf {machine} möchte den Ordner {path} auflisten',
   'question.wantsToChange': '{program} auf {machine} möchte nach {path} schreiben',
+  'question.allowRead': 'Darf „{program}“ auf {machine} {name} lesen?',
+  'question.allowSecret': 'Darf „{program}“ auf {machine} {name} lesen? Die Datei sieht wie ein Geheimnis aus.',
+  'question.allowList': 'Darf „{program}“ auf {machine} den Ordner {name} auflisten?',
+  'question.allowChange': 'Darf „{program}“ auf {machine} in {name} schreiben?',
   'question.nobodyToAsk': '<t>{wish}</t>, und niemand konnte gefragt werden',
   'question.waits': 'wartet auf deine Antwort: <t>{wish}</t>',
   'question.noLongerOpen': 'Diese Frage ist nicht mehr offen.',

@@ -289,14 +289,15 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
         this.served.addWithheld(location.local, verdict.reason);
         return false;
       }
-      this.#question ??= this.#ask(location, { access, reason: verdict.reason, program: asker.program }, judge);
+      const wish = { access, reason: verdict.reason, program: asker.program, isFolder: known.isFolder === true };
+      this.#question ??= this.#ask(location, wish, judge);
       await unlessAborted(this.#question, asker.signal);
     }
   }
 
   async #ask(
     { path, local }: Location,
-    { access, reason, program }: { access: Access; reason: AskReason; program: string },
+    { access, reason, program, isFolder }: { access: Access; reason: AskReason; program: string; isFolder: boolean },
     judge: () => Verdict,
   ): Promise<void> {
     const { consent, worker, ended } = this.#options;
@@ -309,7 +310,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     const dataFolder = data && (consent.disk.localPathOf(data) ?? undefined);
     try {
       await consent.questions.settle(
-        { ...question, isFolderListed, wideFolder, dataFolder },
+        { ...question, isFolder, isFolderListed, wideFolder, dataFolder },
         () => judge().action === 'ask',
         ended,
       );

@@ -1,7 +1,7 @@
 /** Puts a task's question into words, and finds the one command that answers it for a script. */
 import { randomUUID } from 'node:crypto';
 import { homedir } from 'node:os';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { TaskQuestion } from '../../../../shared/contract/questions.ts';
 import { abbreviateHome } from '../../../../shared/domain/abbreviate-home.ts';
 import { makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
@@ -46,11 +46,13 @@ export async function describeQuestion(
     access: access === 'exists' ? 'open' : access,
     reason,
     path: shown(path),
+    isFolder: question.isFolder === true,
     folder: folder === null ? null : shown(folder),
     isWide,
     root,
     home: homedir(),
     text,
+    prompt: promptOf(question, machineName),
     command,
   };
   return { shown: forClients, failure: makeFailure('needs-answer', msg('question.nobodyToAsk', { wish: text }), hint) };
@@ -61,6 +63,13 @@ function wishOf({ program, access, reason, path }: FileQuestion, machine: string
   if (access === 'list') return msg('question.wantsToList', values);
   if (access === 'change') return msg('question.wantsToChange', values);
   return msg(reason === 'secret' ? 'question.wantsSecret' : 'question.wantsToRead', values);
+}
+
+function promptOf({ program, access, reason, path }: FileQuestion, machine: string): Text {
+  const values = { program, machine, name: shown(basename(path) || path) };
+  if (access === 'list') return msg('question.allowList', values);
+  if (access === 'change') return msg('question.allowChange', values);
+  return msg(reason === 'secret' ? 'question.allowSecret' : 'question.allowRead', values);
 }
 
 /**

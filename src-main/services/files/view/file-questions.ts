@@ -18,6 +18,7 @@ export interface FileQuestion {
   readonly reason: AskReason;
   /** The real path. */
   readonly path: string;
+  readonly isFolder?: boolean;
   /** What the reply `folder` would send. Null for a secret or a settings file that is no data, which only an answer about itself sends. */
   readonly folder: string | null;
   /** The task has listed the folder that holds the path, and so may want more of its files. */

@@ -22,6 +22,8 @@ const cloudFolders = ['Library/CloudStorage', 'Library/Mobile Documents'];
 const kernelFiles = /^(proc|sys)(\/|$)|^dev\/(?!shm(\/|$))/;
 const concurrentChecks = 16;
 
+type NamedPaths = Pick<JobScope, 'folder' | 'root' | 'typed' | 'isOnlyNamed'>;
+
 const statOrNull = (path: string) => statIfPresent(path).catch(() => null);
 
 export class Places {
@@ -52,7 +54,7 @@ export class Places {
     this.#machine = machine;
   }
 
-  static async of(scope: JobScope, machine: MachineFolders): Promise<Places> {
+  static async of(scope: NamedPaths, machine: MachineFolders): Promise<Places> {
     const places = new Places(machine);
     await forEachConcurrently(scope.typed, concurrentChecks, (path) => places.#addTyped(path));
     await places.#addJobFolders(scope);
@@ -188,7 +190,7 @@ export class Places {
     else if (stats.isDirectory()) this.#namedFolders.set(path, await this.#widthOf(real));
   }
 
-  async #addJobFolders({ folder, root, isOnlyNamed = false }: JobScope): Promise<void> {
+  async #addJobFolders({ folder, root, isOnlyNamed = false }: NamedPaths): Promise<void> {
     // A linked work tree keeps its history in another folder.
     const { common } = gitFoldersOf(root);
     const gitFolders = (await statOrNull(join(common, 'HEAD'))) === null ? [] : [common];

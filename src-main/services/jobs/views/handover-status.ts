@@ -15,14 +15,16 @@ import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
+import type { TaskQuestions } from '../../files/view/task-questions.ts';
 import type { CopyDelays } from '../inputs/copy-delays.ts';
 import { inputReplicaCandidates } from '../inputs/input-copies.ts';
-import { phasesOfJob, type PhaseSources } from './task-phases.ts';
+import type { PhaseSources } from './task-phases.ts';
 
 export interface HandoverDependencies extends PhaseSources {
   readonly self: NodeId;
   readonly copyDelays: CopyDelays;
   readonly delivery: ResultDelivery;
+  readonly taskQuestions: TaskQuestions;
 }
 
 type HandoverStatus = Unrendered<JobView>['handover'];
@@ -43,12 +45,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverSt
   const offer = !isProject && status.state !== 'needed' && isReplaceable(peer, job) && { maySendFolder: true };
   if (status.state !== 'done') return { ...status, ...offer };
 
-  if (
-    phasesOfJob(peer, job)
-      .values()
-      .some(({ step }) => step === 'awaiting-answer')
-  )
-    return needed(msg('status.awaitsAnswerHere'));
+  if (peer.taskQuestions.open(job.id).length > 0) return needed(msg('status.awaitsAnswerHere'));
   if (view?.uncopied !== undefined)
     return needed(msg('status.typedNotSentAhead', { names: formatNameList(view.uncopied.map(readableName)) }));
   const remedy = isProject ? [] : [msg('status.sendFolderAhead')];

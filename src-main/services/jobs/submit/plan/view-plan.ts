@@ -23,6 +23,7 @@ import {
   type Tasks,
   type ViewPlan,
 } from './submission-plan.ts';
+import { isSearchPath } from '../questions/variable-question.ts';
 import { hasView } from './view-choice.ts';
 
 export async function typedPathsOf(
@@ -38,7 +39,7 @@ export async function typedPathsOf(
   const used = Object.entries(optionalEnv).filter(([name]) => template.argv.some((word) => word.includes(name)));
   // Programs read a search path such as `PYTHONPATH` without naming it.
   const searched = Object.entries({ ...optionalEnv, ...env }).flatMap(([name, value]) =>
-    name.endsWith('PATH') ? value.split(delimiter) : [],
+    isSearchPath(name) ? value.split(delimiter) : [],
   );
   const variables = [
     ...used.map(([, value]) => value),

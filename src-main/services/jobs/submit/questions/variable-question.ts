@@ -2,8 +2,12 @@
 import type { QuestionItem, Subject } from '../../../../../shared/contract/questions.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { subjectLabel } from '../../../../../shared/contract/subjects.ts';
+import { joined } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { OpenQuestionError, type Answers } from './answers.ts';
+
+/** Tasks may open what lies in the folders that such a variable lists. */
+export const isSearchPath = (name: string): boolean => name.endsWith('PATH');
 
 const itemOf = (subject: Subject): QuestionItem => ({
   subject,
@@ -38,8 +42,11 @@ export function questionAboutVariables(
 export function questionAboutProfile({ folder }: Answers, names: readonly string[]): OpenQuestionError | null {
   if (names.length === 0) return null;
   const items = names.map((name) => itemOf({ type: 'profile', name }));
+  const searchPaths = names.filter(isSearchPath);
+  const aboutFiles =
+    searchPaths.length > 0 ? [msg('question.profileSearchPaths', { names: formatNameList(searchPaths) })] : [];
   return new OpenQuestionError(
-    { kind: 'profile', folder, reason: msg('question.profileVariables'), items },
+    { kind: 'profile', folder, reason: joined([msg('question.profileVariables'), ...aboutFiles], ' '), items },
     msg('question.secretVariables', { names: formatNameList(names) }),
     msg('question.profileFlags', { names: names.join(',') }),
   );

@@ -183,6 +183,7 @@ describe('a question', () => {
         program: 'R?[2J',
         access: 'open',
         reason: 'elsewhere',
+        isFolder: false,
         isFolderListed: false,
         path: disk.local('Data/a.csv'),
         folder: disk.local('Data'),

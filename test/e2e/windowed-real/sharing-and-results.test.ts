@@ -75,7 +75,9 @@ describe.skipIf(!hasChromium || !hasSandbox)('the sharing rules and a job’s pa
   });
 
   it('asks before it turns the sandbox off', async () => {
+    await anna.api.sandbox.set({ on: true, network: false });
     await window.go('#/settings?section=sandbox');
+    await expect.poll(() => sandboxBox().isChecked(), soon).toBe(true);
     await sandboxBox().click();
     await window.sees('Run the work of others without the sandbox?');
     await window.inspect('settings-allow-more');

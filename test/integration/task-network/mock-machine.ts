@@ -52,7 +52,7 @@ async function start(code: string, submitter = guest) {
   const output = { stdoutPath: join(root, 'stdout'), stderrPath: join(root, 'stderr'), outputBytesMax: 2 ** 26 };
   const request = { ...output, argv: ['perl', '-MIO::Socket', '-e', code], cwd, env: { PATH: '/usr/bin:/bin' } };
   const task = unwrapResult(await policy.wrapRunner(runner, attempt, submitter).start({ ...request, timeoutMs: null }));
-  return { ...task, ...output, port: policy.portOf(guest, attempt, 6_379) };
+  return { ...task, ...output, lacksNetwork: policy.lacksNetwork(attempt), port: policy.portOf(guest, attempt, 6_379) };
 }
 
 async function reached(): Promise<string> {
@@ -87,6 +87,13 @@ async function verdictOn(code: string, submitter = guest) {
 }
 
 const connect = (address: string) => `IO::Socket::INET->new("${address}")`;
+
+async function lacksNetwork(submitter = guest): Promise<boolean> {
+  const task = await start('', submitter);
+  await task.exit;
+  return task.lacksNetwork;
+}
+
 const flaw = async () => (await policy.set({ network: true })).networkFlaw;
 
 // This comes first, because a network that could be entered once is not tested again.
@@ -98,6 +105,7 @@ process.env['PATH'] = PATH;
 
 const seen: Record<string, unknown> = { withoutNamespace, own: await reached(), port: await talkToTask() };
 seen['withNetwork'] = {
+  lacksNetwork: await lacksNetwork(),
   failsOnLocalhost: await verdictOn(`${connect('localhost:6379')} or exit 1`),
   skipsLocalhost: await verdictOn(connect('localhost:6379')),
   awaitsOwnServer: await verdictOn(`${connect('localhost:8080')};
@@ -114,6 +122,7 @@ sh('mount -t tmpfs tmpfs /dev/net');
 seen['flaw'] = await flaw();
 const other = nodeId('other');
 seen['withoutNetwork'] = {
+  lacksNetwork: await lacksNetwork(other),
   address: await verdictOn(connect('10.9.9.9:6379'), other),
   name: await verdictOn(connect('far.test:6379'), other),
   localName: await verdictOn('gethostbyname("localhost") or die', other),

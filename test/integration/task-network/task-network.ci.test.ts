@@ -22,6 +22,7 @@ it.skipIf(!canRun)(
       own: 'task 192.168.9.2 far.test',
       port: 'got ping',
       withNetwork: {
+        lacksNetwork: false,
         failsOnLocalhost: expect.stringContaining('A task could not connect'),
         skipsLocalhost: expect.stringContaining('may have skipped something'),
         awaitsOwnServer: expect.stringContaining('waiting for a server of its own'),
@@ -32,6 +33,7 @@ it.skipIf(!canRun)(
       closed: ['from-start', ''],
       flaw: expect.stringContaining('there is no /dev/net/tun'),
       withoutNetwork: {
+        lacksNetwork: true,
         address: 'from-start',
         name: 'from-start',
         localName: '',

@@ -113,9 +113,14 @@ export class TaskExecutor {
 
   /** Other members' tasks whose command or set-up is running. */
   get hostedTasks(): HostedTask[] {
+    const { self, sandboxPolicy, attemptsHome } = this.#options;
     return this.#supervisor.running
-      .filter(({ work, state }) => work.submitter !== this.#options.self && state === 'running')
-      .flatMap(({ work }) => this.#admission.describe(work) ?? []);
+      .filter(({ work, state }) => work.submitter !== self && state === 'running')
+      .flatMap(({ work }): HostedTask | [] => {
+        const task = this.#admission.describe(work);
+        if (task === null) return [];
+        return sandboxPolicy.lacksNetwork(attemptFolder(attemptsHome, work.key)) ? { ...task, network: 'none' } : task;
+      });
   }
 
   /** The number of slots held by processes that are suspended, or wait for a file. */

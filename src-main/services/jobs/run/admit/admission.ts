@@ -50,6 +50,7 @@ export interface AdmissionOptions {
     | 'appliesTo'
     | 'allowsNetwork'
     | 'rightsFor'
+    | 'lacksNetwork'
     | 'refusal'
     | 'mayProbeVersion'
     | 'blocks'

@@ -206,6 +206,12 @@ export class SandboxPolicy {
     return new Map([...(await this.#sandbox.mountPoints()), ...spellings]);
   }
 
+  /** Whether a running task was meant to have a network of its own, and this machine could not provide it. */
+  lacksNetwork({ root }: Pick<AttemptFolder, 'root'>): boolean {
+    const network = this.#networks.get(root);
+    return network !== undefined && network.flaw !== null;
+  }
+
   /** Where a task that gets its runner now will listen. In a network of its own, nothing answers while it does not run. */
   portOf(submitter: NodeId, { root }: Pick<AttemptFolder, 'root'>, port: number): PortTarget {
     if (!this.appliesTo(submitter) || networkAccessOf(this.#config) === 'shared') return { port };

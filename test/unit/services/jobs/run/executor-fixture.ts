@@ -135,6 +135,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       appliesTo: () => false,
       allowsNetwork: () => true,
       rightsFor: () => ({ sandboxed: owner().isSandboxed === true, network: 'shared' }),
+      lacksNetwork: () => false,
       mayProbeVersion: () => true,
       blocks: async () => false,
       refusal: () => null,

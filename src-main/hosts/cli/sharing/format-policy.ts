@@ -30,8 +30,10 @@ export async function formatPolicy(context: CliContext, policy: Policy): Promise
   ].join(' ');
 }
 
-const formatAccepted = async (client: SkeinClient, accepts: Policy['accepts']): Promise<string> =>
-  accepts.from === 'listed' ? formatMachines(client, accepts.members) : accepts.from;
+async function formatAccepted(client: SkeinClient, accepts: Policy['accepts']): Promise<string> {
+  if (accepts.from !== 'listed') return accepts.from;
+  return accepts.members.length === 0 ? 'nobody' : formatMachines(client, accepts.members);
+}
 
 async function formatRights(client: SkeinClient, policy: Policy): Promise<string[]> {
   const { accepts, sandboxed, fullRights } = policy;

@@ -11,6 +11,8 @@
 
   interface Props {
     title: string;
+    /** What a notice calls the action, if the title does not name its object. */
+    noticeTitle?: string;
     /** The text that must be typed to enable the button, and a description of it. Omit for actions that can be undone. */
     proof?: { readonly what: string; readonly text: string } | undefined;
     /** Whether the dialog's own fields are filled in. */
@@ -35,6 +37,7 @@
   }
   const {
     title,
+    noticeTitle,
     proof,
     ready = true,
     words,
@@ -61,9 +64,9 @@
     event.preventDefault();
     if (!able) return;
     // The dialog and its props may be gone when the action ends.
-    const asked = { title, ondone };
+    const asked = { title: noticeTitle ?? title, ondone };
     const isOnSamePage = rememberPage(app.router);
-    const hasSucceeded = await operation.run(runUnlessStopped, title);
+    const hasSucceeded = await operation.run(runUnlessStopped, asked.title);
     const isAwaited = !isTooLate && isOnSamePage();
     isTooLate = false;
     if (!hasSucceeded || stopping.signal.aborted) return;

@@ -92,6 +92,7 @@
 {#if isOpen}
   <ConfirmDialog
     {title}
+    noticeTitle={`${title} (${name})`}
     tone={replaces ? 'danger' : 'primary'}
     ready={hasRecipient}
     words={{ keep: t('common.cancel'), act: replaces ? t('app.replace') : action, acting: t('common.working') }}

@@ -142,7 +142,7 @@ describe.skipIf(!hasChromium)('dialogs and drafts', { timeout: 180_000 }, () => 
     await closed();
     await window.click('New message');
     wake();
-    await window.sees('“New message” was carried out.');
+    await window.sees('“New message (door)” was carried out.');
     expect([await dialog().count(), new URL(window.page.url()).hash]).toEqual([1, '#/topics']);
     await window.click('Cancel', dialog());
   });

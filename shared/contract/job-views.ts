@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { assigners, jobPriorities, placementPolicies, taskStates } from '../domain/task.ts';
 import { failureSchema, nodeRefSchema, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { adviceSchema } from './machine-status.ts';
-import { taskQuestionSchema } from './questions.ts';
+import { answerNameSchema, taskQuestionSchema } from './questions.ts';
 import { jobStatusSchema, taskStatusSchema } from './task-status.ts';
 
 /** Progress of a file transfer. The rate is 0 until it is known. */
@@ -228,6 +228,8 @@ export const jobDetailSchema = z.object({
   succeededOn: z.optional(z.array(nodeRefSchema)),
   /** Sentences about hooks that have failed, files left in a workspace and, only from `show`, about checkpoints. */
   notices: z.optional(z.array(textSchema)),
+  /** On the submitter: the remembered answers that have kept files from tasks, each with the one of `notices` that says so. */
+  refusals: z.optional(z.array(z.object({ notice: textSchema, folder: z.string(), answer: answerNameSchema }))),
   /** On the submitter: the first few files that tasks have fetched on demand, and the number and size of all. */
   fetched: z.optional(z.object({ paths: z.array(z.string()), count: z.number(), bytes: z.number() })),
   /** On the submitter: the first few files that exist and were kept from tasks which wanted them, and their number. */

@@ -84,6 +84,10 @@ const pathAnswerSchema = z.object({
 });
 export type PathAnswer = z.infer<typeof pathAnswerSchema>;
 
+/** Names one of a folder's answers, as `files.forgetAnswers` takes it. */
+export const answerNameSchema = z.union([z.object({ path: z.string() }), z.object({ subject: subjectSchema })]);
+export type AnswerName = z.infer<typeof answerNameSchema>;
+
 export const folderAnswersSchema = z.object({
   folder: text(4_096),
   answers: answersSchema,

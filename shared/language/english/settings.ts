@@ -173,7 +173,7 @@ export const settings = {
   'settings.groupAnswers': 'Files',
   'settings.answersTitle': 'What your jobs may use',
   'settings.answersHint':
-    'Take an answer back, and Skein asks again. Jobs that have started, and schedules that were made with an answer, keep it.',
+    'Take an answer back, and Skein asks again. Jobs that have started keep it. A schedule asks again about a file or folder that a running job asked for, but keeps the other answers that it was made with.',
   'settings.answersEmpty':
     'No answers yet. When Skein asks whether a job may use a file, a folder or a variable, your answer is listed here.',
   'settings.answersLoadFailed': 'Your answers could not be loaded',

@@ -183,7 +183,7 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.groupAnswers': 'Dateien',
   'settings.answersTitle': 'Was deine Aufträge verwenden dürfen',
   'settings.answersHint':
-    'Wenn du eine Antwort zurücknimmst, fragt Skein wieder. Begonnene Aufträge und Pläne, die mit einer Antwort angelegt wurden, behalten sie.',
+    'Wenn du eine Antwort zurücknimmst, fragt Skein wieder. Begonnene Aufträge behalten sie. Ein Plan fragt wieder nach Dateien und Ordnern, um die ein laufender Auftrag gebeten hat, behält aber die anderen Antworten, mit denen er angelegt wurde.',
   'settings.answersEmpty':
     'Noch keine Antworten. Wenn Skein fragt, ob ein Auftrag eine Datei, einen Ordner oder eine Variable verwenden darf, steht deine Antwort danach hier.',
   'settings.answersLoadFailed': 'Deine Antworten konnten nicht geladen werden',

@@ -56,7 +56,7 @@ export async function showJob(
   const ownValues = job.submitter === peer.self && manifest ? peer.jobVariables.read(peer.self, manifest) : null;
   const variables = visibleVariables({ ...job.spec.env, ...ownValues?.env });
   const { notices: withheldNotices = [], ...files } =
-    job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer.submissions, job.manifest) : {};
+    job.submitter === peer.self && !isBrief ? await fetchedFilesOf(peer, job.manifest) : {};
   const own = job.submitter === peer.self && !isBrief ? await peer.submissions.read(job.manifest) : null;
   const detail = {
     ...jobDetail(peer, job, page, manifest),

@@ -180,7 +180,7 @@
     {/snippet}
     {#if showsLanes}<JobTimeline {detail} isCompact onopen={openOutput} />{/if}
     {#if listsFailures}<FailedItems {job} onopen={openOutput} />{/if}
-    {#if leadsWithFailures}<JobWarnings notices={detail.notices} />{/if}
+    {#if leadsWithFailures}<JobWarnings {detail} />{/if}
     {#if tab !== 'details' && (leadsWithChanges || changes.failure !== null)}{@render changedFiles()}{/if}
 
     <div id="job-part" role="tabpanel" aria-labelledby="tab-{tab}">

@@ -34,7 +34,7 @@
 {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
     <ReachMachine peer={absent} />
   </div>{/if}
-{#if showsWarnings}<JobWarnings notices={detail.notices} />{/if}
+{#if showsWarnings}<JobWarnings {detail} />{/if}
 {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
 {#if job.delivery}
   {#if job.delivery.error !== ''}<p class="text-bad">{job.delivery.error}</p>{/if}

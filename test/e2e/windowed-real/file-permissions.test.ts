@@ -80,6 +80,19 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
     await expect.poll(() => read('paper/read.txt'), patiently).toBe('refs\na\nb\n');
   });
 
+  it('says on the page of a later job what a no has kept from it, and takes that answer back', async () => {
+    const script = 'cat ../drafts/old.txt 2> /dev/null; echo done';
+    await window.go(`#/tasks/${await submit(script)}`);
+    await window.page.getByText(/^\s*Not sent, because you said no: \S+old\.txt\. The command ran without it\.$/).waitFor();
+    await window.inspect('job-without-refused-file');
+    await window.click('Take my answer back');
+    await window.page.getByRole('button', { name: 'Take my answer back' }).waitFor({ state: 'detached' });
+    const selector = await submit(script);
+    await window.sees('Allow “cat” on boris to read old.txt?');
+    await api().tasks.cancel({ selector });
+    await question().waitFor({ state: 'detached' });
+  });
+
   it('asks again once the answer is taken back, until the job ends', async () => {
     await window.go('#/settings/files');
     await window.click('Take back: ~/notes/refs.bib');

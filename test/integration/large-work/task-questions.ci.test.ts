@@ -51,12 +51,41 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
   });
 
   it('fails a script with exit code 2 and no changes, and names the command that makes it work', async () => {
-    const { sh } = await office('echo x > early; cat "../two (old)/c" "../two (old)/d" > out; true');
+    const { sh } = await office('echo x > early; cat "../two (old)/c" > out; true');
     const said = await sh('skein run --on bob -- sh job.sh 2>&1 || echo "code $?"; ls');
     expect(said).toMatch(/cat on bob wants to read .*\/two \(old\)\/c.*code 2\njob.sh$/s);
     const commands = said.match(/skein answers --send .*/g) ?? [];
     expect(commands).toHaveLength(1);
-    expect(await sh(`${commands[0]} > /dev/null; skein run --on bob -- sh job.sh; cat out`)).toBe('C\nD');
+    expect(await sh(`${commands[0]} > /dev/null; skein run --on bob -- sh job.sh; cat out`)).toBe('C');
+    expect(await sh('skein answers')).toMatch(/two \(old\)\/c +a file or listing +send/);
+  });
+
+  it('names the folder in which a script has written several files', async () => {
+    const { sh } = await office('echo 1 > ../one/x; echo 2 > ../one/y');
+    expect(await sh('! skein run --on bob -- sh job.sh 2>&1')).toMatch(/answers --send \S+\/one$/m);
+  });
+
+  it('says after each job what a remembered no has kept from it, and how to take that back', async () => {
+    const { sh } = await office('cat ../one/a ../one/absent "../two (old)/c" hidden 2> /dev/null; true');
+    await sh('touch hidden; echo hidden > .skeinignore; skein answers --keep ../one/a --keep "../two (old)"');
+    const notesOf = async (command: string) => (await sh(`skein ${command} 2>&1`)).match(/Not sent.*/g)?.sort() ?? [];
+    const notes = await notesOf('run --on bob -- sh job.sh');
+    expect(notes).toEqual([
+      expect.stringMatching(/you said no: \S+\/one\/a\. .*skein answers --forget \S+\/one\/a$/),
+      expect.stringMatching(/you said no: \S+\/two \(old\)\/c\. .*skein answers --forget '\S+\/two \(old\)'$/),
+    ]);
+    expect(await notesOf('submit --wait --on cy -- sh job.sh')).toEqual(notes);
+    for (const note of notes) await sh(note.slice(note.indexOf('skein answers')));
+    expect(await notesOf('wait last')).toEqual(notes.map((note) => note.replace(/ To take that.*/, '')));
+    expect(await sh('! skein run --on bob -- sh job.sh 2>&1')).toMatch(/wants to read \S+\/one\/a/);
+  });
+
+  it('says the same of an ignore pattern and a repository that an answer keeps here', async () => {
+    const { sh } = await office('cat data/rates .git/HEAD 2> /dev/null; true');
+    await sh('git init -q; mkdir data; touch data/rates; echo data/ > .gitignore; skein answers --keep data --keep .git');
+    const said = await sh('skein run --on bob -- sh job.sh 2>&1');
+    expect(said).toMatch(/you said no: data\b.*--forget data\/$/m);
+    expect(said).toMatch(/you said no: \.git\b.*--forget \.git$/m);
   });
 
   it('waits in the background and says so, until it is answered or a script waits for it', async () => {
@@ -65,10 +94,10 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
     const job = await sh('skein submit --on cy -- sh job.sh');
     await expect.poll(asked).toEqual(['a']);
     for (const command of ['ps', `show ${job}`, 'status', 'answers'])
-      expect(await sh(`skein ${command} 2>&1`)).toMatch(/waits for your answer: cat on cy.*answers --send \S+\/one/s);
+      expect(await sh(`skein ${command} 2>&1`)).toMatch(/waits for your answer: cat on cy.*answers --send \S+\/one\/a/s);
     await sh('skein answers --send ../one/a; skein answers --keep ../one/b');
     await expect.poll(asked).toEqual(['c']);
     expect(await sh('skein answers --forget ../one/a | grep /one/')).toMatch(/^\S+\/one\/b .* keep here$/);
-    expect(await sh(`skein wait ${job} 2>&1 || echo "code $?"`)).toMatch(/answers --send '.*two \(old\)'.*code 2/s);
+    expect(await sh(`skein wait ${job} 2>&1 || echo "code $?"`)).toMatch(/answers --send '.*two \(old\)\/c'.*code 2/s);
   });
 });

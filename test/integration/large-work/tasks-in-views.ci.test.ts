@@ -62,7 +62,7 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task in a vie
     const files = `~/.local/share/book/n/${name} ~/.n${name} ~/.book${name}/n`;
     await sh(`${run}; mkdir -p ~/.local/share/book/n ~/.book${name}; echo 41 | tee ${files}`);
     const said = await sh(`${run} 2>&1 || echo "code $?"`);
-    expect(said).toMatch(/^1\n1\n1$.*wants to write.*answers --send \S+share\/book$.*code 2$/ms);
+    expect(said).toMatch(/^1\n1\n1$.*wants to write.*answers --send \S+share\/book\/n\/\w+$.*code 2$/ms);
     expect(said).toMatch(/Not sent.*answers --send \S+\/\.n\w+$/m);
     expect(said.match(/not returned.*/)?.[0].match(/book\/n\/|\/\.n|\.book/g)).toHaveLength(2);
     await sh('skein answers --send ~/.local/share/book');

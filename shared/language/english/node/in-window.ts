@@ -291,6 +291,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'question.patternAndGitFlags': 'Choose which of them to send.',
   'question.nobodyToAsk': '<t>{wish}</t>, and nobody could be asked',
   'question.answerWith': 'The question is at the top of the window.',
+  'fuse.refusedRememberedNotice': 'Not sent, because you said no: {names}. The command ran without it.',
+  'question.allowWhenAsked': 'Run the job again from here, to be asked.',
   'question.allowWith': 'Run the job again from here, to be asked.',
   'question.allowOnceWith': 'Run the job again from here, to be asked.',
   'question.variableFlags': 'Choose which of them to send.',

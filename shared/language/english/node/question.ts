@@ -48,6 +48,7 @@ export const question = {
   'question.waits': 'waits for your answer: {wish}',
   'question.noLongerOpen': 'That question is no longer open.',
   'question.answerWith': 'Answer with “skein answers”, or run this in {folder}: {command}',
+  'question.allowWhenAsked': 'Run the job again on a terminal, to be asked.',
   'question.allowWith': 'To allow it, run this in {folder}: {command}',
   'question.allowOnceWith': 'To allow it for one job, run this in {folder}: {command}',
   'question.size': '{count} files, {size}',

@@ -18,6 +18,8 @@ export const fuse: Record<keyof typeof english, string> = {
   'fuse.withheldNotice': 'Nicht gesendet, daher lief der Befehl ohne: {names} ({reason}).',
   'fuse.withheldUnaskedNotice':
     'Nicht gesendet, daher lief der Befehl ohne: {names} ({reason}). Um es künftig zu senden, führe in {folder} aus: {command}',
+  'fuse.refusedNotice': 'Nicht gesendet, weil du es abgelehnt hast: {names}. Der Befehl lief trotzdem.',
+  'fuse.refusedRememberedNotice': 'Nicht gesendet, weil du es abgelehnt hast: {names}. Der Befehl lief trotzdem.',
   'fuse.withheldKey': 'ein privater Schlüssel',
   'fuse.withheldExcluded': 'ausgeschlossen',
   'fuse.withheldDeclined': 'du wolltest das nicht senden',

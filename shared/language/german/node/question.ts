@@ -45,6 +45,7 @@ export const question: Record<keyof typeof english, string> = {
   'question.waits': 'wartet auf deine Antwort: <t>{wish}</t>',
   'question.noLongerOpen': 'Diese Frage ist nicht mehr offen.',
   'question.answerWith': 'Die Frage steht oben im Fenster.',
+  'question.allowWhenAsked': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.allowWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.allowOnceWith': 'Starte den Auftrag hier noch einmal, um gefragt zu werden.',
   'question.size': '{count} Dateien, <t>{size}</t>',

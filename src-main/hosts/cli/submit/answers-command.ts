@@ -43,7 +43,8 @@ folder that collects unrelated files, such as Downloads, is sent as a project
 only for one job at a time.
 
 A job’s flags and skein.yaml count before these answers. A schedule, watch or
-workflow keeps the answers that it was created with.`;
+workflow keeps the answers that it was created with, except those about the
+files and folders that tasks ask for while they run.`;
 
 interface AnswerFlags {
   readonly send?: readonly string[];

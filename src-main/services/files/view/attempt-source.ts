@@ -5,7 +5,7 @@ import { failureError, FailureError, fallbackOnFailure } from '../../../../share
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { ChangeReceiver, ReportedChanges, Staying } from '../../../formats/view-changes.ts';
+import { isOutsideName, outsidePrefix, type ChangeReceiver, type ReportedChanges, type Staying } from '../../../formats/view-changes.ts';
 import { isViewPath, programCharsMax } from '../../../formats/view-requests.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -69,6 +69,8 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   /** The folders that exist for the task. */
   readonly #folders = new Map<string, Found>();
   readonly #granted = new Map<string, { readonly file: Found; readonly version: string }>();
+  /** The folders that the task itself has listed, or in which it has changed several entries. */
+  readonly #wantedFolders = new Set<string>();
   /** The settings files about which nobody could be asked after all. */
   readonly #unanswered = new Set<string>();
   /** A rejection stays here, because the call that raised the question may have stopped waiting. */
@@ -137,6 +139,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
   async report(changes: ReportedChanges, signal: AbortSignal): Promise<Staying> {
     const { accept } = this.#options;
     if (accept === undefined) throw failureError('not-authorised', msg('files.notRunningThere'));
+    for (const folder of foldersWithSeveral(changes)) this.#wantedFolders.add(folder);
     return accept(this, changes, signal);
   }
 
@@ -232,6 +235,7 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     if (folder === null) return [];
     // The drives of Windows are not listed: one that is disconnected would take minutes.
     if (folder.local === '' || !(await this.#isAllowed(folder, 'list', { isFolder: true }, asker))) return null;
+    if (asker !== null) this.#wantedFolders.add(path);
     const all = await this.#files.entriesOf(folder);
     const entries = await filterInTurns(all, (found) => this.#exists(found));
     this.served.addListed(folder, entries, all);
@@ -304,13 +308,13 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     // A process that has ended meanwhile has no name.
     const name = readableName((program || this.#options.program).slice(0, programCharsMax)).replace(/\p{C}/gu, '?');
     const question = { job: consent.scope.job, machine: worker.node, program: name, access, reason, path: local };
-    const isFolderListed = this.served.listed.has(dirname(local));
+    const isFolderWanted = this.#wantedFolders.has(parentOf(path));
     const wideFolder = consent.places.wideFolderAround(path);
     const data = consent.places.dataEntryAround(access === 'list' ? path : parentOf(path));
     const dataFolder = data && (consent.disk.localPathOf(data) ?? undefined);
     try {
       await consent.questions.settle(
-        { ...question, isFolder, isFolderListed, wideFolder, dataFolder },
+        { ...question, isFolder, isFolderWanted, wideFolder, dataFolder },
         () => judge().action === 'ask',
         ended,
       );
@@ -322,6 +326,13 @@ export class AttemptSource implements ViewSource, ChangeReceiver {
     }
     this.#question = null;
   }
+}
+
+/** The folders outside the job's in which a task has changed more than one entry. */
+function foldersWithSeveral({ originals, created }: ReportedChanges): string[] {
+  const names = [...originals.flatMap(({ name, to }) => [name, to ?? name]), ...created.map(({ name }) => name)];
+  const paths = new Set(names.filter(isOutsideName).map((name) => name.slice(outsidePrefix.length)));
+  return [...Map.groupBy(paths, parentOf)].flatMap(([folder, entries]) => (entries.length > 1 ? folder : []));
 }
 
 const shown = (path: string): string => readableName(`/${path}`);

@@ -32,12 +32,7 @@ export async function describeQuestion(
   const { job, machine, program, access, reason, path, folder } = question;
   const isWide = folder !== null && (await isWideFolder(folder));
   const text = wishOf(question, machineName);
-  const suggested = suggestedPath(question, isWide);
-  const command = commandToSend([suggested]);
-  const hint = msg(isWide && suggested === folder ? 'question.allowOnceWith' : 'question.allowWith', {
-    folder: shown(root),
-    command,
-  });
+  const { command, hint } = await remedyFor(question, root);
   const forClients: DescribedQuestion['shown'] = {
     id: randomUUID(),
     job,
@@ -72,20 +67,23 @@ function promptOf({ program, access, reason, path }: FileQuestion, machine: stri
   return msg(reason === 'secret' ? 'question.allowSecret' : 'question.allowRead', values);
 }
 
-/**
- * The folder, since a script that opens one of its files is likely to open more. Of a folder with unrelated files, only the file:
- * unless the task has found it in a listing, or its name cannot be typed.
- */
-function suggestedPath({ path, folder, reason, isFolderListed }: FileQuestion, isWide: boolean): string {
-  const isSingleFile = (isWide || reason === 'wide') && isFolderListed !== true && shown(path) === path;
-  let suggested = folder === null || isSingleFile ? path : folder;
-  while (folder !== null && shown(suggested) !== suggested) suggested = dirname(suggested);
-  return shown(suggested);
+/** The command allows only what the task has asked for: the path, or its folder if the task wants that. */
+async function remedyFor(question: FileQuestion, root: string): Promise<{ command: string; hint: Text }> {
+  const { path, folder, access, isFolderWanted } = question;
+  const isAboutParent = isFolderWanted === true && folder !== null && access !== 'list';
+  const suggested = isAboutParent ? dirname(path) : path;
+  // A name that cannot be typed is allowed by answering the question itself.
+  if (shown(suggested) !== suggested) return { command: 'skein answers', hint: msg('question.allowWhenAsked') };
+  const command = commandToSend([suggested]);
+  const isOnce = (isAboutParent || question.isFolder === true) && (await isWideFolder(suggested));
+  return { command, hint: msg(isOnce ? 'question.allowOnceWith' : 'question.allowWith', { folder: shown(root), command }) };
 }
+
+export const commandToForget = (name: string): string => `skein answers --forget ${quotePath(shown(name))}`;
 
 export const commandToSend = (paths: readonly string[]): string =>
   ['skein', 'answers', ...paths.flatMap((path) => ['--send', quotePath(shown(path))])].join(' ');
 
 /** Both shells of Windows read double quotes, and no name there contains one. A backslash before the last would escape it. */
 const quotePath = (path: string): string =>
-  path.startsWith('/') ? quoteShellArgument(path) : `"${path.replace(/\\$/, '/')}"`;
+  process.platform !== 'win32' || path.startsWith('/') ? quoteShellArgument(path) : `"${path.replace(/\\$/, '/')}"`;

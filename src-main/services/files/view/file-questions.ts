@@ -1,6 +1,6 @@
 /** The questions that a job's tasks raise while they run, and the answers that count for the job. */
 import { dirname, resolve } from 'node:path';
-import type { PathAnswer, Reply } from '../../../../shared/contract/questions.ts';
+import type { AnswerName, PathAnswer, Reply } from '../../../../shared/contract/questions.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { containsHome } from '../paths/contains-home.ts';
@@ -21,8 +21,8 @@ export interface FileQuestion {
   readonly isFolder?: boolean;
   /** What the reply `folder` would send. Null for a secret or a settings file that is no data, which only an answer about itself sends. */
   readonly folder: string | null;
-  /** The task has listed the folder that holds the path, and so may want more of its files. */
-  readonly isFolderListed?: boolean;
+  /** The task has listed the folder that holds the path, or has changed several of its entries. */
+  readonly isFolderWanted?: boolean;
 }
 
 /** The user of one job. */
@@ -52,6 +52,8 @@ export class FileQuestions {
   readonly #byPath = new Map<string, boolean>();
   /** A sent folder gives its `tree`, or only the `entries` that lie directly in it. */
   readonly #byFolder = new Map<string, 'tree' | 'entries' | 'kept'>();
+  /** The answers that say no, by the path that they are about. */
+  readonly #refusals = new Map<string, AnswerName>();
   readonly #root: string;
   readonly #oneAtATime = new ConcurrencyLimiter(1);
 
@@ -61,7 +63,7 @@ export class FileQuestions {
     this.#root = toViewPath(root);
     if (isProjectAnswered === true) this.#byFolder.set(this.#root, 'tree');
     for (const { subject, travels } of answers)
-      if (subject.type === 'secret') this.#add({ type: 'path', path: resolve(root, subject.path), travels });
+      if (subject.type === 'secret') this.#add({ type: 'path', path: resolve(root, subject.path), travels }, { subject });
     for (const answer of questioner.remembered) this.#add(answer);
   }
 
@@ -73,6 +75,13 @@ export class FileQuestions {
       isInSentFolder: isInSentFolder === true,
       isSomebodyThere: this.#questioner.isSomebodyThere(),
     };
+  }
+
+  /** The answer that keeps a path from the job: the one about itself, or about the nearest folder that stays. */
+  answerAgainst(path: string): AnswerName | undefined {
+    if (this.factsOf(path).answer !== 'no') return undefined;
+    const keptFolder = lineageOf(path).find((folder) => this.#byFolder.get(folder) === 'kept');
+    return this.#refusals.get(path) ?? (keptFolder === undefined ? undefined : this.#refusals.get(keptFolder));
   }
 
   /**
@@ -133,7 +142,8 @@ export class FileQuestions {
     await this.#questioner.remember(answer);
   }
 
-  #add({ type, path, travels }: PathAnswer): void {
+  #add({ type, path, travels }: PathAnswer, name: AnswerName = { path }): void {
+    if (!travels) this.#refusals.set(toViewPath(path), name);
     this.#byPath.set(toViewPath(path), travels);
     if (type === 'folder') this.#byFolder.set(toViewPath(path), travels ? 'tree' : 'kept');
   }

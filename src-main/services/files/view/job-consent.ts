@@ -1,4 +1,5 @@
 /** Gathers the facts about a path for one job. Its attempts share it, and so share their questions and answers. */
+import type { AnswerName } from '../../../../shared/contract/questions.ts';
 import { isKeyName, isSecretName } from '../inputs/secret-files.ts';
 import { realFolder } from '../paths/real-path.ts';
 import type { ConsentFacts } from './consent-rules.ts';
@@ -41,6 +42,13 @@ export class JobConsent {
       exclude: { ...given.exclude, base: await realFolder(given.exclude.base) },
     };
     return new JobConsent(scope, await Places.of(given, machine), new FileQuestions(scope, machine, questioner));
+  }
+
+  /** The user's answer that keeps a path from the job, if one does. Throws like `factsOf`. */
+  answerAgainst({ path, local }: Location, isFolder: boolean): AnswerName | undefined {
+    const subject = this.#leftOut.subjectAgainst(local, isFolder);
+    if (subject !== undefined) return { subject };
+    return this.#leftOut.factsOf(local, isFolder).isExcluded === true ? undefined : this.questions.answerAgainst(path);
   }
 
   /** Judges secrets by their names only. Throws a FailureError for an unreadable ignore file. */

@@ -1,6 +1,6 @@
 /** Tells which paths a job leaves out by name: through `--exclude`, an ignore file, an answer about git's patterns, or as dependencies. */
-import { dirname, isAbsolute, resolve, sep } from 'node:path';
-import type { IgnorePattern } from '../../../../shared/domain/task.ts';
+import { basename, dirname, isAbsolute, resolve, sep } from 'node:path';
+import type { Subject } from '../../../../shared/contract/questions.ts';
 import { asIgnorePattern, Exclusions } from '../inputs/exclusions.ts';
 import { isSamePattern } from '../inputs/ignore-rules.ts';
 import { machineFileKindOf } from '../inputs/machine-files.ts';
@@ -22,7 +22,8 @@ export class LeftOut {
   readonly #scope: JobScope;
   readonly #places: Places;
   readonly #patterns: readonly string[];
-  readonly #staying: readonly IgnorePattern[];
+  readonly #staying: readonly Extract<Subject, { type: 'pattern' }>[];
+  readonly #isGitDeclined: boolean;
   readonly #ignored: ProjectPatterns | null;
   readonly #exclusionsByFolder = new Map<string, Exclusions>();
   readonly #kindsByFolder = new Map<string, Kind>();
@@ -31,7 +32,8 @@ export class LeftOut {
     this.#scope = scope;
     this.#places = places;
     const declined = scope.answers.filter(({ travels }) => !travels).map(({ subject }) => subject);
-    this.#patterns = [...scope.exclude.patterns, ...(declined.some(({ type }) => type === 'git') ? ['.git'] : [])];
+    this.#isGitDeclined = declined.some(({ type }) => type === 'git');
+    this.#patterns = [...scope.exclude.patterns, ...(this.#isGitDeclined ? ['.git'] : [])];
     this.#staying = declined.filter((subject) => subject.type === 'pattern');
     const keepsSome = scope.keepsIgnored === true || this.#staying.length > 0;
     this.#ignored = keepsSome ? new ProjectPatterns(scope.root, { exclude: [], git: [] }, scope.gitRules) : null;
@@ -47,6 +49,18 @@ export class LeftOut {
       isStaying: kind === 'staying',
       isDependency: kind === 'dependencies',
     };
+  }
+
+  /** The subject of the answer that leaves a path out. Undefined if none does, or if a flag of the job says the same. */
+  subjectAgainst(local: string, isFolder: boolean): Subject | undefined {
+    const { root, exclude, keepsIgnored } = this.#scope;
+    if (this.#isGitDeclined && basename(local) === '.git')
+      return exclude.patterns.some((pattern) => basename(pattern) === '.git') ? undefined : { type: 'git' };
+    const { isExcluded, isStaying } = this.factsOf(local, isFolder);
+    const path = pathWithin(root, local);
+    if (isExcluded === true || isStaying !== true || keepsIgnored === true || path === null) return undefined;
+    const pattern = this.#ignored?.of({ path, type: isFolder ? 'folder' : 'file' });
+    return pattern && this.#staying.find((other) => isSamePattern(other, pattern));
   }
 
   /**

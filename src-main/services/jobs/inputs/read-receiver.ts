@@ -1,5 +1,5 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { withheldReasons } from '../../../../shared/domain/view.ts';
+import { withheldReasons, type WithheldReason } from '../../../../shared/domain/view.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';
 import { findAttemptByKey, type Job } from '../../../core/tasks/job.ts';
 import type { Observation } from '../../../formats/ledger.ts';
@@ -10,6 +10,7 @@ import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { AttemptObservations, ServedRecords } from '../../files/results/records/served-records.ts';
 import { verdictOf, type AbsentReason, type ConsentFacts } from '../../files/view/consent-rules.ts';
 import { describeEntry, type Location } from '../../files/view/disk-entries.ts';
+import type { JobConsent } from '../../files/view/job-consent.ts';
 import type { ServedFiles } from '../../files/view/served-files.ts';
 import { parentOf, toViewPath } from '../../files/view/view-paths.ts';
 import type { Replica } from '../../replica/replica.ts';
@@ -80,8 +81,7 @@ export class ReadReceiver {
     for (const location of reads.missed.flatMap(locate)) {
       const reason = whyHidden(location, { access: 'exists' });
       if (reason === undefined) observations.push({ type: 'missed', path: location.local });
-      else if (isWorthTelling(reason) && (await describeEntry(location, location.local).catch(() => null)) !== null)
-        await this.#options.served.addWithheld(job.manifest, location.local, reason);
+      else if (isWorthTelling(reason)) await this.#addIfPresent(job, consent, location, reason);
     }
     // A new file among the user's data is a result, and elsewhere a program's own state.
     for (const location of reads.unreturned?.flatMap(locate) ?? []) {
@@ -91,7 +91,7 @@ export class ReadReceiver {
     }
     for (const path of reads.droppedTemporary ?? [])
       await this.#options.served.addDroppedTemporary(job.manifest, `/${path}`);
-    if (served !== null) await this.#addWithheld(job, reads, served);
+    if (served !== null) await this.#addWithheld(job, consent, reads, served);
 
     const denied = new Set(reads.denied);
     const listed = reads.listed
@@ -104,16 +104,24 @@ export class ReadReceiver {
   }
 
   /** The source has also hidden entries of listings that were only sent ahead, which the task never saw. */
-  async #addWithheld({ manifest }: Job, { denied, listed }: TaskReads, { withheld }: ServedFiles): Promise<void> {
+  async #addWithheld(job: Job, consent: JobConsent, { denied, listed }: TaskReads, { withheld }: ServedFiles): Promise<void> {
     const asked = new Set(denied);
     const folders = new Set(listed);
     for (const [local, reason] of withheld) {
       const path = toViewPath(local);
       if (isWorthTelling(reason) && (asked.has(path) || folders.has(parentOf(path))))
-        await this.#options.served.addWithheld(manifest, local, reason);
+        await this.#addIfPresent(job, consent, { path, local }, reason);
     }
+  }
+
+  async #addIfPresent(job: Job, consent: JobConsent, location: Location, reason: WithheldReason): Promise<void> {
+    const found = await describeEntry(location, location.local).catch(() => null);
+    if (found === null) return;
+    // No answer would send a key.
+    const answer = reason === 'key' ? undefined : consent.answerAgainst(location, found.entry.type === 'folder');
+    await this.#options.served.addWithheld(job.manifest, { path: location.local, reason, answer });
   }
 }
 
-const isWorthTelling = (reason: AbsentReason): reason is (typeof withheldReasons)[number] =>
+const isWorthTelling = (reason: AbsentReason): reason is WithheldReason =>
   withheldReasons.some((each) => each === reason);

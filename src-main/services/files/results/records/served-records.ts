@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { answerNameSchema, type AnswerName } from '../../../../../shared/contract/questions.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import { withheldReasons, type WithheldReason } from '../../../../../shared/domain/view.ts';
 import { observationsSchema, type Observation } from '../../../../formats/ledger.ts';
@@ -9,7 +10,9 @@ import { KeyedMutex } from '../../../common/concurrency.ts';
 import { shortHash } from '../../ledger/runs.ts';
 
 const fetchedSchema = z.object({ path: z.string(), bytes: z.number() });
-const withheldSchema = z.object({ path: z.string(), reason: z.enum(withheldReasons) });
+const withheldSchema = z.object({ path: z.string(), reason: z.enum(withheldReasons),
+/** The user's answer that has kept the file here. */
+answer: z.optional(answerNameSchema) });
 type Fetched = z.infer<typeof fetchedSchema>;
 type Withheld = z.infer<typeof withheldSchema>;
 
@@ -19,6 +22,8 @@ export interface ServedSummary {
   readonly withheld: { files: Withheld[]; count: number };
   /** The same by reason, so that many excluded files do not crowd out a key. */
   readonly withheldFor: Map<WithheldReason, { paths: string[]; count: number }>;
+  /** The same for each answer that has kept files here. */
+  readonly refused: Map<string, { answer: AnswerName; paths: string[]; count: number }>;
   /** The user's files in the home's hidden entries whose changes were dropped. */
   readonly unreturned: { paths: string[]; count: number };
   /** The files that tasks have left in their own `/tmp`. */
@@ -78,9 +83,9 @@ export class ServedRecords {
     });
   }
 
-  addWithheld(manifest: ContentHash, path: string, reason: WithheldReason): Promise<void> {
+  addWithheld(manifest: ContentHash, file: Withheld): Promise<void> {
     return this.#use(manifest, async ({ table, summary }) => {
-      if (await putIfNew(table, keys.withheld(path), { path, reason })) countWithheld(summary, { path, reason });
+      if (await putIfNew(table, keys.withheld(file.path), file)) countWithheld(summary, file);
     });
   }
 
@@ -166,6 +171,7 @@ export class ServedRecords {
       fetched: { files: [], count: 0, bytes: 0 },
       withheld: { files: [], count: 0 },
       withheldFor: new Map(),
+      refused: new Map(),
       unreturned: { paths: [], count: 0 },
       droppedTemporary: { paths: [], count: 0 },
       attempts: 0,
@@ -192,7 +198,9 @@ function countFetched({ fetched }: ServedSummary, file: Fetched): void {
   fetched.bytes += file.bytes;
 }
 
-function countWithheld({ withheld, withheldFor }: ServedSummary, file: Withheld): void {
+function countWithheld({ withheld, withheldFor, refused }: ServedSummary, file: Withheld): void {
+  const { answer } = file;
+  if (answer !== undefined) countPath(refused.getOrInsert(JSON.stringify(answer), { answer, paths: [], count: 0 }), file.path);
   const alike = withheldFor.getOrInsert(file.reason, { paths: [], count: 0 });
   if (alike.count++ < shownFilesMax) alike.paths.push(file.path);
   if (withheld.count++ < shownFilesMax) withheld.files.push(file);

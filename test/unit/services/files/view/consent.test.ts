@@ -184,7 +184,7 @@ describe('a question', () => {
         access: 'open',
         reason: 'elsewhere',
         isFolder: false,
-        isFolderListed: false,
+        isFolderWanted: false,
         path: disk.local('Data/a.csv'),
         folder: disk.local('Data'),
       },

@@ -40,10 +40,21 @@ async function submitter() {
 const hintOf = (work: Promise<unknown>) => work.catch((error: unknown) => english(toFailure(error).hint));
 
 describe.skipIf(process.platform === 'win32')('a script', () => {
-  it('is told one command that sends all files of an outside folder, but not its secrets', async () => {
+  it('is told to send the folder of a file only after the task itself has listed it', async () => {
+    const { disk, root, answers, run } = await submitter();
+    await answers.addPath(root, { type: 'path', path: disk.local("Anna's data"), travels: true });
+    const ahead = await run(true);
+    expect(await ahead.source.listAhead(disk.path("Anna's data"))).not.toBeNull();
+    expect(await hintOf(ahead.cat("Anna's data/a.csv"))).toMatch(/data\/a\.csv'$/);
+    const task = await run(true);
+    await task.ls("Anna's data");
+    expect(await hintOf(task.cat("Anna's data/a.csv"))).toMatch(/s data'$/);
+  });
+
+  it('is told to send only the file that it has asked for, and gets no secrets with a folder', async () => {
     const { disk, root, questions, run, answer } = await submitter();
     expect(await hintOf((await run(true)).cat("Anna's data/a.csv"))).toBe(
-      `To allow it, run this in ${root}: skein answers --send '${disk.local('Anna')}'\\''s data'`,
+      `To allow it, run this in ${root}: skein answers --send '${disk.local('Anna')}'\\''s data/a.csv'`,
     );
     expect(english(questions.refusalOf(job)?.message)).toContain(`cat on boris wants to read ${disk.local('Anna')}`);
     await answer("Anna's data");

@@ -83,7 +83,9 @@ describe.skipIf(!hasChromium || !hasFuse())('a task on another machine', () => {
   it('says on the page of a later job what a no has kept from it, and takes that answer back', async () => {
     const script = 'cat ../drafts/old.txt 2> /dev/null; echo done';
     await window.go(`#/tasks/${await submit(script)}`);
-    await window.page.getByText(/^\s*Not sent, because you said no: \S+old\.txt\. The command ran without it\.$/).waitFor();
+    await window.page
+      .getByText(/^\s*Not sent, because you said no: \S+old\.txt\. The command ran without it\.$/)
+      .waitFor();
     await window.inspect('job-without-refused-file');
     await window.click('Take my answer back');
     await window.page.getByRole('button', { name: 'Take my answer back' }).waitFor({ state: 'detached' });

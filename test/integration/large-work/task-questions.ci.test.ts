@@ -82,7 +82,9 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
 
   it('says the same of an ignore pattern and a repository that an answer keeps here', async () => {
     const { sh } = await office('cat data/rates .git/HEAD 2> /dev/null; true');
-    await sh('git init -q; mkdir data; touch data/rates; echo data/ > .gitignore; skein answers --keep data --keep .git');
+    await sh(
+      'git init -q; mkdir data; touch data/rates; echo data/ > .gitignore; skein answers --keep data --keep .git',
+    );
     const said = await sh('skein run --on bob -- sh job.sh 2>&1');
     expect(said).toMatch(/you said no: data\b.*--forget data\/$/m);
     expect(said).toMatch(/you said no: \.git\b.*--forget \.git$/m);
@@ -94,7 +96,9 @@ describe.skipIf(!hasFuse() || findSystemTool('bwrap') === null)('a task that ope
     const job = await sh('skein submit --on cy -- sh job.sh');
     await expect.poll(asked).toEqual(['a']);
     for (const command of ['ps', `show ${job}`, 'status', 'answers'])
-      expect(await sh(`skein ${command} 2>&1`)).toMatch(/waits for your answer: cat on cy.*answers --send \S+\/one\/a/s);
+      expect(await sh(`skein ${command} 2>&1`)).toMatch(
+        /waits for your answer: cat on cy.*answers --send \S+\/one\/a/s,
+      );
     await sh('skein answers --send ../one/a; skein answers --keep ../one/b');
     await expect.poll(asked).toEqual(['c']);
     expect(await sh('skein answers --forget ../one/a | grep /one/')).toMatch(/^\S+\/one\/b .* keep here$/);

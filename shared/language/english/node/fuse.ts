@@ -16,7 +16,8 @@ export const fuse = {
   'fuse.withheldUnaskedNotice':
     'Not sent, so the command ran without it: {names} ({reason}). To send it from now on, run this in {folder}: {command}',
   'fuse.refusedNotice': 'Not sent, because you said no: {names}. The command ran without it.',
-  'fuse.refusedRememberedNotice': 'Not sent, because you said no: {names}. The command ran without it. To take that answer back, run this in {folder}: {command}',
+  'fuse.refusedRememberedNotice':
+    'Not sent, because you said no: {names}. The command ran without it. To take that answer back, run this in {folder}: {command}',
   'fuse.withheldKey': 'a private key',
   'fuse.withheldExcluded': 'excluded',
   'fuse.withheldDeclined': 'you chose not to send it',

@@ -5,7 +5,13 @@ import { failureError, FailureError, fallbackOnFailure } from '../../../../share
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { isOutsideName, outsidePrefix, type ChangeReceiver, type ReportedChanges, type Staying } from '../../../formats/view-changes.ts';
+import {
+  isOutsideName,
+  outsidePrefix,
+  type ChangeReceiver,
+  type ReportedChanges,
+  type Staying,
+} from '../../../formats/view-changes.ts';
 import { isViewPath, programCharsMax } from '../../../formats/view-requests.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { Clock } from '../../../ports/clock.ts';

@@ -76,7 +76,10 @@ async function remedyFor(question: FileQuestion, root: string): Promise<{ comman
   if (shown(suggested) !== suggested) return { command: 'skein answers', hint: msg('question.allowWhenAsked') };
   const command = commandToSend([suggested]);
   const isOnce = (isAboutParent || question.isFolder === true) && (await isWideFolder(suggested));
-  return { command, hint: msg(isOnce ? 'question.allowOnceWith' : 'question.allowWith', { folder: shown(root), command }) };
+  return {
+    command,
+    hint: msg(isOnce ? 'question.allowOnceWith' : 'question.allowWith', { folder: shown(root), command }),
+  };
 }
 
 export const commandToForget = (name: string): string => `skein answers --forget ${quotePath(shown(name))}`;

@@ -63,7 +63,8 @@ export class FileQuestions {
     this.#root = toViewPath(root);
     if (isProjectAnswered === true) this.#byFolder.set(this.#root, 'tree');
     for (const { subject, travels } of answers)
-      if (subject.type === 'secret') this.#add({ type: 'path', path: resolve(root, subject.path), travels }, { subject });
+      if (subject.type === 'secret')
+        this.#add({ type: 'path', path: resolve(root, subject.path), travels }, { subject });
     for (const answer of questioner.remembered) this.#add(answer);
   }
 

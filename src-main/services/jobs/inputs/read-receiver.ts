@@ -104,7 +104,12 @@ export class ReadReceiver {
   }
 
   /** The source has also hidden entries of listings that were only sent ahead, which the task never saw. */
-  async #addWithheld(job: Job, consent: JobConsent, { denied, listed }: TaskReads, { withheld }: ServedFiles): Promise<void> {
+  async #addWithheld(
+    job: Job,
+    consent: JobConsent,
+    { denied, listed }: TaskReads,
+    { withheld }: ServedFiles,
+  ): Promise<void> {
     const asked = new Set(denied);
     const folders = new Set(listed);
     for (const [local, reason] of withheld) {

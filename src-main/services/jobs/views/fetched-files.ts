@@ -35,19 +35,24 @@ async function pathsToSend(path: string): Promise<string[]> {
 
 /** Whether the folder's answers still say no. */
 async function isRemembered(answers: Answers, folder: string, name: AnswerName): Promise<boolean> {
-  if ('path' in name) return (await answers.pathsOf(folder)).some(({ path, travels }) => !travels && path === name.path);
+  if ('path' in name)
+    return (await answers.pathsOf(folder)).some(({ path, travels }) => !travels && path === name.path);
   const key = subjectKey(name.subject);
   return (await answers.of(folder)).some(({ subject, travels }) => !travels && subjectKey(subject) === key);
 }
 
 /** What the tasks of one of this machine's jobs have fetched on demand, and what was kept from them. */
 export async function fetchedFilesOf(
-  { submissions, answers }: { readonly submissions: Pick<SubmissionRecords, 'read' | 'served'>; readonly answers: Answers },
+  {
+    submissions,
+    answers,
+  }: { readonly submissions: Pick<SubmissionRecords, 'read' | 'served'>; readonly answers: Answers },
   manifest: ContentHash,
 ): Promise<Pick<Unrendered<JobDetail>, 'fetched' | 'withheld' | 'refusals'> & { readonly notices?: readonly Text[] }> {
   const view = (await submissions.read(manifest))?.view;
   if (view === undefined) return {};
-  const { fetched, withheld, withheldFor, refused, unreturned, droppedTemporary } = await submissions.served.summaryOf(manifest);
+  const { fetched, withheld, withheldFor, refused, unreturned, droppedTemporary } =
+    await submissions.served.summaryOf(manifest);
   const shown = (path: string): string => readableName(pathWithin(view.folder, path) ?? path);
   // The user knows what they have excluded, or replaced by a set-up.
   const unchosen = ['key', 'setting', ...(view.hasOwnDependencies === true ? [] : ['dependencies' as const])] as const;

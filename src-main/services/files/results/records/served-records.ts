@@ -10,9 +10,12 @@ import { KeyedMutex } from '../../../common/concurrency.ts';
 import { shortHash } from '../../ledger/runs.ts';
 
 const fetchedSchema = z.object({ path: z.string(), bytes: z.number() });
-const withheldSchema = z.object({ path: z.string(), reason: z.enum(withheldReasons),
-/** The user's answer that has kept the file here. */
-answer: z.optional(answerNameSchema) });
+const withheldSchema = z.object({
+  path: z.string(),
+  reason: z.enum(withheldReasons),
+  /** The user's answer that has kept the file here. */
+  answer: z.optional(answerNameSchema),
+});
 type Fetched = z.infer<typeof fetchedSchema>;
 type Withheld = z.infer<typeof withheldSchema>;
 
@@ -200,7 +203,8 @@ function countFetched({ fetched }: ServedSummary, file: Fetched): void {
 
 function countWithheld({ withheld, withheldFor, refused }: ServedSummary, file: Withheld): void {
   const { answer } = file;
-  if (answer !== undefined) countPath(refused.getOrInsert(JSON.stringify(answer), { answer, paths: [], count: 0 }), file.path);
+  if (answer !== undefined)
+    countPath(refused.getOrInsert(JSON.stringify(answer), { answer, paths: [], count: 0 }), file.path);
   const alike = withheldFor.getOrInsert(file.reason, { paths: [], count: 0 });
   if (alike.count++ < shownFilesMax) alike.paths.push(file.path);
   if (withheld.count++ < shownFilesMax) withheld.files.push(file);

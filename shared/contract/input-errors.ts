@@ -68,6 +68,7 @@ function entryMessage(field: Text, { message, origin, minimum, maximum }: Valida
     return msg('input.fieldTooSmall', { field, count: Number(minimum) });
   if (message === english(msg('input.mustBeWholeNumber'))) return msg('input.fieldNotWhole', { field });
   if (message === english(msg('input.mustBeNumber'))) return msg('input.fieldNotNumber', { field });
+  if (message === english(msg('input.savedJobName'))) return msg('input.savedJobName');
   return null;
 }
 

@@ -1,5 +1,7 @@
 import * as z from 'zod/mini';
 import { missedRunPolicies } from '../domain/plan.ts';
+import { english } from '../language/message.ts';
+import { msg } from '../language/msg.ts';
 import { fencedFields, nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
 import { submissionSchema } from './submission.ts';
@@ -47,7 +49,7 @@ const savedJobSchema = z.object({
 });
 export type SavedJob = z.infer<typeof savedJobSchema>;
 
-const savedName = z.string().check(z.regex(/^[\p{L}\p{N}][\p{L}\p{N} _.-]{0,59}$/u));
+const savedName = z.string().check(z.regex(/^[\p{L}\p{N}][\p{L}\p{N} _.-]{0,59}$/u, { error: () => english(msg('input.savedJobName')) }));
 
 /** Job files in YAML or JSON, whose keys are the long flags of `skein submit`. */
 export const jobFiles = {
@@ -59,6 +61,8 @@ export const jobFiles = {
         text: z.string(),
         /** The folder that relative paths are resolved against. */
         folder: z.string().check(z.maxLength(4_096)),
+        /** `folder` takes the place of an absolute `cwd`, also in the paths within that. */
+        replacesCwd: z.optional(z.boolean()),
         /** The name of the job file in error messages. */
         name: z.optional(z.string().check(z.maxLength(4_096))),
         /** Replaces the command of the file's only step. */
@@ -100,10 +104,23 @@ export const jobFiles = {
         text: z.string(),
         replace: z._default(z.boolean(), false),
         shareSecrets: z.optional(z.boolean()),
+        /** Leaves out the job's folders on this machine. Fails with `bad-input` if it needs files outside its `cwd`. */
+        isPortable: z.optional(z.boolean()),
+        /** Saves nothing, and answers with `inTheWay`, if another job has the name and its text is not `agreedText`. */
+        askFirst: z.optional(z.boolean()),
+        agreedText: z.optional(z.string()),
         ...fencedFields,
       }),
     )
-    .output(z.object({ warnings: z.optional(z.array(textSchema)) })),
+    .output(
+      z.object({
+        warnings: z.optional(z.array(textSchema)),
+        /** The saved job that is now gone, or the built-in one that is now hidden. */
+        replaced: z.optional(savedJobSchema),
+        /** Only with `askFirst`: nothing was saved, because it would replace this job. */
+        inTheWay: z.optional(savedJobSchema),
+      }),
+    ),
   /** Removes a saved job from the swarm. */
   forget: procedure.input(z.object({ name: savedName, ...fencedFields })).output(z.object({})),
 };

@@ -20,6 +20,9 @@ export function validationMessage(issue: RawIssue): Text | null {
       return issue.input === undefined ? msg('input.isMissing') : wrongType(issue.expected);
     case 'invalid_value':
       return msg('input.mustBeOneOf', { values: issue.values.map(String).join(', ') });
+    case 'invalid_format':
+      // The library's message quotes the regular expression.
+      return issue.format === 'regex' ? msg('input.wrongFormat') : null;
     default:
       return null;
   }

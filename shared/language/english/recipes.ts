@@ -44,6 +44,10 @@ export const recipes = {
   'recipes.cannotOpenHint':
     'The file may be gone, or not on this machine. If its name is in an old encoding, use its folder instead.',
   'recipes.sendInstead': 'Send to a machine',
+  'recipes.runsIn': 'This job runs in {path}',
+  'recipes.resultsGoTo': 'Its results go to {path}',
+  'recipes.usesPath': 'It works with {path}',
+  'recipes.checkPlaces': 'This job also uses the places that are now shown above. Check them, then run it again.',
   'recipes.resultsFolder': 'Save the results in',
   'recipes.showCommand': 'All settings and the command',
   'recipes.subfoldersNotWatched': 'New files in its subfolders are not included.',

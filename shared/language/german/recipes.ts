@@ -46,6 +46,10 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.cannotOpenHint':
     'Vielleicht ist die Datei weg oder nicht auf diesem Rechner. Wenn ihr Name eine alte Kodierung hat, nimm stattdessen ihren Ordner.',
   'recipes.sendInstead': 'An einen Rechner schicken',
+  'recipes.runsIn': 'Dieser Auftrag läuft in {path}',
+  'recipes.resultsGoTo': 'Seine Ergebnisse kommen nach {path}',
+  'recipes.usesPath': 'Er arbeitet mit {path}',
+  'recipes.checkPlaces': 'Dieser Auftrag nutzt auch die Orte, die jetzt oben stehen. Prüfe sie und starte ihn dann noch einmal.',
   'recipes.resultsFolder': 'Ergebnisse speichern in',
   'recipes.showCommand': 'Alle Einstellungen und der Befehl',
   'recipes.subfoldersNotWatched': 'Neue Dateien in seinen Unterordnern gehören nicht dazu.',

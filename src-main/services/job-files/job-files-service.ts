@@ -1,3 +1,4 @@
+import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -9,6 +10,7 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { Replica } from '../replica/replica.ts';
 import { blamePasting } from './likely-mistakes.ts';
 import { OwnSavedJobs } from './own-saved-jobs.ts';
+import { portableJobFile } from './portable-job.ts';
 import { describeJobFile, parseJobFile, type ParsedJobs } from './read-job.ts';
 import { rereadTasks } from './reread-tasks.ts';
 import { describeSavedJob, listSavedJobs, savedJobKey, listShippedRecipes } from './saved-jobs.ts';
@@ -36,31 +38,36 @@ export function createJobFilesService(
     saved: async () => {
       const jobs = await listSavedJobs(requirePeer(holder));
       const entries = await own.list();
-      return {
-        jobs: jobs.map((job) => {
-          // Secrets never go into a text that has been changed since.
-          const entry = entries.find(({ name, shared }) => name === job.name && shared === job.text);
-          return entry === undefined ? job : { ...job, ...describeSavedJob(job.name, entry.text) };
-        }),
-      };
+      return { jobs: jobs.map((job) => withOwnSecrets(job, entries)) };
     },
-    save: async ({ name, text, replace, shareSecrets }, call) => {
+    save: async ({ name, text: given, replace, shareSecrets, isPortable, askFirst, agreedText }, call) => {
       const { replica, membership, self } = requirePeer(holder);
-      if (Buffer.byteLength(text) > kvValueBytesMax)
+      if (Buffer.byteLength(given) > kvValueBytesMax)
         throw failureError(
           'limit-reached',
           msg('jobFile.savedJobTooLarge', { max: kvValueBytesMax / 1_024 }),
           msg('jobFile.keepListsInFiles'),
         );
       try {
-        describeJobFile(text);
+        describeJobFile(given);
       } catch (error) {
-        blamePasting(text, lineLocatorFor(undefined), error);
+        blamePasting(given, lineLocatorFor(undefined), error);
       }
-      const { shared, warnings } = shareSecrets === true ? { shared: text, warnings: [] } : withholdSecrets(text);
+      const { text, warnings: aboutPaths } = isPortable === true ? portableJobFile(given) : { text: given, warnings: [] };
+      const { shared, warnings: aboutSecrets } = shareSecrets === true ? { shared: text, warnings: [] } : withholdSecrets(text);
       const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));
-      if (known !== null && known.by !== self && known.value !== text && known.value !== shared && !replace)
+      const present =
+        known === null
+          ? (await listShippedRecipes()).find((job) => job.name === name)
+          : withOwnSecrets(
+              { ...describeSavedJob(name, known.value), by: nodeRef(membership, known.by), at: known.at },
+              await own.list(),
+            );
+      const replaced = present?.text === text || present?.text === shared ? undefined : present;
+      if (askFirst === true) {
+        if (replaced !== undefined && replaced.text !== agreedText) return { inTheWay: replaced };
+      } else if (known !== null && known.by !== self && known.value !== text && known.value !== shared && !replace)
         throw failureError(
           'already-exists',
           msg('jobFile.nameTaken', { machine: nodeRef(membership, known.by).name, name }),
@@ -69,7 +76,8 @@ export function createJobFilesService(
       await own.replace(name, shared === text ? null : { name, text, shared }, () =>
         values.compareAndSet({ key, value: shared, revision: known?.revision ?? 0, withSession: false }, call),
       );
-      return warnings.length === 0 ? {} : { warnings };
+      const warnings = [...aboutPaths, ...aboutSecrets];
+      return { ...(warnings.length > 0 && { warnings }), ...(replaced && { replaced }) };
     },
     forget: async ({ name }, call) => {
       await own.replace(name, null, async () => {
@@ -80,6 +88,12 @@ export function createJobFilesService(
       return {};
     },
   };
+}
+
+/** Secrets never go into a text that has been changed since. */
+function withOwnSecrets(job: SavedJob, entries: Awaited<ReturnType<OwnSavedJobs['list']>>): SavedJob {
+  const entry = entries.find(({ name, shared }) => name === job.name && shared === job.text);
+  return entry === undefined ? job : { ...job, ...describeSavedJob(job.name, entry.text) };
 }
 
 /**

@@ -13,6 +13,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { entryAsString, entryAsStrings } from './entry-values.ts';
 import { eachKeys, fieldKeys, scheduleKeys } from './job-file-keys.ts';
 import { blamePasting, likelyMistakes } from './likely-mistakes.ts';
+import { withoutFixedFolder } from './portable-job.ts';
 import { readFields } from './read-fields.ts';
 import { fillTemplateFields, parseTemplateFields } from './template-fields.ts';
 import { lineLocatorFor, parseJobFileEntries, readEntry, type JobFileEntry, type LineLocator } from './yaml-entries.ts';
@@ -21,6 +22,8 @@ export interface JobFileSource {
   readonly text: string;
   /** The folder against which the file's relative paths are resolved. */
   readonly folder: string;
+  /** `folder` takes the place of an absolute `cwd`. */
+  readonly replacesCwd?: boolean | undefined;
   /** The file's name in error messages. */
   readonly name?: string | undefined;
   /** Overrides the command; allowed only for a file with a single job. */
@@ -49,9 +52,10 @@ export async function parseJobFile(source: JobFileSource): Promise<ParsedJobs> {
   return parseJobs(source).catch((error: unknown) => blamePasting(source.text, lineLocatorFor(source.name), error));
 }
 
-async function parseJobs({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
+async function parseJobs({ text: given, folder, replacesCwd, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
   if (!isAbsolute(folder)) throw usageError(msg('jobFile.folderNotAbsolute', { folder }), msg('jobFile.giveFullPath'));
   const place = lineLocatorFor(name);
+  const text = replacesCwd === true ? withoutFixedFolder(given, name) : given;
   const all = parseJobFileEntries(text, place);
   const entries = fillTemplateFields(all, parseTemplateFields(all, place), values, place);
   const steps = entries.find(({ key }) => key === 'steps');

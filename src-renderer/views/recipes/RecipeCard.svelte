@@ -17,9 +17,11 @@
   import RecipeField from './RecipeField.svelte';
   import RecipeHead from './RecipeHead.svelte';
   import RecipeMachines from './RecipeMachines.svelte';
+  import RecipePlaces from './RecipePlaces.svelte';
   import {
     allowingDamage,
     cardSettings,
+    otherPlaces,
     readRecipe,
     readWatch,
     recipeTitle,
@@ -91,8 +93,9 @@
     preview &&
       `${t('common.fileCount', { count: Math.min(files.length, preview.taskCount) })}, ${formatBytes(preview.inputBytes)}`,
   );
+  const places = $derived(parsed === null ? [] : otherPlaces(parsed, folder).filter(({ path }) => path !== resultsIn && !allowed.includes(path)));
   /** What the user agrees to by pressing the button. */
-  const terms = $derived(JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram]));
+  const terms = $derived(JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram, places.filter(({ use }) => use !== 'results')]));
   /** The input that `preview` is about. */
   let previewed: RecipeInput | null = null;
   let haveTermsChanged = $state(false);
@@ -181,6 +184,7 @@
   <div class="settings">
     {#each cardSettings(job) as field (field.name)}<RecipeField {job} {field} bind:value={values[field.name]} />{/each}
   </div>
+  <RecipePlaces {places} />
   {#if parsed?.steps.length === 1}
     <CheckBox bind:checked={watches} text={t('recipes.watchFolder')} />
     {#if watches}<FolderField bind:value={watched} label={t('recipes.watchedFolder')} />

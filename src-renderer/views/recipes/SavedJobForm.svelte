@@ -17,9 +17,10 @@
   import FolderField from '../tasks/FolderField.svelte';
   import { submitJobs } from '../tasks/submit-jobs.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
-  import { allowingDamage, matchRecipes, readRecipe, recipeTitle, type ParsedRecipe } from './recipes.ts';
+  import { allowingDamage, matchRecipes, otherPlaces, readRecipe, recipeTitle, type ParsedRecipe, type Place } from './recipes.ts';
   import RecipeCommands from './RecipeCommands.svelte';
   import RecipeField from './RecipeField.svelte';
+  import RecipePlaces from './RecipePlaces.svelte';
 
   const { job, onforgotten }: { job: SavedJob; onforgotten: () => void } = $props();
   const app = useApp();
@@ -36,6 +37,7 @@
   });
   /** Only for display: it lags behind the fields. */
   let read = $state.raw<ParsedRecipe | null>(null);
+  let places = $state.raw<readonly Place[]>([]);
   let failure = $state.raw<Failure | null>(null);
   let allowDamaged = $state(false);
   const operation = new Operation();
@@ -53,11 +55,13 @@
         (answer) => {
           if (abort.signal.aborted) return;
           read = answer;
+          places = otherPlaces(answer, wanted.folder);
           failure = null;
         },
         (error: unknown) => {
           if (abort.signal.aborted) return;
           read = null;
+          places = [];
           failure = failureOf(error);
         },
       );
@@ -75,7 +79,14 @@
   }
 
   async function submit(): Promise<void> {
-    const { name, steps, later } = await readPresentValues();
+    const shown = JSON.stringify(places);
+    const asked = folder;
+    const recipe = await readPresentValues();
+    places = otherPlaces(recipe, asked);
+    // Nothing runs in a place that has not been on the screen.
+    if (places.length > 0 && JSON.stringify(places) !== shown)
+      throw failureError('precondition-failed', t('recipes.checkPlaces'));
+    const { name, steps, later } = recipe;
     await app.questions.around(app.client, steps, async (answered) => {
       await submitJobs(app, { name, steps: answered, later });
       files.clear();
@@ -122,6 +133,7 @@
       }
       label={t('newJob.localFolder')}
     />
+    <RecipePlaces {places} />
     {#if takesFiles || files.chosen.length > 0}<ChosenFiles
         {files}
         ontake={(chosen) => void app.notices.attempt(() => files.take(app.node, chosen))}

@@ -106,7 +106,7 @@ export async function readRecipe(
   for (const { name, selectsFiles, value } of job.fields)
     if (selectsFiles === true && value === null && files.length > 0) given[name] ??= '*';
   const parsed = await client.jobFiles.read(
-    { text: job.text, name: job.name, folder, values: given },
+    { text: job.text, name: job.name, folder, replacesCwd: true, values: given },
     signal && { signal },
   );
   const first =
@@ -121,12 +121,47 @@ export async function readRecipe(
       ...(on && { on }),
       ...step.submission,
       ...(allowed.length > 0 && { inputs: [...step.submission.inputs, ...allowed] }),
+      ...(step === first && overFiles(step.submission, folder, files)),
       ...(resultsIn !== undefined && { outputFolder: resultsIn }),
       ...(download === true && step.submission.uses !== undefined && { download }),
-      ...(step === first && { each: { type: 'files' as const, globs: [...files] } }),
     },
   }));
   return { ...parsed, steps };
+}
+
+const withoutEndSlash = (path: string): string => path.replace(/[\\/]+$/, '');
+
+const isSameFolder = (one: string, other: string): boolean => withoutEndSlash(one) === withoutEndSlash(other);
+
+const isAbsolute = (path: string): boolean => /^(?:[a-z]:)?[\\/]/i.test(path);
+
+/** The chosen files are in `folder`, even if the recipe runs in another one, which may have files of the same names. */
+function overFiles({ cwd, outputFolder }: Submission, folder: string, files: readonly string[]) {
+  const type = 'files' as const;
+  if (isSameFolder(cwd, folder)) return { each: { type, globs: [...files] } };
+  const globs = files.map((file) => (isAbsolute(file) ? file : `${withoutEndSlash(folder)}/${file}`));
+  return { each: { type, globs }, outputFolder: outputFolder ?? folder };
+}
+
+export interface Place {
+  readonly use: 'runs' | 'files' | 'results';
+  readonly path: string;
+}
+
+/** The places other than `folder` in which a recipe runs, finds files or puts results. */
+export function otherPlaces({ steps, later }: ParsedRecipe, folder: string): readonly Place[] {
+  const leavesFolder = (path: string): boolean =>
+    path.split(/[\\/]/).includes('..') || (isAbsolute(path) && !path.startsWith(`${withoutEndSlash(folder)}/`));
+  const watched = later?.when.type === 'watch' ? [later.when.text] : [];
+  const places = steps.flatMap(({ submission: { cwd, outputFolder = cwd, each, inputs = [] } }): Place[] => [
+    { use: 'runs', path: cwd },
+    ...[...(each?.type === 'files' ? each.globs : []), ...inputs, ...watched]
+      .filter(leavesFolder)
+      .map((path) => ({ use: 'files' as const, path })),
+    ...(outputFolder === cwd ? [] : [{ use: 'results' as const, path: outputFolder }]),
+  ]);
+  const others = places.filter(({ path }) => !isSameFolder(path, folder));
+  return [...new Map(others.map((place) => [`${place.use} ${place.path}`, place])).values()];
 }
 
 /** Lets the steps that check their files convert damaged ones. */
@@ -148,5 +183,7 @@ export async function readWatch(
   if (step === undefined) throw new Error(`${job.name} has no step`);
   const extensions = [...acceptedExtensions(job)].join(',');
   const text = extensions === '' ? '*' : `(?i)*.${extensions.includes(',') ? `{${extensions}}` : extensions}`;
-  return [step.submission, { when: { type: 'watch', text }, missed: 'skip', overlap: false }];
+  // A watch looks at its job's folder.
+  const submission = { ...step.submission, cwd: folder };
+  return [submission, { when: { type: 'watch', text }, missed: 'skip', overlap: false }];
 }

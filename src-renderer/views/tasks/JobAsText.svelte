@@ -3,13 +3,15 @@
   import Bookmark from '@lucide/svelte/icons/bookmark';
   import FolderOpen from '@lucide/svelte/icons/folder-open';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
+  import type { SavedJob } from '../../../shared/contract/job-files.ts';
+  import { failureError, type Failure } from '../../../shared/domain/failure.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { listFileName, submitCommandLine } from '../../format/command-line.ts';
   import { decodeTableFile } from '../../format/table-file.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import ReplaceSavedJob from './ReplaceSavedJob.svelte';
 
   const { draft }: { draft: SubmitDraft } = $props();
   const app = useApp();
@@ -23,6 +25,8 @@
   let isTyped = $state(false);
   let warnings = $state.raw<readonly string[]>([]);
   let failure = $state.raw<Failure | null>(null);
+  /** The job to save, while the user decides about the one that has its name. */
+  let question = $state.raw<{ name: string; text: string; inTheWay: SavedJob } | null>(null);
 
   $effect(() => {
     const client = app.connection.client;
@@ -98,9 +102,25 @@
         message: t('newJob.nameMissing'),
         hint: t('newJob.nameMissingHint'),
       });
-    const saved = await app.client.jobFiles.save({ name, text });
-    warnings = saved.warnings ?? [];
-    app.notices.good(t('newJob.saved', { name }), t('newJob.savedHint'));
+    await saveOrAsk({ name, text });
+  }
+
+  /** Returns whether the job was saved. */
+  async function saveOrAsk(job: { name: string; text: string }, agreedText?: string): Promise<boolean> {
+    const answer = await app.client.jobFiles.save({ ...job, isPortable: true, askFirst: true, agreedText });
+    if (answer.inTheWay !== undefined) {
+      question = { ...job, inTheWay: answer.inTheWay };
+      return false;
+    }
+    warnings = answer.warnings ?? [];
+    app.notices.good(t('newJob.saved', { name: job.name }), t('newJob.savedHint'));
+    return true;
+  }
+
+  async function replace(): Promise<void> {
+    if (question === null) return;
+    const { inTheWay, ...job } = question;
+    if (!(await saveOrAsk(job, inTheWay.text))) throw failureError('precondition-failed', t('newJob.changedMeanwhile'));
   }
 
   async function open(file: File | undefined): Promise<void> {
@@ -180,6 +200,8 @@
     </div>
   </div>
 </section>
+
+{#if question}<ReplaceSavedJob job={question.inTheWay} {replace} onclose={() => (question = null)} />{/if}
 
 <style>
   .text {

@@ -97,6 +97,57 @@ describe.skipIf(!hasChromium)('the forms that start jobs do what they show', { t
     expect(await readdir(earlier)).toEqual(['a.tmp']);
   });
 
+  const savedText = async (wanted: string) =>
+    (await node.api.jobFiles.saved()).jobs.find(({ name }) => name === wanted)?.text;
+
+  it('a saved job runs in the folder that is shown, whichever it was stored with', async () => {
+    const stored = await folderWith('stored', { 'a.old': 'a' });
+    const shown = await folderWith('shown', { 'a.old': 'a' });
+    await node.api.jobFiles.save({ name: 'fixed', text: `command: rm {file}\neach-file: '*.old'\ncwd: ${stored}\n` });
+    await window.go('#/tasks/saved?job=fixed');
+    await folderField().fill(shown);
+    await window.press('Enter');
+    expect(await outcomeOfShownJob()).toBe('succeeded');
+    await expect.poll(() => readdir(shown), soon).toEqual([]);
+    expect(await readdir(stored)).toEqual(['a.old']);
+  });
+
+  it('a saved job shows where its relative folder leads', async () => {
+    await node.api.jobFiles.save({ name: 'below', text: 'command: ls\ncwd: sub\n' });
+    await window.go('#/tasks/saved?job=below');
+    await folderField().fill(person);
+    await window.sees(`This job runs in ${join(person, 'sub')}`);
+    await window.inspect('saved-job-below');
+  });
+
+  it('a saved job has no folder of this machine, and replaces only the job that the question has shown', async () => {
+    await node.api.jobFiles.save({ name: 'Pack', text: 'command: echo first' });
+    await fillLongForm('echo mine', person);
+    await window.click(/^File$/);
+    const text = window.page.getByRole('textbox', { name: 'The job as a text' });
+    await expect.poll(() => text.inputValue(), soon).toContain('echo mine');
+    await text.fill(`name: Pack\ncommand: echo mine\ncwd: ${person}\n`);
+    await window.click(/^Save for all machines$/);
+    await window.sees('echo first');
+    await window.inspect('replace-saved-job');
+    await node.api.jobFiles.save({ name: 'Pack', text: 'command: echo second' });
+    await window.click(/^Replace$/);
+    await window.sees('echo second');
+    expect(await savedText('Pack')).toBe('command: echo second');
+    await window.click(/^Replace$/);
+    await expect.poll(() => savedText('Pack'), soon).toContain('echo mine');
+    expect(await savedText('Pack')).not.toContain(person);
+    await window.page.reload();
+  });
+
+  it('a saved job says that it hides a built-in one, and which names it may have', async () => {
+    const job = { name: 'compress', text: 'command: ls' };
+    expect(await node.api.jobFiles.save({ ...job, askFirst: true })).toMatchObject({ inTheWay: { by: null } });
+    expect(await node.api.jobFiles.save(job)).toMatchObject({ replaced: { name: 'compress', by: null } });
+    await node.api.jobFiles.forget(job);
+    await expect(node.api.jobFiles.save({ ...job, name: "Anna's Fotos 1/2" })).rejects.toThrow(/^A name can have/);
+  });
+
   it('a recipe runs with the value that was entered just before Enter', async () => {
     const card = await dropNote('first\n');
     await card.getByLabel('word').fill('final');

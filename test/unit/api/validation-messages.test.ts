@@ -11,6 +11,7 @@ const schema = z.object({
   machines: z.optional(z.int()),
   names: z.optional(z.array(z.string()).check(z.maxLength(2))),
   waitMs: z.optional(z.number().check(z.gte(100))),
+  code: z.optional(z.string().check(z.regex(/^\d+$/))),
   role: z.optional(z.enum(['admin', 'worker'])),
 });
 
@@ -34,6 +35,7 @@ describe('validation messages for invalid input', () => {
     [{ name: 'a', names: ['1', '2', '3'] }, 'names: must have at most 2 entries'],
     [{ name: 'a', role: 'king' }, 'role: must be one of: admin, worker'],
     [{ name: 'a', waitMs: 0 }, 'wait: must be at least 0.1 seconds'],
+    [{ name: 'a', code: 'x' }, 'code: has a character or a form that is not allowed here'],
     [{ name: 'a' }, ''],
   ])('%j: %s', (input, words) => {
     expect(complaint(input)).toBe(words);

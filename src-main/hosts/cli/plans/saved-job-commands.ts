@@ -58,12 +58,18 @@ async function save(context: CliContext, flags: SaveFlags, file: string): Promis
   const name = flags.as ?? (file === '-' ? 'job' : basename(file, extname(file)));
   const { client } = await context.node();
   const { replace = false, shareSecrets } = flags;
-  const { warnings = [] } = await client.jobFiles.save({ name, text, replace, shareSecrets });
+  const { warnings = [], replaced } = await client.jobFiles.save({ name, text, replace, shareSecrets });
   for (const warning of warnings) context.note(warning);
+  if (replaced !== undefined) context.note(describeReplaced(replaced));
   if (!context.outJson('SavedJob', { name, text })) context.out(name);
   context.note(`Saved for all machines. To run it: skein submit --saved ${quoteShellArgument(name)}`);
   return exitCodes.done;
 }
+
+const describeReplaced = ({ name, by }: SavedJob): string =>
+  by === null
+    ? `This hides the built-in recipe ${name} on all machines. To get it back: skein unsave ${quoteShellArgument(name)}`
+    : `Replaced the job that ${by.name} had saved as ${name}.`;
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();

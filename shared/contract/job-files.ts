@@ -49,7 +49,9 @@ const savedJobSchema = z.object({
 });
 export type SavedJob = z.infer<typeof savedJobSchema>;
 
-const savedName = z.string().check(z.regex(/^[\p{L}\p{N}][\p{L}\p{N} _.-]{0,59}$/u, { error: () => english(msg('input.savedJobName')) }));
+const savedName = z
+  .string()
+  .check(z.regex(/^[\p{L}\p{N}][\p{L}\p{N} _.-]{0,59}$/u, { error: () => english(msg('input.savedJobName')) }));
 
 /** Job files in YAML or JSON, whose keys are the long flags of `skein submit`. */
 export const jobFiles = {

@@ -90,7 +90,14 @@ export type PlansView = z.infer<typeof plansViewSchema>;
 
 export const workflowStepSchema = z.object({
   /** Starts with a letter; may be empty if there is only one step. */
-  name: z.string().check(z.regex(/^(?:\p{L}[\p{L}\p{N} _.-]{0,59})?$/u, 'takes up to 60 letters, digits, spaces and . _ -, and starts with a letter')),
+  name: z
+    .string()
+    .check(
+      z.regex(
+        /^(?:\p{L}[\p{L}\p{N} _.-]{0,59})?$/u,
+        'takes up to 60 letters, digits, spaces and . _ -, and starts with a letter',
+      ),
+    ),
   submission: submissionSchema,
   after: z._default(z.array(text(100)).check(z.maxLength(jobDependenciesMax)), []),
 });

@@ -56,7 +56,8 @@ export const newJob = {
   'newJob.replacing': 'Replacing…',
   'newJob.replaceFailed': 'The job was not saved',
   'newJob.replacesSaved': '{machine} has saved this job under that name. It would be gone for all machines:',
-  'newJob.replacesBuiltIn': 'Your job would take the place of the built-in “{title}” on all machines, until you remove yours.',
+  'newJob.replacesBuiltIn':
+    'Your job would take the place of the built-in “{title}” on all machines, until you remove yours.',
   'newJob.renameToKeepBoth': 'To keep both, give yours another name.',
   'newJob.changedMeanwhile': 'The job of this name has just been changed. Look at it again before you replace it.',
   'newJob.notUtf8': '{name} is not in UTF-8.',

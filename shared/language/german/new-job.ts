@@ -61,9 +61,11 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.replacing': 'Wird ersetzt …',
   'newJob.replaceFailed': 'Der Auftrag wurde nicht gespeichert',
   'newJob.replacesSaved': '{machine} hat diesen Auftrag unter dem Namen gespeichert. Er wäre für alle Rechner weg:',
-  'newJob.replacesBuiltIn': 'Dein Auftrag würde auf allen Rechnern an die Stelle des mitgelieferten „{title}“ treten, bis du deinen entfernst.',
+  'newJob.replacesBuiltIn':
+    'Dein Auftrag würde auf allen Rechnern an die Stelle des mitgelieferten „{title}“ treten, bis du deinen entfernst.',
   'newJob.renameToKeepBoth': 'Um beide zu behalten, gib deinem einen anderen Namen.',
-  'newJob.changedMeanwhile': 'Der Auftrag mit diesem Namen wurde gerade geändert. Sieh ihn dir noch einmal an, bevor du ihn ersetzt.',
+  'newJob.changedMeanwhile':
+    'Der Auftrag mit diesem Namen wurde gerade geändert. Sieh ihn dir noch einmal an, bevor du ihn ersetzt.',
   'newJob.notUtf8': '{name} ist nicht in UTF-8.',
   'newJob.asFile': 'Dasselbe als Datei',
   'newJob.asCommand': 'Dasselbe auf der Kommandozeile',

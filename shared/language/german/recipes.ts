@@ -49,7 +49,8 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.runsIn': 'Dieser Auftrag läuft in {path}',
   'recipes.resultsGoTo': 'Seine Ergebnisse kommen nach {path}',
   'recipes.usesPath': 'Er arbeitet mit {path}',
-  'recipes.checkPlaces': 'Dieser Auftrag nutzt auch die Orte, die jetzt oben stehen. Prüfe sie und starte ihn dann noch einmal.',
+  'recipes.checkPlaces':
+    'Dieser Auftrag nutzt auch die Orte, die jetzt oben stehen. Prüfe sie und starte ihn dann noch einmal.',
   'recipes.resultsFolder': 'Ergebnisse speichern in',
   'recipes.showCommand': 'Alle Einstellungen und der Befehl',
   'recipes.subfoldersNotWatched': 'Neue Dateien in seinen Unterordnern gehören nicht dazu.',

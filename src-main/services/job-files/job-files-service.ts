@@ -53,8 +53,10 @@ export function createJobFilesService(
       } catch (error) {
         blamePasting(given, lineLocatorFor(undefined), error);
       }
-      const { text, warnings: aboutPaths } = isPortable === true ? portableJobFile(given) : { text: given, warnings: [] };
-      const { shared, warnings: aboutSecrets } = shareSecrets === true ? { shared: text, warnings: [] } : withholdSecrets(text);
+      const { text, warnings: aboutPaths } =
+        isPortable === true ? portableJobFile(given) : { text: given, warnings: [] };
+      const { shared, warnings: aboutSecrets } =
+        shareSecrets === true ? { shared: text, warnings: [] } : withholdSecrets(text);
       const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));
       const present =

@@ -52,7 +52,14 @@ export async function parseJobFile(source: JobFileSource): Promise<ParsedJobs> {
   return parseJobs(source).catch((error: unknown) => blamePasting(source.text, lineLocatorFor(source.name), error));
 }
 
-async function parseJobs({ text: given, folder, replacesCwd, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
+async function parseJobs({
+  text: given,
+  folder,
+  replacesCwd,
+  name,
+  argv,
+  values = {},
+}: JobFileSource): Promise<ParsedJobs> {
   if (!isAbsolute(folder)) throw usageError(msg('jobFile.folderNotAbsolute', { folder }), msg('jobFile.giveFullPath'));
   const place = lineLocatorFor(name);
   const text = replacesCwd === true ? withoutFixedFolder(given, name) : given;

@@ -93,9 +93,23 @@
     preview &&
       `${t('common.fileCount', { count: Math.min(files.length, preview.taskCount) })}, ${formatBytes(preview.inputBytes)}`,
   );
-  const places = $derived(parsed === null ? [] : otherPlaces(parsed, folder).filter(({ path }) => path !== resultsIn && !allowed.includes(path)));
+  const places = $derived(
+    parsed === null
+      ? []
+      : otherPlaces(parsed, folder).filter(({ path }) => path !== resultsIn && !allowed.includes(path)),
+  );
   /** What the user agrees to by pressing the button. */
-  const terms = $derived(JSON.stringify([amount, offer?.name, offer?.size, download, withheld, lacksProgram, places.filter(({ use }) => use !== 'results')]));
+  const terms = $derived(
+    JSON.stringify([
+      amount,
+      offer?.name,
+      offer?.size,
+      download,
+      withheld,
+      lacksProgram,
+      places.filter(({ use }) => use !== 'results'),
+    ]),
+  );
   /** The input that `preview` is about. */
   let previewed: RecipeInput | null = null;
   let haveTermsChanged = $state(false);

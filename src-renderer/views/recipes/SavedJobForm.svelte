@@ -17,7 +17,15 @@
   import FolderField from '../tasks/FolderField.svelte';
   import { submitJobs } from '../tasks/submit-jobs.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
-  import { allowingDamage, matchRecipes, otherPlaces, readRecipe, recipeTitle, type ParsedRecipe, type Place } from './recipes.ts';
+  import {
+    allowingDamage,
+    matchRecipes,
+    otherPlaces,
+    readRecipe,
+    recipeTitle,
+    type ParsedRecipe,
+    type Place,
+  } from './recipes.ts';
   import RecipeCommands from './RecipeCommands.svelte';
   import RecipeField from './RecipeField.svelte';
   import RecipePlaces from './RecipePlaces.svelte';

@@ -12,7 +12,8 @@ export const input = {
   'input.mustBeWholeNumber': 'must be a whole number',
   'input.mustBeNumber': 'must be a number',
   'input.wrongFormat': 'has a character or a form that is not allowed here',
-  'input.savedJobName': 'A name can have up to 60 letters, digits, spaces, dots, hyphens and underscores, and must start with a letter or digit.',
+  'input.savedJobName':
+    'A name can have up to 60 letters, digits, spaces, dots, hyphens and underscores, and must start with a letter or digit.',
   'input.mustBeText': 'must be a text',
   'input.mustBeType': 'must be {type}',
   'input.mustBeOneOf': 'must be one of: {values}',

@@ -31,9 +31,11 @@ export const jobFile = {
   'jobFile.comments': 'its comments',
   'jobFile.nameTaken': '{machine} has saved another job as {name}.',
   'jobFile.renameOrReplace': 'Give yours another name, or replace it: --replace',
-  'jobFile.pathOutsideFolder': 'The job was not saved: {path} is outside its folder, so other machines would not find it.',
+  'jobFile.pathOutsideFolder':
+    'The job was not saved: {path} is outside its folder, so other machines would not find it.',
   'jobFile.moveIntoFolder': 'Put it in the job’s folder, and name it without the path to that folder.',
-  'jobFile.resultsFolderNotSaved': 'The folder {folder} belongs to this machine, so the saved job puts its results in the folder in which it runs.',
+  'jobFile.resultsFolderNotSaved':
+    'The folder {folder} belongs to this machine, so the saved job puts its results in the folder in which it runs.',
   'jobFile.noSuchSavedJob': 'There is no saved job called {name}.',
   'jobFile.listSavedJobs': 'See: skein saved',
   'jobFile.commandAsList': 'You can also give the command as a list of arguments.',

@@ -14,7 +14,8 @@ export const input: Record<keyof typeof english, string> = {
   'input.mustBeWholeNumber': 'muss eine ganze Zahl sein',
   'input.mustBeNumber': 'muss eine Zahl sein',
   'input.wrongFormat': 'hat ein Zeichen oder eine Form, die hier nicht erlaubt ist',
-  'input.savedJobName': 'Ein Name darf bis zu 60 Buchstaben, Ziffern, Leerzeichen, Punkte, Bindestriche und Unterstriche haben und muss mit einem Buchstaben oder einer Ziffer beginnen.',
+  'input.savedJobName':
+    'Ein Name darf bis zu 60 Buchstaben, Ziffern, Leerzeichen, Punkte, Bindestriche und Unterstriche haben und muss mit einem Buchstaben oder einer Ziffer beginnen.',
   'input.mustBeText': 'muss ein Text sein',
   'input.mustBeType': 'muss <t>{type}</t> sein',
   'input.mustBeOneOf': 'muss eines davon sein: {values}',

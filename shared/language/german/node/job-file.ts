@@ -33,9 +33,11 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.nameTaken': '{machine} hat einen anderen Auftrag als {name} gespeichert.',
   'jobFile.renameOrReplace':
     'Gib deinem einen anderen Namen, oder entferne den anderen bei den gespeicherten Aufträgen.',
-  'jobFile.pathOutsideFolder': 'Der Auftrag wurde nicht gespeichert: {path} liegt außerhalb seines Ordners, andere Rechner würden es nicht finden.',
+  'jobFile.pathOutsideFolder':
+    'Der Auftrag wurde nicht gespeichert: {path} liegt außerhalb seines Ordners, andere Rechner würden es nicht finden.',
   'jobFile.moveIntoFolder': 'Lege es in den Ordner des Auftrags und nenne es ohne den Pfad zu diesem Ordner.',
-  'jobFile.resultsFolderNotSaved': 'Der Ordner {folder} gehört zu diesem Rechner. Der gespeicherte Auftrag legt seine Ergebnisse deshalb in den Ordner, in dem er läuft.',
+  'jobFile.resultsFolderNotSaved':
+    'Der Ordner {folder} gehört zu diesem Rechner. Der gespeicherte Auftrag legt seine Ergebnisse deshalb in den Ordner, in dem er läuft.',
   'jobFile.noSuchSavedJob': 'Niemand hat einen Auftrag als {name} gespeichert.',
   'jobFile.listSavedJobs': 'Siehe die gespeicherten Aufträge auf der Seite „Aufgaben“.',
   'jobFile.commandAsList': 'Schreib die Wörter des Befehls als Liste, wenn das leichter ist.',

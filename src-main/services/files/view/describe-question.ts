@@ -73,7 +73,7 @@ async function remedyFor(question: FileQuestion, root: string): Promise<{ comman
   const isAboutParent = isFolderWanted === true && folder !== null && access !== 'list';
   const suggested = isAboutParent ? dirname(path) : path;
   // A name that cannot be typed is allowed by answering the question itself.
-  if (shown(suggested) !== suggested) return { command: 'skein answers', hint: msg('question.allowWhenAsked') };
+  if (shown(suggested) !== suggested) return { command: answersCommand([]), hint: msg('question.allowWhenAsked') };
   const command = commandToSend([suggested]);
   const isOnce = (isAboutParent || question.isFolder === true) && (await isWideFolder(suggested));
   return {
@@ -82,10 +82,12 @@ async function remedyFor(question: FileQuestion, root: string): Promise<{ comman
   };
 }
 
-export const commandToForget = (name: string): string => `skein answers --forget ${quotePath(shown(name))}`;
+const answersCommand = (words: readonly string[]): string => ['skein', 'answers', ...words].join(' ');
+
+export const commandToForget = (name: string): string => answersCommand(['--forget', quotePath(shown(name))]);
 
 export const commandToSend = (paths: readonly string[]): string =>
-  ['skein', 'answers', ...paths.flatMap((path) => ['--send', quotePath(shown(path))])].join(' ');
+  answersCommand(paths.flatMap((path) => ['--send', quotePath(shown(path))]));
 
 /** Both shells of Windows read double quotes, and no name there contains one. A backslash before the last would escape it. */
 const quotePath = (path: string): string =>

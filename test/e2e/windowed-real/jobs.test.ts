@@ -164,7 +164,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const opened = async (name: string, last: string): Promise<string> => {
       if (await page.getByRole('dialog').isVisible()) await page.keyboard.press('Escape');
       await page.getByRole('button', { name: `videos/${name}`, exact: true }).click();
-      const whole = page.locator('.whole');
+      const whole = page.getByRole('dialog').locator('.preview');
       await whole.getByText(last).waitFor();
       return (await whole.innerText()).replaceAll(/\s+/g, ' ');
     };

@@ -139,6 +139,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
     await page.getByLabel('names or patterns in').fill('*.txt');
     await page.getByLabel('Name (optional)').fill('Odd names');
+    await studio.click('Only the named files');
     await studio.sees('60 tasks');
     await studio.press('Control+Enter');
     await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/tasks\/\d+/);

@@ -83,7 +83,7 @@
   }
 </script>
 
-<div class="grid grid-cols-1 gap-1.5" aria-live="polite">
+<div class="grid grid-cols-1 gap-1.5 wrap-anywhere" aria-live="polite">
   {#if shown === null}<p class="hint">
       {draft.command === '' ? t('newJob.previewEmpty') : (draft.problems[0]?.message ?? t('newJob.looking'))}
     </p>

@@ -10,6 +10,7 @@ const userInput = new Set([
   'Back up the pictures',
   'Small copies of a reel, to edit with',
   'ask at the desk',
+  'Two coffees and a tea for the meeting room, please',
   'it hangs',
   'Could not write frame 9,211',
   'warm-3/a portrait whose name is longer than any phone is wide, by far.csv',

@@ -150,15 +150,17 @@ export interface Place {
 
 /** The places other than `folder` in which a recipe runs, finds files or puts results. */
 export function otherPlaces({ steps, later }: ParsedRecipe, folder: string): readonly Place[] {
+  const isInside = (path: string): boolean =>
+    ['/', '\\'].some((separator) => path.startsWith(withoutEndSlash(folder) + separator));
   const leavesFolder = (path: string): boolean =>
-    path.split(/[\\/]/).includes('..') || (isAbsolute(path) && !path.startsWith(`${withoutEndSlash(folder)}/`));
+    path.split(/[\\/]/).includes('..') || (isAbsolute(path) && !isInside(path));
   const watched = later?.when.type === 'watch' ? [later.when.text] : [];
   const places = steps.flatMap(({ submission: { cwd, outputFolder = cwd, each, inputs = [] } }): Place[] => [
     { use: 'runs', path: cwd },
     ...[...(each?.type === 'files' ? each.globs : []), ...inputs, ...watched]
       .filter(leavesFolder)
       .map((path) => ({ use: 'files' as const, path })),
-    ...(outputFolder === cwd ? [] : [{ use: 'results' as const, path: outputFolder }]),
+    ...(outputFolder !== cwd && leavesFolder(outputFolder) ? [{ use: 'results' as const, path: outputFolder }] : []),
   ]);
   const others = places.filter(({ path }) => !isSameFolder(path, folder));
   return [...new Map(others.map((place) => [`${place.use} ${place.path}`, place])).values()];

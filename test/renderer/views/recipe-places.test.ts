@@ -22,3 +22,10 @@ it('a recipe shows the files and the results that are outside the folder', async
   const recipe = await readWith({ inputs: ['a', '../b', '/february/c'], outputFolder: '/out' }, []);
   expect(otherPlaces(recipe, '/feb/').map(({ path }) => path)).toEqual(['../b', '/february/c', '/out']);
 });
+
+it.each([
+  ['/feb', '/feb/texts'],
+  ['C:\\feb', 'C:\\feb\\texts'],
+])('a recipe in %s does not warn of results in %s', async (cwd, outputFolder) => {
+  expect(otherPlaces(await readWith({ cwd, outputFolder }, []), cwd)).toEqual([]);
+});

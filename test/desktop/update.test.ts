@@ -66,9 +66,7 @@ test(
     await confirm();
     await expect.poll(async () => readlink(`/proc/${await computer.nodePid()}/exe`)).toContain('Skein 2');
     await sh(`rm -r 'Skein 1'; touch go; .local/bin/skein wait 1`);
-    expect(await sh('cat $(find . -name "?.out") | sort')).toBe(
-      [1, 2, 3, 4, 5, 6].map((line) => `${line} NoNewPrivs: 0\n`).join(''),
-    );
+    expect(await sh('cat ?/?.out')).toBe([1, 2, 3, 4, 5, 6].map((line) => `${line} NoNewPrivs: 0\n`).join(''));
     for (const entry of [loginEntry, '.local/share/applications/net.skein.desktop.desktop'])
       expect((await computer.read(entry)).match(/Skein \d/g)).toEqual(['Skein 2', 'Skein 2']);
   },

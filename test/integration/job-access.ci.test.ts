@@ -177,6 +177,7 @@ const withoutRow = {
     'dryRun',
     'questions',
     'findProject',
+    'answers',
     'reading',
     'watchSubmission',
   ].map((name) => `tasks.${name}`),
@@ -186,7 +187,7 @@ const withoutRow = {
   ],
   'show the questions of the caller’s own jobs, which only its machine holds': ['files.watchQuestions'],
   'decide whether the caller’s machine runs a job': ['policy.answer'],
-  'select one of the caller’s schedules': ['show', 'edit', 'pause', 'resume', 'now', 'retry', 'remove'].map(
+  'select one of the caller’s schedules': ['show', 'edit', 'pause', 'resume', 'now', 'retry', 'answer', 'remove'].map(
     (name) => `plans.${name}`,
   ),
 };

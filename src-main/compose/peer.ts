@@ -37,7 +37,6 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const messaging = await openMessagingParts(machine, stack, { ...scheduling, ...files, ...machines });
   const automation = await openAutomationParts(machine, stack, files, later);
   const resilience = await openResilienceParts(machine, consensus, scheduling.replica);
-  machine.managed.serve(consensus);
 
   const parts = {
     ...scheduling,
@@ -76,6 +75,8 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   parts.plans.start();
   fillInventory(machine, consensus);
   await parts.hooks.open();
+  // Last, because an admin's calls go to the API, which takes the machine to be in no swarm until this function has returned.
+  machine.managed.serve(consensus);
   return { peer };
 }
 

@@ -75,7 +75,7 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
     for (const name of ['desk', 'pc']) await rm(join(shell.home, name), { recursive: true });
     await sh('mkdir many; for n in $(seq 100); do echo $n > many/$n; done; seq 1000000 > many/large');
     for (const name of ['nas', 'pc']) expect(await sh(`skein run --on ${name} --input many -- cat many/7`)).toBe('7\n');
-    expect(await sh('skein run -t --on pc -- tty < /dev/null')).toContain('/dev/');
+    expect(await sh('skein run --only-named -t --on pc -- tty < /dev/null')).toContain('/dev/');
     expect(await sh('skein saved')).toContain('pictures');
     for (const name of machines) await install(name, version);
   });
@@ -118,10 +118,10 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
 
   it('a series waits for tasks and locks, moves servers, and resumes the machine when interrupted', async () => {
     await sh(`wait_for() { echo "echo >> /.$PWD/$1-started; until [ -e /.$PWD/$1-ends ]; do sleep 0.1; done"; }
-      site=$(skein submit --on nas --keep-running -- sh -c "$(wait_for site)")
-      job=$(skein submit --name slow --on nas -- sh -c "$(wait_for task)")
+      site=$(skein submit --only-named --on nas --keep-running -- sh -c "$(wait_for site)")
+      job=$(skein submit --only-named --name slow --on nas -- sh -c "$(wait_for task)")
       on nas skein lock deploy -- sh -c "$(wait_for lock)" & holder=$!
-      on nas skein run --on pc -- sh -c "$(wait_for run)" & runner=$!
+      on nas skein run --only-named --on pc -- sh -c "$(wait_for run)" & runner=$!
       eventually ls site-started task-started lock-started run-started
       # The NAS knows the job only once it has received it, which the start of its task proves.
       on nas skein wait $site & waiter=$!
@@ -148,7 +148,8 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
     expect(await json('daemon restart --installed --machine pc')).toMatchObject({ version: '9.0.1' });
     expect(swarm.running()).toHaveLength(3);
     await sh('skein resume --machine all');
-    for (const name of ['nas', 'pc']) expect(await sh(`skein run --on ${name} -- printenv PATH`)).toContain('/links');
+    for (const name of ['nas', 'pc'])
+      expect(await sh(`skein run --only-named --on ${name} -- printenv PATH`)).toContain('/links');
     await swarm.nodes[2]?.stop();
     await sh('[ ! -e "$HOMES/pc/node.lock" ]');
   });

@@ -192,7 +192,7 @@ export const operations: Record<string, (scene: Scene) => Promise<Running>> = {
   },
   async 'following a job'(scene) {
     const command = ['sh', '-c', `until [ -e '/.${goFile(scene)}' ]; do sleep 0.2; done`];
-    const job = await scene.own.submit(command, { cwd: scene.folder, repeatable: true });
+    const job = await scene.own.submit(command, { cwd: scene.folder, onlyNamed: true, repeatable: true });
     const program = scene.start('job', String(job.id));
     return {
       program,

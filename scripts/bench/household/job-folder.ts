@@ -31,6 +31,8 @@ export class JobFolder {
     return [
       ...['submit', '--name', name, '--cwd', this.#folder, ...(assign === null ? [] : ['--assign', assign])],
       ...(race === true ? ['--race'] : []),
+      // All machines write to the log of attempts directly, on the computer that they share.
+      ...['--real-home', '--only-named'],
       ...[
         '--input',
         'task.sh',

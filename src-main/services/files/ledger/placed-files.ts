@@ -90,6 +90,19 @@ export class PlacedFiles {
     return found;
   }
 
+  /** The files that have the size and time with which they were delivered, so that nothing has written to them since. */
+  async untouchedAmong<File extends SizeAndTime & { readonly absolute: string }>(
+    files: readonly File[],
+  ): Promise<ReadonlySet<File>> {
+    if (files.length === 0) return new Set();
+    const results = await this.resultsAt(files.map(({ absolute }) => absolute));
+    const isUntouched = (file: File): boolean =>
+      (results.get(file.absolute) ?? []).some(
+        (result) => result.entry.modifiedMs !== null && isUnmodifiedResult(result, file),
+      );
+    return new Set(files.filter(isUntouched));
+  }
+
   /** For each file, the newest result that has the same content. The caller supplies the hashes of small files. */
   async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
     const producers = new Map<string, PlacedResult>();

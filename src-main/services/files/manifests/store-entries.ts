@@ -13,13 +13,14 @@ import { withPosixModes } from './windows-modes.ts';
 
 /**
  * Gives processes that are still writing some of the user's files a moment to finish. Returns the refreshed entries,
- * and calls `onUnfinished` with the absolute path of each file that is still being written.
+ * and calls `onUnfinished` with the absolute path of each file that is still being written. `selectWatched` gets the recently
+ * modified files, and returns those that may have a writer.
  */
 export async function waitForEntriesToSettle(
   entries: readonly SelectedEntry[],
   statReader: FileStatReader,
   onUnfinished: (path: string) => void,
-  isWatched: (file: SelectedFile) => boolean = () => true,
+  selectWatched = async (recent: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => recent,
 ): Promise<readonly SelectedEntry[]> {
   const statAll: FileStatReader['stat'] = (paths) => statReader.stat(paths).catch(() => []);
   const withCurrentStats = async (files: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => {
@@ -29,7 +30,7 @@ export async function waitForEntriesToSettle(
     );
   };
   const files = entries.filter((entry) => entry.type === 'file');
-  const recent = await withCurrentStats(files.filter((file) => isRecentlyModified(file) && isWatched(file)));
+  const recent = await selectWatched(await withCurrentStats(files.filter(isRecentlyModified)));
   if (recent.length === 0) return entries;
   for (const path of await waitForWriters(recent, statAll)) onUnfinished(path);
   const current = new Map((await withCurrentStats(recent)).map((file) => [file.path, file]));

@@ -30,6 +30,7 @@ import { pathKey } from '../../../files/ledger/runs.ts';
 import { sharedByPath } from '../../../files/manifests/long-list.ts';
 import type { ManifestStore, WrittenManifest } from '../../../files/manifests/manifest-store.ts';
 import { foldName } from '../../../files/manifests/portable-paths.ts';
+import type { PlacedFiles } from '../../../files/ledger/placed-files.ts';
 import { storeEntries, waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/paths/relative-paths.ts';
@@ -53,6 +54,8 @@ interface StorePlanOptions extends StagingOptions {
   readonly view?: JobManifest['view'];
   readonly storage?: InputStorage;
   readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone' | 'locale' | 'ownPrograms'>;
+  /** Knows the files that Skein has delivered itself, for whose writers nobody needs to wait. */
+  readonly placedFiles?: Pick<PlacedFiles, 'untouchedAmong'>;
   /** The absolute patterns that selected the tasks' own files. */
   readonly patterns?: readonly string[];
   /** Called with the files that are not in the store, if there are any. */
@@ -78,6 +81,7 @@ export async function storePlan(
     refreshesInputs,
     view,
     onUncopied,
+    placedFiles,
     ...options
   }: StorePlanOptions,
 ): Promise<WrittenManifest> {
@@ -90,13 +94,14 @@ export async function storePlan(
   const storing = { ...options, onUnstableFile };
   // Standard input is a temporary file that the command line has just finished.
   const isUsersFile = ({ path }: SelectedEntry): boolean => path !== stdinStagingPath;
-  const waitForWriters = (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> =>
-    waitForEntriesToSettle(
-      entries.filter((entry) => asStored(entry) === null),
-      store.statReader,
-      storing.onUnstableFile,
-      (file) => submission.awaitsWriters === true && isUsersFile(file),
-    );
+  const waitForWriters = async (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> => {
+    const unstored = entries.filter((entry) => asStored(entry) === null);
+    if (submission.awaitsWriters !== true) return unstored;
+    return waitForEntriesToSettle(unstored, store.statReader, storing.onUnstableFile, async (recent) => {
+      const delivered = await placedFiles?.untouchedAmong(recent);
+      return recent.filter((file) => isUsersFile(file) && delivered?.has(file) !== true);
+    });
+  };
 
   const selected = await waitForWriters(sharedInputs);
   const isInPlace = (entry: SelectedEntry): boolean =>

@@ -75,6 +75,7 @@ export async function storeSubmission(
   } = await storePlan({ ...plan, workspace: published }, peer, {
     ...options,
     submitter: peer.self,
+    placedFiles: peer.ledger.files,
     refreshesInputs,
     view,
   });

@@ -132,3 +132,14 @@ it('forgets folders that were deleted, but not those on an unplugged disk', asyn
   expect(await jobOf('command')).toBe(kept);
   expect(await stateOfFolder({ folder, mount: home })).toBe('unreachable');
 });
+
+it('counts a file as untouched only while it has the size and time with which it was delivered', async () => {
+  const modifiedMs = await record('copy', 'out');
+  const delivered = { absolute: join(home, 'out'), bytes: 0, modifiedMs };
+  const others = [
+    { ...delivered, bytes: 1 },
+    { ...delivered, modifiedMs: modifiedMs + 5 },
+    { ...delivered, absolute: join(home, 'mine') },
+  ];
+  expect([...(await ledger.files.untouchedAmong([delivered, ...others]))]).toEqual([delivered]);
+});

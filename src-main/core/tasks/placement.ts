@@ -212,16 +212,12 @@ type JobConstraints = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking'>
   Partial<Pick<Job, 'manifest' | 'tallies'>>;
 
 /** Whether a worker has capacity for one more task of the job. */
-export const hasCapacityFor = (
-  job: Job | Pick<Job, 'spec' | 'submitter'>,
-  worker: Worker,
-  taken: TaskResources,
-): boolean =>
-  fitsCapacity(
-    capacityFor(worker, job.submitter),
-    withExpectedMemory(worker, taken),
-    'id' in job ? resourcesOn(worker, job) : resourcesPerTask(job.spec),
-  );
+export function hasCapacityFor(job: Job | Pick<Job, 'spec' | 'submitter'>, worker: Worker, taken: TaskResources): boolean {
+  const wanted = 'id' in job ? resourcesOn(worker, job) : resourcesPerTask(job.spec);
+  // A light task fits whatever memory is taken, and finding that out means looking at every unfinished job.
+  const used = wanted.peakBytes === 0 ? taken : withExpectedMemory(worker, taken);
+  return fitsCapacity(capacityFor(worker, job.submitter), used, wanted);
+}
 
 /** Returns why a worker may not run a job regardless of its free capacity, as text; null if it may. */
 export function whyIneligible(job: JobConstraints, worker: Worker): Text | null {

@@ -212,7 +212,11 @@ type JobConstraints = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking'>
   Partial<Pick<Job, 'manifest' | 'tallies'>>;
 
 /** Whether a worker has capacity for one more task of the job. */
-export function hasCapacityFor(job: Job | Pick<Job, 'spec' | 'submitter'>, worker: Worker, taken: TaskResources): boolean {
+export function hasCapacityFor(
+  job: Job | Pick<Job, 'spec' | 'submitter'>,
+  worker: Worker,
+  taken: TaskResources,
+): boolean {
   const wanted = 'id' in job ? resourcesOn(worker, job) : resourcesPerTask(job.spec);
   // A light task fits whatever memory is taken, and finding that out means looking at every unfinished job.
   const used = wanted.peakBytes === 0 ? taken : withExpectedMemory(worker, taken);

@@ -57,6 +57,12 @@ interface LocatedResult {
   readonly relativePath: string;
 }
 
+interface WaitingWrite {
+  readonly results: PlacedResult[];
+  readonly arrival: Arrival;
+  readonly written: Promise<void>;
+}
+
 /** Methods throw on disk errors. */
 export class PlacedFiles {
   /**
@@ -66,6 +72,8 @@ export class PlacedFiles {
   migrated: Promise<unknown> = Promise.resolve();
   readonly #tables: LedgerTables;
   readonly #store: ContentStore;
+  /** By results folder, the newest write that has not begun. */
+  readonly #lastWaiting = new Map<string, WaitingWrite>();
 
   constructor(tables: LedgerTables, store: ContentStore) {
     this.#tables = tables;
@@ -135,10 +143,38 @@ export class PlacedFiles {
     const folder = results[0]?.run.folder ?? '';
     for (const batch of inBatches(results, batchSize)) {
       const stamped = arrival === 'plain' ? await this.#withChangeTimes(batch) : batch;
-      await this.#tables.write({ kind: 'folder', of: folder }, (table) =>
-        this.#entriesFor(table, folder, stamped, arrival),
-      );
+      await this.#write(folder, stamped, arrival);
     }
+  }
+
+  /**
+   * A table takes one write at a time, and a job of short tasks would deliver faster than that. So results that arrive without a
+   * conflict join a write of their run that still waits for its turn (group commit).
+   */
+  #write(folder: string, batch: readonly PlacedResult[], arrival: Arrival): Promise<void> {
+    const last = this.#lastWaiting.get(folder);
+    const mayJoin =
+      arrival === 'plain' &&
+      last?.arrival === 'plain' &&
+      last.results[0]?.run.id === batch[0]?.run.id &&
+      last.results.length + batch.length <= batchSize;
+    if (mayJoin) {
+      last.results.push(...batch);
+      return last.written;
+    }
+
+    const results = [...batch];
+    const close = (): void => {
+      if (this.#lastWaiting.get(folder)?.results === results) this.#lastWaiting.delete(folder);
+    };
+    const written = this.#tables
+      .write({ kind: 'folder', of: folder }, (table) => {
+        close();
+        return this.#entriesFor(table, folder, results, arrival);
+      })
+      .finally(close);
+    this.#lastWaiting.set(folder, { results, arrival, written });
+    return written;
   }
 
   /** Adds `changedMs` to the results that have just replaced their inputs. Each `newOnly` run has to tell those from the user's edits. */

@@ -24,12 +24,16 @@ import { FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { PieceResults, type PieceResultsOptions } from './placing/piece-results.ts';
 import type { ResultPlacerOptions } from './placing/placing-context.ts';
-import { ResultPlacer } from './placing/result-placer.ts';
+import { ResultPlacer, type PlacedResults } from './placing/result-placer.ts';
 import type { ResultsJob } from './placing/results-job.ts';
 import { formatPlacementError } from './placing/results-folder-errors.ts';
 import type { RecordedAttempt } from './records/submission-records.ts';
 
+/** How many tasks' large results are written at a time. */
 const concurrentPlacementsMax = 4;
+/** Placing small results is mostly waiting for one short step after the other. With fewer at a time, they fall behind their tasks. */
+const concurrentSmallPlacementsMax = 64;
+const smallResults = { bytes: 64 * 1_024, fileCount: 8 };
 const rereadMs = 5_000;
 /**
  * A full disk is retried early only if at least this much has been freed. Smaller changes are noise from other
@@ -37,6 +41,9 @@ const rereadMs = 5_000;
  */
 const freedBytesMin = 1_024 ** 2;
 const fullDiskCodes: ReadonlySet<unknown> = new Set(['disk-full', 'ENOSPC', 'EDQUOT']);
+
+const hasSmallResults = ({ outputs }: Task): boolean =>
+  outputs !== null && outputs.bytes <= smallResults.bytes && outputs.fileCount <= smallResults.fileCount;
 
 type Outcome = PlacementOutcome<DeliveryProblem>;
 
@@ -61,6 +68,7 @@ export class DeliveryIo {
   readonly #options: DeliveryIoOptions;
   readonly #stopping: AbortSignal;
   readonly #placements = new ConcurrencyLimiter(concurrentPlacementsMax);
+  readonly #smallPlacements = new ConcurrencyLimiter(concurrentSmallPlacementsMax);
   readonly #freeBytesWhenFull = new WeakMap<OwnJob, number>();
   readonly #writing = new Map<Promise<unknown>, JobId>();
   readonly #reading = new WeakMap<OwnJob, Promise<void>>();
@@ -185,7 +193,7 @@ export class DeliveryIo {
     if (list === undefined) return forgottenOutcome(job.id);
     const worker = task.attempts.at(-1)?.node;
     const isFromWindows = worker !== undefined && runsWindows(replica.state(), worker);
-    const placed = await this.#placements.run(async () => {
+    const write = async (): Promise<PlacedResults | null> => {
       if (this.#stopping.aborted || !job.stateMachine.results.is(name, 'placing')) return null;
       await this.#prepareFolder(job);
       const writing = this.placer.place(job, {
@@ -200,7 +208,8 @@ export class DeliveryIo {
       });
       this.#writing.set(writing, job.id);
       return writing.finally(() => this.#writing.delete(writing));
-    });
+    };
+    const placed = await (hasSmallResults(task) ? this.#smallPlacements : this.#placements).run(write);
     if (placed === null) return { type: 'obsolete' };
 
     await records.recordRemarks(manifest, placed.remarks);

@@ -1,7 +1,7 @@
 import { appendFile, mkdir, mkdtemp, readdir, realpath, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { contentHash } from '../../../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../../../src-main/adapters/disk/file-content-store.ts';
@@ -11,6 +11,7 @@ import { stagedFile } from '../../../../../src-main/formats/staged-entries.ts';
 import type { ContentStore } from '../../../../../src-main/ports/content-store.ts';
 import { openLedger, type Ledger } from '../../../../../src-main/services/files/ledger/ledger.ts';
 import { stateOfFolder } from '../../../../../src-main/services/files/ledger/table-entries.ts';
+import { KeyedLog } from '../../../../../src-main/store/keyed-log.ts';
 import { silentLogger } from '../../fakes.ts';
 
 let home: string;
@@ -142,4 +143,21 @@ it('counts a file as untouched only while it has the size and time with which it
     { ...delivered, absolute: join(home, 'mine') },
   ];
   expect([...(await ledger.files.untouchedAmong([delivered, ...others]))]).toEqual([delivered]);
+});
+
+it('records all results that arrive at once, with the later of two at one path, in few writes', async () => {
+  const run = { id: 'list', job: 1, taskCount: 700, submittedAt: 1, folder: home, command: 'c', name: '', outputs: [] };
+  const names = Array.from({ length: run.taskCount }, (_, task) => `out-${task % 600}`);
+  using put = vi.spyOn(KeyedLog.prototype, 'put');
+  await Promise.all(
+    names.map((name, task) =>
+      ledger.files.add([{ run, task, entry: fileOf(name), wasInput: false, argv: '', hasElement: true }], 'plain'),
+    ),
+  );
+  expect(put.mock.calls.length).toBeLessThan(10);
+
+  await restart();
+  const found = await ledger.files.resultsAt(names.map((name) => join(home, name)));
+  const tasks = names.slice(0, 600).map((name) => found.get(join(home, name))?.map(({ task }) => task));
+  expect(tasks).toEqual(Array.from({ length: 600 }, (_, task) => [task < 100 ? task + 600 : task]));
 });

@@ -34,8 +34,8 @@ import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
  * the machine sleeps.
  */
 const pollMs = 20_000;
-/** The delay between a job event and checking the workflow steps. It grows with the plans, since a check reads them all. */
-const debounceMsFor = (planCount: number): number => Math.min(100, Math.max(15, planCount));
+/** The delay between a job event and checking the workflow steps. A check reads all plans, and gets about a fifth of the time. */
+const debounceMsAfter = (checkMs: number): number => Math.min(100, Math.max(10, 4 * checkMs));
 /** After this long without a coordinator, `skein plan now` reports that the run has to wait. */
 const runNowTimeoutMs = 30_000;
 /** How long a finished one-off plan stays listed. */
@@ -69,6 +69,7 @@ export class PlanScheduler {
   /** Whether any workflow step is waiting; steps are triggered by job events rather than by time. */
   #hasSteps = false;
   #isPollScheduled = false;
+  #debounceMs = debounceMsAfter(0);
 
   constructor(options: PlanSchedulerOptions) {
     this.#options = options;
@@ -292,7 +293,7 @@ export class PlanScheduler {
   #schedulePoll(): void {
     if (!this.#hasSteps || this.#isPollScheduled) return;
     this.#isPollScheduled = true;
-    this.#options.clock.setTimer(debounceMsFor(this.#options.store.list().length), () => {
+    this.#options.clock.setTimer(this.#debounceMs, () => {
       this.#isPollScheduled = false;
       this.#poll();
     });
@@ -303,7 +304,7 @@ export class PlanScheduler {
     const { store, clock } = this.#options;
     this.#cancelPoll?.();
     const now = clock.wall();
-    const debounceMs = debounceMsFor(store.list().length);
+    const startedAt = clock.now();
     let waitMs = pollMs;
     this.#hasSteps = false;
     this.#feeds.follow(store.list());
@@ -313,7 +314,7 @@ export class PlanScheduler {
       const readiness = plan.shown.state === 'active' ? this.#steps.readiness(plan) : null;
       if (readiness !== null) {
         this.#hasSteps = true;
-        if (readiness.type === 'waits' && readiness.isDelivering) waitMs = Math.min(waitMs, debounceMs);
+        if (readiness.type === 'waits' && readiness.isDelivering) waitMs = Math.min(waitMs, this.#debounceMs);
         else void this.#startStep(plan.shown, readiness, now);
         continue;
       }
@@ -322,6 +323,7 @@ export class PlanScheduler {
       if (next <= now) void this.#startDueRun(plan.shown.id, next);
       else waitMs = Math.min(waitMs, next - now);
     }
+    this.#debounceMs = debounceMsAfter(clock.now() - startedAt);
     if (store.list().length > 0) this.#cancelPoll = clock.setTimer(waitMs, () => this.#poll());
   }
 

@@ -300,7 +300,7 @@ describe('results', () => {
   it('are complete and recorded when the node stops, and queued ones are delivered after it starts', async () => {
     const blocked = join(root, 'blocked');
     await writeFile(blocked, 'in the way');
-    const entries = await Promise.all(Array.from({ length: 40 }, (_, at) => file(`${at}.txt`, 'x')));
+    const entries = await Promise.all(Array.from({ length: 200 }, (_, at) => file(`${at}.txt`, 'x')));
     const job = await deliver(
       entries.map((entry) => [entry]),
       { folder: blocked, delivered: 0 },

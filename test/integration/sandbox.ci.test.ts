@@ -285,6 +285,15 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     expect(await run(['prefix'])).toMatchObject({ code: 0, out: 'prefix' });
   });
 
+  it('passes its test although a hidden file vanishes between the scan and the start', async () => {
+    const real = spawnSync('sh', ['-c', 'command -v bwrap'], { encoding: 'utf8' }).stdout.trim();
+    await put('bin/.lock', '');
+    await script('bin/bwrap', `rm -f '${home}/bin/.lock'; exec ${real} "$@"`);
+    const flaw = await bubblewrap.flaw();
+    await rm(join(home, 'bin/bwrap'));
+    expect(flaw).toBeNull();
+  });
+
   it('counts a program that cannot start in it as missing, and knows why', async () => {
     const programs = ['plain', 'blender', 'cat', 'backup', 'snapped', 'no-interpreter'];
     const blocked = [];

@@ -22,6 +22,7 @@ import { UsablePrograms } from './usable-programs.ts';
 
 /** Long, because tasks are refused after a test that did not finish, and a machine that lends its processor is often busy. */
 const selfTestTimeoutMs = 60_000;
+const selfTestsMax = 4;
 
 /**
  * SIGTERM and a terminal's Ctrl+C go to the whole process tree, but the wrappers must outlive the task so that it can clean up. The outer
@@ -57,12 +58,11 @@ const programs = new UsablePrograms();
 export const bubblewrap: Sandbox = {
   async flaw() {
     if (process.platform !== 'linux') return { reason: 'Skein has a sandbox on Linux only.', isAbsent: true };
-    forgetMounts();
     const limit = Number(readKernelFile('/proc/sys/kernel/pid_max')) || null;
-    const flaw = await selfTest(limit);
+    const flaw = await repeatedSelfTest(limit);
     const cannotChooseIds = flaw?.reason.includes('ns_last_pid') === true;
     processIdLimit = cannotChooseIds ? null : limit;
-    return cannotChooseIds ? selfTest(null) : flaw;
+    return cannotChooseIds ? repeatedSelfTest(null) : flaw;
   },
   prepare: prepareMounts,
   blocks: (program, path) => programs.isBlocked(program, path),
@@ -153,6 +153,15 @@ function carryVariables(variables: Readonly<Record<string, string>>) {
   const assignments = Object.keys(carriers).map((carrier) => `\${${carrier}}`);
   // The `env` of Ubuntu 26.04 needs the option and its text in one argument.
   return { carriers, envArgument: `-S${[...removals, '--', ...assignments, 'PWD=${PWD}'].join(' ')}` };
+}
+
+/** bubblewrap also fails if a file that it should mask has just vanished, which must not count as a system without a sandbox. */
+async function repeatedSelfTest(idLimit: number | null): Promise<SandboxFlaw | null> {
+  for (let tests = 1; ; tests++) {
+    forgetMounts();
+    const flaw = await selfTest(idLimit);
+    if (flaw?.isAbsent !== true || tests === selfTestsMax) return flaw;
+  }
 }
 
 /** Returns why a trial program failed in the sandbox, or null if it passed. */

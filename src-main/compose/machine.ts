@@ -60,8 +60,8 @@ export interface SkeinOptions {
   readonly watchesSleep?: boolean;
   /** Whether tasks may run in views; by default unless `SKEIN_VIEW` is `off`. */
   readonly hasViews?: boolean;
-  /** Whether to examine the installed programs before any job asks. */
-  readonly fillsInventory?: boolean;
+  /** Whether to examine the installed programs, and start the spawn helper, before any job needs them. */
+  readonly preparesForTasks?: boolean;
   /** Stops this node and restarts it from its home. Only set by hosts that run a node for users. */
   readonly startAgain?: () => void;
   readonly installation?: Installation;

@@ -18,7 +18,7 @@ export function routeEvents(machine: MachineContext, stack: ConsensusStack, part
   let role = membership.member(self)?.role;
   const unsubscribes = [
     membership.onChange(() => void endRightsOfDeparted(machine, stack, parts).then(announceIfEnded)),
-    membership.onChange(() => fillInventory(machine, stack)),
+    membership.onChange(() => prepareForTasks(machine, stack)),
     replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
     replica.onJobEvent(() => parts.jobViews.forgetEnded()),
     replica.onJobEvent(() => parts.readReporter.retryNow()),
@@ -77,7 +77,9 @@ export async function endRightsOfDeparted(
   }
 }
 
-/** A machine that is alone has no other to keep waiting. */
-export function fillInventory({ options, inventory }: MachineContext, { membership }: ConsensusStack): void {
-  if (options.fillsInventory === true && membership.members().length > 1) inventory.fillSoon();
+/** Does ahead what the first task would wait for. A machine that is alone has no other to keep waiting. */
+export function prepareForTasks({ options, inventory, runner }: MachineContext, { membership }: ConsensusStack): void {
+  if (options.preparesForTasks !== true || membership.members().length < 2) return;
+  inventory.fillSoon();
+  runner.prepare();
 }

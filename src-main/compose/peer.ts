@@ -17,7 +17,7 @@ import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { createMachineParts } from './machines.ts';
 import { openMessagingParts } from './messaging.ts';
-import { endRightsOfDeparted, fillInventory, routeEvents } from './peer-events.ts';
+import { endRightsOfDeparted, prepareForTasks, routeEvents } from './peer-events.ts';
 import { startParts, stopParts } from './peer-parts.ts';
 import { openResilienceParts } from './resilience.ts';
 import { createSchedulingParts } from './scheduling.ts';
@@ -73,7 +73,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     machine.logger.warn('could not cancel an interrupted submission', { reason: String(error) }),
   );
   parts.plans.start();
-  fillInventory(machine, consensus);
+  prepareForTasks(machine, consensus);
   await parts.hooks.open();
   // Last, because an admin's calls go to the API, which takes the machine to be in no swarm until this function has returned.
   machine.managed.serve(consensus);

@@ -122,7 +122,7 @@ async function runOnce(
     ...withoutUndefined({ commandLine: commandLine() }),
     micromambaFolder: join(import.meta.dirname, 'micromamba'),
     watchesSleep: true,
-    fillsInventory: true,
+    preparesForTasks: true,
     installation: installationAt(import.meta.dirname),
     recentLog: () => recent.lines,
     process: () => ({ isReplaced: installed.isReplaced, args: process.argv.slice(2) }),

@@ -2,6 +2,7 @@
 import { execFile, type ChildProcess } from 'node:child_process';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { lowerToolPriority } from './low-priority.ts';
 
 export interface FolderScan {
   /** Sockets, pipes and what other users may not read, as far as this user can open them. None lies inside another. */
@@ -51,6 +52,8 @@ export function scanFolder(folder: string): Promise<FolderScan> {
       });
     });
     running.add(child);
+    // A scan is often repeated in the background just when a job begins, whose submitter waits for this machine's answers.
+    lowerToolPriority(child);
   });
 }
 

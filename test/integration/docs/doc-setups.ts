@@ -97,6 +97,11 @@ called() { grep -q "^$1" ~/calls; }
 
 export const setups: readonly Setup[] = [
   { for: /^skein answers --keep build/, before: 'echo build/ > .gitignore', after: 'prints build/ skein answers' },
+  {
+    for: /^skein answers --forget PROGRAM/,
+    before: 'skein answers --only-named PROGRAM; prints PROGRAM skein answers',
+    after: 'test -z "$(skein answers | grep PROGRAM)"',
+  },
   // Joining
   { for: /^skein init /, on: 'tablet', after: leave },
   {

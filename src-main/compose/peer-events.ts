@@ -77,7 +77,7 @@ export async function endRightsOfDeparted(
   }
 }
 
-/** Does ahead what the first task would wait for. A machine that is alone has no other to keep waiting. */
+/** Probes programs and starts the spawn helper, so that the first task need not wait. A machine that is alone skips this. */
 export function prepareForTasks({ options, inventory, runner }: MachineContext, { membership }: ConsensusStack): void {
   if (options.preparesForTasks !== true || membership.members().length < 2) return;
   inventory.fillSoon();

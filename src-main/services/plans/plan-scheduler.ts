@@ -34,7 +34,7 @@ import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
  * the machine sleeps.
  */
 const pollMs = 20_000;
-/** The delay between a job event and checking the workflow steps. A check reads all plans, and gets about a fifth of the time. */
+/** The delay between a job event and checking the workflow steps. It grows with the cost of a check, which reads all plans. */
 const debounceMsAfter = (checkMs: number): number => Math.min(100, Math.max(10, 4 * checkMs));
 /** After this long without a coordinator, `skein plan now` reports that the run has to wait. */
 const runNowTimeoutMs = 30_000;

@@ -31,7 +31,7 @@ import type { RecordedAttempt } from './records/submission-records.ts';
 
 /** How many tasks' large results are written at a time. */
 const concurrentPlacementsMax = 4;
-/** Placing small results is mostly waiting for one short step after the other. With fewer at a time, they fall behind their tasks. */
+/** Small results are limited by latency, not by the disk. With a lower limit, their delivery falls behind short tasks. */
 const concurrentSmallPlacementsMax = 64;
 const smallResults = { bytes: 64 * 1_024, fileCount: 8 };
 const rereadMs = 5_000;

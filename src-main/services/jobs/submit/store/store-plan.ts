@@ -54,7 +54,7 @@ interface StorePlanOptions extends StagingOptions {
   readonly view?: JobManifest['view'];
   readonly storage?: InputStorage;
   readonly surroundings?: Pick<JobManifest, 'variables' | 'timeZone' | 'locale' | 'ownPrograms'>;
-  /** Knows the files that Skein has delivered itself, for whose writers nobody needs to wait. */
+  /** Recognises the results that Skein has delivered. They are complete, so there is no need to wait for them to settle. */
   readonly placedFiles?: Pick<PlacedFiles, 'untouchedAmong'>;
   /** The absolute patterns that selected the tasks' own files. */
   readonly patterns?: readonly string[];

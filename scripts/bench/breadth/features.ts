@@ -5,6 +5,7 @@ import { steps, type Step, type StepName } from './steps.ts';
 import { stepLimitMs, timed, type Timing, type Trial } from './trial.ts';
 import { deleteKeys, storeKeys } from './workloads/keys.ts';
 import { writeText } from './workloads/large-text.ts';
+import { writeScriptedProject } from './workloads/on-demand.ts';
 import { writeProject } from './workloads/project.ts';
 import { createScheduleFolders, removePlans } from './workloads/schedules.ts';
 import { writeFilesToSend } from './workloads/sent-files.ts';
@@ -34,6 +35,7 @@ export const features: Readonly<Record<FeatureName, Feature>> = {
   forwarding: { size: 5, steps: ['forward'] },
   jobs: { size: 10, steps: ['submit', 'logs'] },
   projects: { size: 100, prepare: writeProject, steps: ['here', 'here after an edit'] },
+  'on-demand': { size: 100, prepare: writeScriptedProject, steps: ['run with files on demand'] },
   splitting: { size: 2, prepare: writeText, steps: ['split', 'split --pipe'] },
   pipes: { size: 5, prepare: writeText, steps: ['run in a pipe'] },
   workflows: { size: 2, prepare: writeWorkflow, steps: ['workflow'], cleanUp: removePlans },

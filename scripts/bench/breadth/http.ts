@@ -18,6 +18,7 @@ import { inTurn, timed, type Bench, type Driver, type Trial } from './trial.ts';
 import { workFolder } from './workloads/folders.ts';
 import { keyOf, keyPrefix } from './workloads/keys.ts';
 import { pipeSubmission, resultFiles, splitSubmission, textFile } from './workloads/large-text.ts';
+import { onDemandSubmission } from './workloads/on-demand.ts';
 import { projectSubmission } from './workloads/project.ts';
 
 /** The API of the writer and of the reader, as a program without a client library uses it. */
@@ -119,6 +120,7 @@ const steps: Readonly<Record<StepName, Step | null>> = {
   },
   here: runJob(projectSubmission),
   'here after an edit': runJob(projectSubmission),
+  'run with files on demand': runJob(onDemandSubmission),
   split: runJob(splitSubmission),
   'split --pipe': null,
   async 'run in a pipe'({ here, writerSocket }, trial) {

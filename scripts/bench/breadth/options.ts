@@ -11,6 +11,7 @@ export const featureNames = [
   'forwarding',
   'jobs',
   'projects',
+  'on-demand',
   'splitting',
   'pipes',
   'workflows',

@@ -8,6 +8,7 @@ import { runSteps } from './features.ts';
 import { forwardedService, stepLimitMs, type Driver, type Trial } from './trial.ts';
 import { workFolder } from './workloads/folders.ts';
 import { pipeSubmission, resultFiles, splitSubmission, textFile } from './workloads/large-text.ts';
+import { onDemandSubmission } from './workloads/on-demand.ts';
 import { projectSubmission } from './workloads/project.ts';
 import { schedulesOf } from './workloads/schedules.ts';
 import { watchOf } from './workloads/watched-folder.ts';
@@ -47,6 +48,7 @@ function describeTrial(trial: Trial): object {
     readerHome: reader.home,
     forwardedService,
     project: projectSubmission(trial),
+    onDemand: onDemandSubmission(trial),
     split: splitSubmission(trial),
     pipe: {
       submission: pipeSubmission(trial),

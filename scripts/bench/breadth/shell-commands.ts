@@ -1,6 +1,7 @@
 import type { StepName } from './steps.ts';
 import { forwardedService } from './trial.ts';
 import { filter, pieceSize, resultFiles, textFile } from './workloads/large-text.ts';
+import { scriptFile } from './workloads/on-demand.ts';
 import { buildScript } from './workloads/project.ts';
 import { scheduleInterval } from './workloads/schedules.ts';
 import { workflowFile } from './workloads/workflow.ts';
@@ -72,6 +73,7 @@ export const commands: Readonly<Record<StepName, Command>> = {
   logs: once('here logs last --raw'),
   here: runProject,
   'here after an edit': runProject,
+  'run with files on demand': inWorkFolder(once(`here run --name "$name" --on "$reader" -- sh ${scriptFile} </dev/null`)),
   split: inWorkFolder(
     once(`here split ${textFile} --by ${pieceSize} --to ${resultFiles.split} ${filterOnReader} </dev/null`),
   ),

@@ -143,6 +143,7 @@ STEPS = {
     "logs": logs,
     "here": lambda: [submit(trial["project"]).done()],
     "here after an edit": lambda: [submit(trial["project"]).done()],
+    "run with files on demand": lambda: [submit(trial["onDemand"]).done()],
     "split": lambda: [submit(trial["split"]).done()],
     "run in a pipe": run_in_pipe,
     "workflow": run_workflow,

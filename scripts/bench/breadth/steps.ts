@@ -2,6 +2,7 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import type { BaselineName } from './baselines.ts';
 import type { Trial } from './trial.ts';
 import { resultFiles, verifyUpperCase } from './workloads/large-text.ts';
+import { verifyFetchedBuild } from './workloads/on-demand.ts';
 import { editProject, verifyBuild, verifyEditedBuild } from './workloads/project.ts';
 import { verifyScheduledRuns } from './workloads/schedules.ts';
 import { verifySentFiles } from './workloads/sent-files.ts';
@@ -40,6 +41,7 @@ export const steps = {
   logs: { baseline: 'round trips', verify: verifyItems },
   here: { baseline: 'rsync both ways', verify: verifyBuild },
   'here after an edit': { baseline: 'rsync both ways', prepare: editProject, verify: verifyEditedBuild },
+  'run with files on demand': { baseline: 'rsync both ways', verify: verifyFetchedBuild },
   split: { baseline: 'parallel --pipepart', verify: (trial) => verifyUpperCase(trial, resultFiles.split) },
   'split --pipe': { baseline: 'parallel --pipe', verify: (trial) => verifyUpperCase(trial, resultFiles.blocks) },
   'run in a pipe': { baseline: 'a local pipe', verify: (trial) => verifyUpperCase(trial, resultFiles.pipe) },

@@ -8,6 +8,7 @@ import type { StepName } from './steps.ts';
 import { inTurn, timed, type Bench, type Driver, type Trial } from './trial.ts';
 import { keyOf, keyPrefix } from './workloads/keys.ts';
 import { splitSubmission } from './workloads/large-text.ts';
+import { onDemandSubmission } from './workloads/on-demand.ts';
 import { projectSubmission } from './workloads/project.ts';
 
 /** The client library, connected to the writer and to the reader. */
@@ -107,6 +108,7 @@ export const librarySteps = {
   },
   here: runJob(projectSubmission),
   'here after an edit': runJob(projectSubmission),
+  'run with files on demand': runJob(onDemandSubmission),
   split: runJob(splitSubmission),
   'split --pipe': null,
   'run in a pipe': null,

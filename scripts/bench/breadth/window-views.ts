@@ -8,6 +8,7 @@ import { librarySteps, type Clients } from './typescript.ts';
 import { writeForBoth } from './workloads/folders.ts';
 import { keyOf, keyPrefix } from './workloads/keys.ts';
 import { resultFiles } from './workloads/large-text.ts';
+import { verifyFetchedBuild } from './workloads/on-demand.ts';
 import { builtFile } from './workloads/project.ts';
 import { dropFiles } from './workloads/watched-folder.ts';
 import { stepName } from './workloads/workflow.ts';
@@ -173,6 +174,17 @@ export const views: Readonly<Record<FeatureName, readonly View[]>> = {
         await writeForBoth(trial, builtFile, 'an earlier build');
         await librarySteps.here(clients, trial);
         return [await latestJobRoute(clients), builtFile];
+      },
+    },
+  ],
+  'on-demand': [
+    {
+      step: 'a job’s fetched files',
+      machine: 'writer',
+      async fill(clients, trial) {
+        await librarySteps['run with files on demand'](clients, trial);
+        await verifyFetchedBuild(trial);
+        return [`${await latestJobRoute(clients)}?tab=details`, trial.items[0]];
       },
     },
   ],

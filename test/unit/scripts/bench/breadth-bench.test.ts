@@ -57,6 +57,20 @@ describe('the breadth benchmark', () => {
     await expect(runSteps('projects', trial, building(['a\nb\n', 'a\nb\n']))).rejects.toThrow('is wrong');
   });
 
+  it('refuses a right build whose sources were not fetched on demand', async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'breadth-'));
+    const fetching = (fetched?: { count: number }) => {
+      const show = async () => ({ view: { job: { name: 'build' }, fetched } });
+      const writer = { api: { tasks: { show } } };
+      return { name: 'build', items: ['a', 'b'], folder: folder.path, writer } as unknown as Trial;
+    };
+    await writeProject(fetching());
+    await writeFile(join(workFolder(fetching()), builtFile), 'a\nb\n');
+    await expect(runSteps('on-demand', fetching({ count: 2 }), returning([]))).resolves.toHaveLength(1);
+    await expect(runSteps('on-demand', fetching({ count: 1 }), returning([]))).rejects.toThrow('only 1 of 2');
+    await expect(runSteps('on-demand', fetching(), returning([]))).rejects.toThrow('only 0 of 2');
+  });
+
   it('has no row for a step that an interface does not offer', async () => {
     await expect(runSteps('splitting', {} as Trial, async () => null)).resolves.toEqual([]);
   });

@@ -54,7 +54,7 @@ export async function runBreadth(options: BreadthOptions): Promise<number> {
       cleanup.swarmIsGone();
       await swarm.dispose();
     });
-    const bench = await createBench(swarm, folder, stack);
+    const bench = { ...(await createBench(swarm, folder, stack)), profiles: options.profiles };
     for (const through of options.interfaces)
       await runRecordingFailure(results, through, () => measure(through, bench, folder, options, results));
   });
@@ -73,7 +73,11 @@ async function createSwarm(folder: string, { interfaces, profiles }: BreadthOpti
 }
 
 /** Neither the writer nor the reader is the coordinator, as on most machines of a swarm. */
-async function createBench(swarm: LocalSwarm, folder: string, stack: AsyncDisposableStack): Promise<Bench> {
+async function createBench(
+  swarm: LocalSwarm,
+  folder: string,
+  stack: AsyncDisposableStack,
+): Promise<Omit<Bench, 'profiles'>> {
   const coordinator = await swarm.coordinator();
   const [writer, reader] = swarm.nodes.filter((node) => node !== coordinator);
   if (writer === undefined || reader === undefined) throw new Error('the swarm has too few machines');

@@ -73,7 +73,9 @@ export const commands: Readonly<Record<StepName, Command>> = {
   logs: once('here logs last --raw'),
   here: runProject,
   'here after an edit': runProject,
-  'run with files on demand': inWorkFolder(once(`here run --name "$name" --on "$reader" -- sh ${scriptFile} </dev/null`)),
+  'run with files on demand': inWorkFolder(
+    once(`here run --name "$name" --on "$reader" -- sh ${scriptFile} </dev/null`),
+  ),
   split: inWorkFolder(
     once(`here split ${textFile} --by ${pieceSize} --to ${resultFiles.split} ${filterOnReader} </dev/null`),
   ),

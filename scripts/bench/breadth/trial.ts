@@ -17,6 +17,8 @@ export interface Bench {
   readonly plainServer: string;
   /** The port of its relay. */
   readonly relayPort: number;
+  /** The folder for processor profiles, if any are wanted. */
+  readonly profiles: string | null;
 }
 
 /** One use of a feature. */

@@ -35,7 +35,9 @@ export async function openWindow(bench: Bench): Promise<Driver> {
 async function timeView(view: View, page: InstrumentedPage, clients: Clients, trial: Trial): Promise<Timing> {
   const { step, action } = view;
   const [route, text = ''] = await view.fill(clients, trial);
-  const openingSeconds = await timeOpening(page, route, text, view.within);
+  const openingSeconds = await page.profiled(trial.profiles, `${trial.name}-${step}`, () =>
+    timeOpening(page, route, text, view.within),
+  );
   if (action === undefined) {
     await leavePage(page);
     return { step, seconds: openingSeconds, baseline: 'a plain list', baselineSeconds: await timeList(page, trial) };

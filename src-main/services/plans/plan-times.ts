@@ -30,10 +30,15 @@ export const triesOf = ({ when }: Unrendered<Plan>): number => (when.type === 'w
 
 const never: DueTimes = { after: () => null };
 
-export const timesOf = ({ shown, since, dayRules }: StoredPlan): DueTimes =>
-  shown.when.type === 'after' || shown.when.type === 'watch'
-    ? never
-    : unwrapResult(parseSchedule(shown.when, since, dayRules ?? 'original'));
+/** Parsing is slow, and each check of the plans needs the times of all. A plan is replaced when it changes. */
+const parsedTimes = new WeakMap<StoredPlan, DueTimes>();
+
+export const timesOf = (plan: StoredPlan): DueTimes =>
+  parsedTimes.getOrInsertComputed(plan, ({ shown, since, dayRules }) =>
+    shown.when.type === 'after' || shown.when.type === 'watch'
+      ? never
+      : unwrapResult(parseSchedule(shown.when, since, dayRules ?? 'original')),
+  );
 
 /** Enough days with a run to reach a February that has no 29th. */
 const daysCompared = 40;

@@ -170,7 +170,10 @@ export async function openFileParts(
       changes.changed();
     },
     delivered: (job) => recorder.changed(job),
-    completed: (job) => jobs.reconciler.onDelivered(job),
+    completed: (job) => {
+      jobs.reconciler.onDelivered(job);
+      peer().plans.onDelivered(job);
+    },
     finishedByApply: (job) => continueAfterApply(peer(), job),
     folderCreated,
     dropped: (job, count) => stack.activity.record('refused', msg('results.dropped', { job, count })),

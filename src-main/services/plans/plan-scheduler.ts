@@ -2,7 +2,7 @@ import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { Answer } from '../../../shared/contract/questions.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import { FailureError, usageError, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
-import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { wallTime, type JobId, type WallTime } from '../../../shared/domain/ids.ts';
 import { shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -218,6 +218,14 @@ export class PlanScheduler {
     this.#steps.recordUpToDate(reused);
   }
 
+  /** Starts the steps that have waited for a job, which has ended and has its results in their folder. */
+  onDelivered(job: JobId): void {
+    const { store, clock } = this.#options;
+    const isStep = ({ shown }: StoredPlan): boolean => shown.step !== undefined && shown.runs[0]?.job === job;
+    // The other listeners of the job's last event come first.
+    if (this.#hasSteps && store.list().some(isStep)) clock.setTimer(0, () => this.#poll());
+  }
+
   async pause(selector: string): Promise<Unrendered<Plan>> {
     const { plan } = this.find(selector);
     if (plan.state === 'over') throw planIsOver(plan);
@@ -384,8 +392,8 @@ export class PlanScheduler {
           reason: readiness.reason,
         }),
       );
-    await saved;
-    if (!isMissed) await this.#submitter.submitWithRetry(id, now, submitBackoff.triesMax);
+    // The job is planned meanwhile. It is submitted only after a later write, which stores its manifest.
+    await Promise.all([saved, isMissed ? null : this.#submitter.submitWithRetry(id, now, submitBackoff.triesMax)]);
     // A step that ends without a job causes no job event.
     this.#poll();
   }

@@ -21,6 +21,8 @@ export class PlanStore {
   /** The highest id assigned so far. It is stored, since a script may still hold the id of a plan that is gone. */
   #lastId = 0;
   #writing: Promise<unknown> = Promise.resolve();
+  /** By file, the write that has yet to begin. */
+  readonly #queued = new Map<number, Promise<void>>();
   #isClosed = false;
 
   private constructor(home: string) {
@@ -109,16 +111,20 @@ export class PlanStore {
     await this.#writing;
   }
 
-  /** Writes are serialised so that an older state never overwrites a newer one. */
+  /** Writes are serialised so that an older state never overwrites a newer one. Changes that wait for one share the next. */
   #write(file: number, lastId?: number): Promise<void> {
     if (this.#isClosed) return Promise.reject(failureError('cancelled', msg('schedule.shuttingDown')));
+    const queued = this.#queued.get(file);
+    if (queued !== undefined) return queued;
     const written = this.#writing.then(async () => {
+      this.#queued.delete(file);
       if (lastId !== undefined) await new StoredRecord(records.lastPlan, this.#home).write(lastId);
       const own = this.list().filter((plan) => fileIdOf(plan) === file);
       const [plan] = own;
       const record = new StoredRecord(records.plans, this.#home, { key: String(file) });
       await (plan === undefined ? record.remove() : record.write(plan.shown.step ? { plans: own } : plan));
     });
+    this.#queued.set(file, written);
     this.#writing = written.catch(() => undefined);
     return written;
   }

@@ -76,11 +76,13 @@ export async function waitForFiles(
 
 /** Brings plans up to date, among them those of 0.4, which recorded nothing. If a write fails, the next run repeats it. */
 export async function recordDestinations(store: PlanStore): Promise<void> {
+  const writes = [];
   for (const plan of store.list()) {
     if (plan.shown.state === 'over' || plan.existing === resultsFolderOf(plan.submission)) continue;
     const found = await destinationOf(plan);
-    if (found.existing !== plan.existing) await succeeds(store.change(plan.shown.id, found));
+    if (found.existing !== plan.existing) writes.push(succeeds(store.change(plan.shown.id, found)));
   }
+  await Promise.all(writes);
 }
 
 /** Creates a deleted folder again, for a user who repeats the command that made the plan. */

@@ -5,7 +5,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { AllUpToDateError } from '../../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import { PlanStore } from '../../../../src-main/services/plans/plan-store.ts';
 import { similarScheduleWarnings } from '../../../../src-main/services/plans/duplicate-schedules.ts';
-import { plainJob, silentLogger } from '../fakes.ts';
+import { plainJob, settled, silentLogger } from '../fakes.ts';
 import {
   add,
   arriving,
@@ -276,6 +276,35 @@ describe('workflow steps', () => {
     await clock.advance(200);
     await expect.poll(stepStates).toEqual(['succeeded', 'going']);
     expect(submitted[1]).toMatchObject({ name: 'film/sheet', gather: ['1'] });
+  });
+
+  it('start without a delay when the results have arrived', async () => {
+    await plans.addWorkflow(film);
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    arriving.add(1);
+    await end(1, 0);
+    plans.onDelivered(jobId(1));
+    await clock.advance(0);
+    expect(plans.find('film/sheet').plan.runs).toEqual([]);
+    arriving.clear();
+    plans.onDelivered(jobId(1));
+    await clock.advance(0);
+    await expect.poll(stepStates).toEqual(['succeeded', 'going']);
+  });
+
+  it('are stored with every change, also one that is made during a write', async () => {
+    await plans.addWorkflow(film);
+    await expect.poll(() => stepStates()[0]).toBe('going');
+    await plans.stop();
+    const store = await PlanStore.open(home, silentLogger);
+    const rename = (name: string) =>
+      Promise.all(store.list().map(({ shown }) => store.change(shown.id, { shown: { name } })));
+    const first = rename('first');
+    await settled();
+    await rename('second');
+    const reopened = await PlanStore.open(home, silentLogger);
+    expect(reopened.list().map(({ shown }) => shown.name)).toEqual(['second', 'second']);
+    await first;
   });
 
   it('fetch results that stayed on a worker, and wait for them', async () => {

@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { forEachConcurrently } from '../../../common/concurrency.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
@@ -18,6 +19,9 @@ import type { ResultLookupDependencies } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import type { Producer as StepProducer, StepResults } from '../record/step-results.ts';
 import type { UpstreamStep } from '../record/upstream-steps.ts';
+
+/** A step depends on all earlier ones of its chain, and reading the results of each mostly waits for the disk. */
+const concurrentStepsMax = 8;
 
 type StepResult = StepResults['files'][number];
 
@@ -52,6 +56,7 @@ export class UpstreamOverlay {
     selected: readonly SelectedFile[],
   ): Promise<UpstreamOverlay> {
     const overlay = new UpstreamOverlay();
+    await forEachConcurrently(upstream, concurrentStepsMax, (step) => step.results());
     for (const step of upstream) {
       const { files, producers, forgotten } = await step.results();
       for (const job of forgotten) overlay.#forgotten.add(job);

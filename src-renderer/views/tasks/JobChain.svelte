@@ -20,7 +20,7 @@
             >
               {link.waits}
             </span>
-          {:else}<TaskStateBadge kind={link.job.status.kind} />
+          {:else}{#if link.job.status}<TaskStateBadge kind={link.job.status.kind} />{/if}
             {#if link.job.id === job.id}<strong>{link.name}</strong>{:else}<a href="#/tasks/{link.job.id}">
                 {link.name}
               </a>{/if}<span class="hint">{t('common.jobId', { id: link.job.id })}</span>{/if}

@@ -7,7 +7,8 @@ export interface JobChainLink {
   /** A job's id (`81`) or a plan's (`plan 12`). */
   readonly key: string;
   readonly name: string;
-  readonly job: Job | null;
+  /** A job that is too new for the list has no status yet. */
+  readonly job: (Pick<Job, 'id'> & Partial<Pick<Job, 'status'>>) | null;
   /** Why the step has no job yet. */
   readonly waits: string;
   /** The length of the longest chain of dependencies before this entry. */
@@ -23,16 +24,17 @@ const linksMax = 100;
 
 /**
  * All jobs and steps connected to a job by dependencies, each listed below what it depends on. Only the job itself if
- * there are none.
+ * there are none. The list of `jobs` may be a second behind `job` and `plans`.
  */
 export function buildJobChain(job: Job, jobs: readonly Job[], plans: readonly Plan[]): readonly JobChainLink[] {
-  const planned = plans.flatMap((plan) => planNodes(plan, plans));
+  const newestListed = jobs.reduce((newest, { id }) => Math.max(newest, id), 0);
+  const planned = plans.flatMap((plan) => planNodes(plan, plans, newestListed));
   // There may be thousands of jobs that change ten times a second, but few have dependencies, so filter first.
   const follows = ({ after = [] }: Job): boolean => after.length > 0;
   const followed = new Set([...jobs.filter(follows).map(jobNode), ...planned].flatMap(({ before }) => before));
   const isAlone = !follows(job) && !followed.has(String(job.id));
-  const linked = isAlone ? [job] : jobs.filter((each) => follows(each) || followed.has(String(each.id)));
-  const known = new Map([...linked.map(jobNode), ...planned].map((one) => [one.key, one]));
+  const linked = isAlone ? [] : jobs.filter((each) => follows(each) || followed.has(String(each.id)));
+  const known = new Map([...linked.map(jobNode), ...planned, jobNode(job)].map((one) => [one.key, one]));
   const after = new Map<string, string[]>();
   for (const { key, before } of known.values())
     for (const other of before) after.set(other, [...(after.get(other) ?? []), key]);
@@ -84,15 +86,18 @@ const jobNode = (job: Job): GraphNode => ({
   before: (job.after ?? []).flatMap((text) => decodeJobDependency(text)?.job ?? []).map(String),
 });
 
-/** A step that already has a job yields nothing, because the job represents it. */
-function planNodes(plan: Plan, plans: readonly Plan[]): readonly GraphNode[] {
+/** A step yields nothing once its job has been listed, because the job represents it. */
+function planNodes(plan: Plan, plans: readonly Plan[], newestListed: number): readonly GraphNode[] {
   const { id, name, command, step } = plan;
-  if (step === undefined || plan.runs.some((run) => run.job !== null)) return [];
+  const started = plan.runs.flatMap((run) => run.job ?? []);
+  if (step === undefined || started.some((job) => job <= newestListed)) return [];
   const keyOf = (other: number): string => {
     const run = plans.find((each) => each.id === other)?.runs.find((each) => each.job !== null);
     return run === undefined ? `plan ${other}` : String(run.job);
   };
   const before = step.after.map(({ plan: other, job }) => (other === undefined ? String(job) : keyOf(other)));
   const waits = step.waits === '' ? (plan.runs[0]?.reason ?? '') : step.waits;
-  return [{ key: `plan ${id}`, name: name === '' ? command : name, job: null, waits, before }];
+  const node = { name: name === '' ? command : name, waits, before };
+  if (started.length === 0) return [{ ...node, key: `plan ${id}`, job: null }];
+  return started.map((job) => ({ ...node, key: String(job), job: { id: job } }));
 }

@@ -29,6 +29,17 @@ it('lists only the jobs and steps of one dependency chain, each below its depend
   expect(shown(5)).toEqual(shown(4));
   expect(shown(7)).toEqual(['7 0']);
 
+  const newPlans = [
+    step(3, '', [], 6),
+    step(4, '', [{ plan: 3, end: 'succeeded' }], 8),
+    step(5, '', [{ plan: 4, end: 'succeeded' }], 9),
+  ];
+  const named = (listed: typeof jobs) =>
+    buildJobChain(job(9, ['8:succeeded']), listed, newPlans).map(({ name }) => name);
+  // Jobs that are newer than the list are known from their steps. Job 6 has left a list that has job 7.
+  expect(named([job(2)])).toEqual(['step 3', 'step 4', 'job 9']);
+  expect(named([job(7)])).toEqual(['step 4', 'job 9']);
+
   const beside = (id: number) => {
     const own = jobs.find((each) => each.id === id) ?? some;
     const { earlier, later } = neighboursOf(own, buildJobChain(own, jobs, plans));

@@ -102,6 +102,8 @@
     const length = output.lines.length;
     if (!following || length === 0) return;
     seen = length;
+    // Otherwise the list would first draw the lines at its top.
+    untrack(keepAtEnd);
     requestAnimationFrame(keepAtEnd);
   });
 

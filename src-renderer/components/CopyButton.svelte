@@ -1,6 +1,5 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
-  import Copy from '@lucide/svelte/icons/copy';
   import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
@@ -31,7 +30,24 @@
   title={label}
   onclick={() => void copy()}
 >
-  {#if outcome === 'copied'}<Check size={14} />{:else}<Copy size={14} />{/if}
+  {#if outcome === 'copied'}<Check size={14} />{:else}
+    <!-- Lucide’s “copy” icon. Its component would take half the time of drawing a list of messages. -->
+    <svg
+      class="lucide"
+      width="14"
+      height="14"
+      viewBox="0 0 24 24"
+      fill="none"
+      stroke="currentColor"
+      stroke-width="2"
+      stroke-linecap="round"
+      stroke-linejoin="round"
+      aria-hidden="true"
+    >
+      <rect width="14" height="14" x="8" y="8" rx="2" />
+      <path d="M4 16c-1.1 0-2-.9-2-2V4c0-1.1.9-2 2-2h10c1.1 0 2 .9 2 2" />
+    </svg>
+  {/if}
   {#if caption !== ''}<span>
       {outcome === 'copied' ? t('app.copied') : outcome === 'refused' ? t('app.copyManually') : caption}
     </span>{/if}

@@ -141,4 +141,9 @@
     max-height: 46vh;
     overflow-y: auto;
   }
+  /* Earlier posts are laid out when they come into sight. The latest have their real height, so that the list finds its end. */
+  ol > :global(li:nth-last-child(n + 30):not(:focus-within)) {
+    content-visibility: auto;
+    contain-intrinsic-block-size: auto 44px;
+  }
 </style>

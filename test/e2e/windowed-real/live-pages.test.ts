@@ -106,3 +106,34 @@ it.skipIf(!hasChromium)(
   },
   900_000,
 );
+
+it.skipIf(!hasChromium)(
+  'a long topic opens at its latest post, follows new ones, and scrolls to its first',
+  async () => {
+    const swarm = await LocalSwarm.found({ name: 'home', machines: ['anna'], flags });
+    onTestFinished(() => swarm.dispose());
+    const browser = await openBrowser();
+    onTestFinished(() => browser.close());
+    const [anna] = swarm.nodes as [NodeProcess];
+    const publish = (number: number) =>
+      anna.api.topics.publish({ topic: 'door', body: `ring ${number}.${'\nagain'.repeat(number % 5)}` });
+    for (let number = 1; number <= 100; number++) await publish(number);
+
+    const window = await RealWindow.open(browser, anna.address);
+    await window.page.waitForSelector('nav a');
+    await window.go('topics/door');
+    const list = window.page.getByRole('list', { name: 'Messages of door' });
+    const postsInSight = () =>
+      list.evaluate((element) => {
+        const { top, bottom } = element.getBoundingClientRect();
+        const isInSight = (post: DOMRect) => post.top > top - 2 && post.bottom < bottom + 2;
+        const posts = [...element.querySelectorAll('li')].filter((post) => isInSight(post.getBoundingClientRect()));
+        return posts.map((post) => post.innerText).join();
+      });
+    await expect.poll(postsInSight, soon).toContain('ring 100.');
+    await publish(101);
+    await expect.poll(postsInSight, soon).toContain('ring 101.');
+    await list.evaluate((element) => element.scrollTo({ top: 0 }));
+    await expect.poll(postsInSight, soon).toContain('ring 1.');
+  },
+);

@@ -128,6 +128,15 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
     await sh('touch go; skein wait last || skein retry last; skein wait last');
     expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
   });
+
+  it('fail alone if only the join finds that the last one is wrong', async () => {
+    const { sh } = await folder();
+    const wrongLater = `${until('test -e /.$PWD/go')}; cp /.$PWD/short.mp4 out.mp4`;
+    const script = `if mkdir /.$PWD/a || mkdir /.$PWD/b; then cp {file} out.mp4; else ${wrongLater}; fi`;
+    await sh(`${film('testsrc')}; ${ffmpeg} -i in.mp4 -t 1 short.mp4; ${submit('--once', script)}`);
+    await sh(`${twoRan}; sleep 1; touch go; ! skein wait last`);
+    expect((await tasksOf('last')).map(({ state }) => state).sort()).toEqual(['failed', 'succeeded', 'succeeded']);
+  });
 });
 
 it.each(['', '--no-copy'])('the pieces of a large text have every line once %s', async (flags) => {

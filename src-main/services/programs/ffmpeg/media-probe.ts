@@ -126,11 +126,18 @@ export interface Listing {
 /** FFmpeg's AV_PKT_FLAG_KEY and AV_PKT_FLAG_DISCARD. A listing omits the flags of a packet that has only the first. */
 const packetFlags = { key: 1, discard: 4 };
 
-/** Reads the packets of each file's main stream. Starting FFmpeg takes longer than reading a piece, so one process lists all. */
-export async function listPackets(paths: readonly string[], { run }: FormatContext): Promise<readonly Listing[]> {
+/**
+ * Reads the packets of each file's main stream. Starting FFmpeg takes longer than reading a piece, so one process lists all, and
+ * also writes the file that the FFmpeg arguments `otherOutput` describe.
+ */
+export async function listPackets(
+  paths: readonly string[],
+  { run }: FormatContext,
+  otherOutput: readonly string[] = [],
+): Promise<readonly Listing[]> {
   const inputs = paths.flatMap((path) => ['-i', path]);
   const maps = paths.flatMap((path, at) => ['-map', `${at}:${mainStream(path)}`]);
-  const listing = await run([...ffmpeg, ...inputs, ...maps, '-c', 'copy', '-f', 'framecrc', '-']);
+  const listing = await run([...ffmpeg, ...inputs, ...maps, '-c', 'copy', '-f', 'framecrc', '-', ...otherOutput]);
   const header = new Map([...listing.matchAll(/^#(\w+ \d+): (.*)/gm)].map(([, key, value]) => [key, value]));
   const lines = Map.groupBy(
     listing.matchAll(/^(\d+), *-?\d+, *(-?\d+), *(\d+), *(\d+), \w+(?:, F=(\w+))?/gm),

@@ -139,7 +139,6 @@ export class PieceResults {
     const { tasks } = table.tasksPage(id, split.first, split.count);
     if (!tasks.every((task) => task.state === 'succeeded' && record.received.has(decidingAttemptName(task))))
       return false;
-    if (!isJoined && !(await this.#checks.run(job, split, signal, tasks))) return false;
 
     const orderedTasks = split.isWhole === true ? tasks.slice(-1) : inPieceOrder(tasks, split.firstPieceAt);
     const names = orderedTasks.map(decidingAttemptName);
@@ -174,6 +173,8 @@ export class PieceResults {
     } catch (error) {
       // A folder that vanishes under a tool causes all kinds of errors.
       if (!isPermanent(error) || signal.aborted || (await absenceOf(record)) !== null) throw error;
+      // The join verifies all results together. If single ones are at fault, only their tasks fail.
+      if (!isJoined && !(await this.#checks.run(job, split, signal, tasks))) return false;
       if (!(await succeeds(rejectResults(replica, id, tasks, joinFailure(split, error))))) throw error;
       await this.discard(job, split.first);
       return false;

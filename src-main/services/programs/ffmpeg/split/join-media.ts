@@ -28,57 +28,64 @@ export async function joinMedia(
   split: SplitFile,
   context: FormatContext,
 ): Promise<void> {
-  const starts = isVideo(target) && split.starts?.length === pieces.length ? split.starts : undefined;
+  const hasStarts = isVideo(target) && split.starts?.length === pieces.length;
+  await (hasStarts ? joinPictures : concatenate)(pieces, target, split, context);
+}
+
+async function concatenate(
+  pieces: readonly string[],
+  target: string,
+  split: SplitFile,
+  context: FormatContext,
+): Promise<void> {
   const parts = await measureParts(pieces, split, context);
   const [first = ''] = pieces;
-  let seconds = parts.map((part) => part.seconds);
-  if (starts === undefined) {
-    // A filter may have left nothing of a piece.
-    const filled = pieces.filter((_, at) => parts[at]?.frames !== 0);
-    if (filled.length === 0) return copyFile(join(context.folder, first), join(context.folder, target));
-    await writeList(filled, [], context);
-    // Copied FLAC frames would keep the numbers and the length of their pieces.
-    const codec = /\.flac$/i.test(target) ? [] : ['-c', 'copy'];
-    await context.run([...ffmpeg, ...concat, '-i', first, '-map', '0', '-map_metadata', '1', ...codec, target]);
-  } else {
-    seconds = parts.map((part, at) => pieceLength(part, at, split));
-    const picture = `picture${extname(target)}`;
-    await context.run([
-      ...ffmpeg,
-      '-i',
-      first,
-      '-map',
-      '0:V:0',
-      '-c',
-      'copy',
-      '-map_metadata',
-      '-1',
-      '-map_chapters',
-      '-1',
-      picture,
-    ]);
-    const pictures = [picture, ...pieces.slice(1)];
-    if (new Set(parts.map(({ hevcHeader }) => hevcHeader)).size > 1)
-      for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
-    if (new Set(parts.map(({ timeBase }) => timeBase)).size > 1)
-      for (const [at, piece] of pictures.entries()) pictures[at] = await withCommonTimeBase(piece, context);
-    await writeList(pictures, seconds, context);
-    const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
-    if (split.hasTracksInFirst === true)
-      await replacePicture(first, delayed(parts[0]?.offset), target, context, parts[0]?.media);
-    else await addSourceTracks(split, delayed(starts[0]), target, context);
-  }
-  const [whole] = await measure([target], context);
-  assert(whole !== undefined, 'every file is measured');
-  const frames = parts.reduce((sum, part) => sum + part.frames, 0);
-  if (isVideo(target) && whole.frames !== frames)
-    throw mismatch(msg('split.wrongFrames', { frames: whole.frames, expected: frames }));
-  if (starts !== undefined || !isVideo(target))
-    checkLength(
-      whole,
-      seconds.reduce((sum, each) => sum + each),
-    );
-  if (starts !== undefined) checkTimes(whole, parts, seconds);
+  // A filter may have left nothing of a piece.
+  const filled = pieces.filter((_, at) => parts[at]?.frames !== 0);
+  if (filled.length === 0) return copyFile(join(context.folder, first), join(context.folder, target));
+  await writeList(filled, [], context);
+  // Copied FLAC frames would keep the numbers and the length of their pieces.
+  const codec = /\.flac$/i.test(target) ? [] : ['-c', 'copy'];
+  await context.run([...ffmpeg, ...concat, '-i', first, '-map', '0', '-map_metadata', '1', ...codec, target]);
+  const whole = await measureWhole(target, context);
+  if (isVideo(target)) checkFrames(whole, parts);
+  else checkLength(whole, sumOf(parts.map(({ seconds }) => seconds)));
+}
+
+/** Joins the pictures at the times at which the source was cut, and adds the other tracks. */
+async function joinPictures(
+  pieces: readonly string[],
+  target: string,
+  split: SplitFile,
+  context: FormatContext,
+): Promise<void> {
+  const [first = '', ...others] = pieces;
+  const picture = `picture${extname(target)}`;
+  const parts = await measureParts(pieces, split, context, picture);
+  const seconds = parts.map((part, at) => pieceLength(part, at, split));
+  const pictures = [picture, ...others];
+  if (new Set(parts.map(({ hevcHeader }) => hevcHeader)).size > 1)
+    for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
+  if (new Set(parts.map(({ timeBase }) => timeBase)).size > 1)
+    for (const [at, piece] of pictures.entries()) pictures[at] = await withCommonTimeBase(piece, context);
+  await writeList(pictures, seconds, context);
+
+  const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
+  if (split.hasTracksInFirst === true)
+    await replacePicture(first, delayed(parts[0]?.offset), target, context, parts[0]?.media);
+  else await addSourceTracks(split, delayed(split.starts?.[0]), target, context);
+
+  const whole = await measureWhole(target, context);
+  checkFrames(whole, parts);
+  checkLength(whole, sumOf(seconds));
+  checkTimes(whole, parts, seconds);
+}
+
+const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+
+function checkFrames({ frames }: Part, parts: readonly Part[]): void {
+  const expected = sumOf(parts.map((part) => part.frames));
+  if (frames !== expected) throw mismatch(msg('split.wrongFrames', { frames, expected }));
 }
 
 /** FFmpeg joins files as if all had the time base of the first. An encoder derives it from the frame rate that it has guessed. */
@@ -130,39 +137,54 @@ interface Part {
   media?: Media;
 }
 
-async function measure(paths: readonly string[], context: FormatContext): Promise<readonly Part[]> {
-  return (await listPackets(paths, context)).map(({ packets, field }) => {
-    const { start, end } = packets.length === 0 ? { start: 0, end: 0 } : spanOf(packets);
-    const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
-      .flatMap((key) => field(key) ?? [])
-      .join(' ');
-    const hevcHeader = field('codec_id') === 'hevc' ? field('extradata') : undefined;
-    const times = Float64Array.from(packets, ({ seconds }) => seconds - start).sort();
-    return {
-      description,
-      hevcHeader,
-      timeBase: field('tb'),
-      times,
-      frames: packets.length,
-      offset: start,
-      seconds: end - start,
-    };
-  });
+/** Copies the first input's picture to the file named after it. */
+const pictureCopy = ['-map', '0:V:0', '-c', 'copy', '-map_metadata', '-1', '-map_chapters', '-1'];
+
+async function measure(paths: readonly string[], context: FormatContext, picture?: string): Promise<readonly Part[]> {
+  return (await listPackets(paths, context, picture === undefined ? [] : [...pictureCopy, picture])).map(
+    ({ packets, field }) => {
+      const { start, end } = packets.length === 0 ? { start: 0, end: 0 } : spanOf(packets);
+      const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
+        .flatMap((key) => field(key) ?? [])
+        .join(' ');
+      const hevcHeader = field('codec_id') === 'hevc' ? field('extradata') : undefined;
+      const times = Float64Array.from(packets, ({ seconds }) => seconds - start).sort();
+      return {
+        description,
+        hevcHeader,
+        timeBase: field('tb'),
+        times,
+        frames: packets.length,
+        offset: start,
+        seconds: end - start,
+      };
+    },
+  );
+}
+
+async function measureWhole(path: string, context: FormatContext): Promise<Part> {
+  const [whole] = await measure([path], context);
+  assert(whole !== undefined, 'every file is measured');
+  return whole;
 }
 
 /** The results that have been measured, by their names, which contain their hashes. After a restart, they are measured again. */
 const measured = new WeakMap<SplitFile, Map<string, Part>>();
 
+/** If `picture` names a file, the same process copies the picture of the first piece to it. */
 async function measureParts(
   pieces: readonly string[],
   split: SplitFile,
   context: FormatContext,
+  picture?: string,
 ): Promise<readonly Part[]> {
   const known = measured.get(split) ?? new Map<string, Part>();
   measured.set(split, known);
-  for (const left = pieces.filter((name) => !known.has(name)); left.length > 0;) {
-    const names = left.splice(0, inputsPerProcess);
-    for (const [at, part] of (await measure(names, context)).entries()) known.set(names[at] ?? '', part);
+  const due = pieces.filter((name, at) => !known.has(name) || (at === 0 && picture !== undefined));
+  for (let from = 0; from < due.length; from += inputsPerProcess) {
+    const names = due.slice(from, from + inputsPerProcess);
+    const batch = await measure(names, context, from === 0 ? picture : undefined);
+    for (const [at, part] of batch.entries()) known.getOrInsert(names[at] ?? '', part);
   }
   const parts = pieces.flatMap((name) => known.get(name) ?? []);
   const [one = '', other] = new Set(parts.filter(({ frames }) => frames > 0).map(({ description }) => description));

@@ -21,8 +21,8 @@ export interface SandboxPaths {
   readonly hidden: string;
   /** A path out of the process's reach, for the file that `hasStarted` reads. */
   readonly status?: string;
-  /** The process is Skein's own, and need not wait until the owner's private files in the system's folders are found. */
-  readonly isSelfTest?: boolean;
+  /** Set if the process is Skein's own, which need not wait until the owner's private files in the system's folders are found. */
+  readonly ownUse?: 'self-test' | 'inspection';
 }
 
 /** An installed program that cannot start in the sandbox. */

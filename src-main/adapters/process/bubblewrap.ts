@@ -178,7 +178,7 @@ async function selfTest(idLimit: number | null): Promise<SandboxFlaw | null> {
       cwd: temporary,
       env: { PATH: process.env['PATH'] ?? '' },
     };
-    const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder, isSelfTest: true };
+    const paths = { temporary, sharedMemory: temporary, files: [], hidden: folder, ownUse: 'self-test' } as const;
     const { argv, ...outside } = await wrapCommand(request, paths, 'none', idLimit);
     const [program = '', ...args] = argv;
     // The wrappers ignore SIGTERM.

@@ -33,7 +33,16 @@ const surveyor = new Surveyor();
 const survey = (tools: SandboxToolMounts): Promise<Survey> => surveyor.survey(scannedFolders(), tools);
 
 /** A failure shows when a task needs the scan. */
-export const prepareMounts = (): void => void surveyor.scanAll(scannedFolders()).catch(() => undefined);
+export const prepareMounts = (): void =>
+  void homeTools()
+    .then(survey)
+    .catch(() => undefined);
+
+/** Only a task's sandbox must have current masks. A submission waits for the inspection of its program, which must not take a scan. */
+async function surveyFor(ownUse: SandboxPaths['ownUse'], tools: SandboxToolMounts): Promise<Survey> {
+  if (ownUse === 'self-test') return { data: [], masks: [] };
+  return ownUse === 'inspection' ? surveyor.latest(scannedFolders(), tools) : survey(tools);
+}
 
 function scannedFolders(): readonly string[] {
   const mounted = [...(systemEntries ??= findSystemEntries())].filter(([, { type }]) => type !== 'link');
@@ -90,14 +99,14 @@ interface NameLookup {
 /** All options that mount something, in the order that they need. */
 export async function mountOptions(
   { cwd, folders = [cwd], mounts = [], root }: Pick<ProcessRequest, 'cwd' | 'folders' | 'mounts' | 'root'>,
-  { temporary, varTemporary, sharedMemory, files, hidden, isSelfTest }: SandboxPaths,
+  { temporary, varTemporary, sharedMemory, files, hidden, ownUse }: SandboxPaths,
   { network, resolver }: NameLookup,
 ): Promise<readonly string[]> {
   const tools = await homeTools();
   const devices = readdirSync('/dev')
     .filter((name) => gpuDevices.test(name))
     .map((name) => `/dev/${name}`);
-  const { data, masks } = isSelfTest ? { data: [], masks: [] } : await survey(tools);
+  const { data, masks } = await surveyFor(ownUse, tools);
   const hiddenPaths = [...new Set([realpathSync.native(hidden), hidden])];
   const covering = [...hiddenPaths, ...folders, ...mounts.map(({ path }) => path)];
   const masked = masks.filter((path) => !isInAny(path, covering)).flatMap(maskFor);

@@ -33,7 +33,7 @@ export async function programObstacle(program: string): Promise<Omit<UnusablePro
   try {
     const temporary = join(hidden, 'own');
     await mkdir(temporary);
-    const paths = { temporary, sharedMemory: temporary, files: [], hidden };
+    const paths = { temporary, sharedMemory: temporary, files: [], hidden, ownUse: 'inspection' } as const;
     const mounts = await mountOptions({ cwd: temporary }, paths, { network: false, resolver: [] });
     const args = ['--unshare-all', '--die-with-parent', '--cap-drop', 'ALL', ...mounts, '--', '/bin/sh', '-c', inspect];
     const env = { PATH: process.env['PATH'], LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] };

@@ -14,30 +14,42 @@ export interface Survey {
 
 const dataFolder = '/var/lib';
 
+const toolFoldersOf = ({ mounts }: SandboxToolMounts): readonly string[] =>
+  mounts.flatMap(([path, mount]) => (mount === 'shown' ? [path] : []));
+
 export class Surveyor {
   readonly #scans = new RecentScans();
   readonly #data = new WeakMap<FolderScan, Promise<readonly string[]>>();
   /** Kept, because every task asks. */
-  #last: { readonly sources: readonly object[]; readonly survey: Survey } | undefined;
+  #last: { readonly sources: readonly object[]; readonly tools: string; readonly survey: Survey } | undefined;
 
   /** Throws a FailureError. */
   async survey(system: readonly string[], tools: SandboxToolMounts): Promise<Survey> {
-    const toolFolders = tools.mounts.flatMap(([path, mount]) => (mount === 'shown' ? [path] : []));
-    const [ofSystem, ofTools] = await Promise.all([this.scanAll(system), this.scanAll(toolFolders)]);
+    const toolFolders = toolFoldersOf(tools);
+    const [ofSystem, ofTools] = await Promise.all([this.#scanAll(system), this.#scanAll(toolFolders)]);
     const linked = await Promise.all(ofSystem.map((scan) => this.#data.getOrInsertComputed(scan, linkedData)));
     const data = outermost(linked.flat()).filter((path) => !system.some((folder) => isWithin(path, folder)));
-    const scans = [...ofSystem, ...ofTools, ...(await this.scanAll(data))];
+    const scans = [...ofSystem, ...ofTools, ...(await this.#scanAll(data))];
     const sources = [tools, ...scans];
     const last = this.#last;
     if (last?.sources.length === sources.length && sources.every((it, at) => it === last.sources[at]))
       return last.survey;
     const paths = scans.flatMap(({ privatePaths }) => privatePaths).filter((path) => !tools.isMasked(path));
     const survey = { data, masks: fewMasks(paths, [...system, ...toolFolders, ...data]) };
-    this.#last = { sources, survey };
+    this.#last = { sources, tools: toolFolders.join('\0'), survey };
     return survey;
   }
 
-  scanAll(folders: readonly string[]): Promise<readonly FolderScan[]> {
+  /** The last survey of these tools, however old. It is renewed in the background if that is due. Throws a FailureError. */
+  async latest(system: readonly string[], tools: SandboxToolMounts): Promise<Survey> {
+    const next = this.survey(system, tools);
+    if (this.#last?.tools !== toolFoldersOf(tools).join('\0')) return next;
+    // A failure shows when a task needs the survey.
+    next.catch(() => undefined);
+    return this.#last.survey;
+  }
+
+  #scanAll(folders: readonly string[]): Promise<readonly FolderScan[]> {
     return Promise.all(folders.map((folder) => this.#scans.of(folder)));
   }
 }

@@ -153,6 +153,8 @@ export interface IncomingBlob extends PiecedBlob {
 export interface ContentStore {
   readonly statReader: TreeReader;
   readonly userFiles: UserFiles;
+  /** Starts, in the background, what the first file would wait for. */
+  prepare(): void;
   /** A blob that only ever had `task-input` pins is a cached copy, which no record of this machine needs. */
   hold(purpose?: 'task-input'): BlobPin;
   /**

@@ -141,6 +141,7 @@ class FileContentStore implements ContentStore {
   readonly reuseTaskFolder: ContentStore['reuseTaskFolder'] = batchPerTick((passings) =>
     this.#pool.run({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
   );
+  readonly prepare = (): void => this.#pool.prepare();
   readonly userFiles: UserFiles;
   readonly #output: BlobOutput;
   /** Large blobs that were verified on arrival since the node started. */

@@ -60,6 +60,13 @@ export class FileWorkerPool {
     }) as Promise<FileWorkerResults[Type]>;
   }
 
+  /** Starts a thread ahead of the first request. */
+  prepare(): void {
+    if (this.#threads.length > 0) return;
+    this.#start().worker.unref();
+    this.#stopWhenIdle();
+  }
+
   /** Computes a SHA-256 digest. */
   digest(bytes: Uint8Array<SharedArrayBuffer>): Promise<Uint8Array> {
     return this.run({ type: 'digest', bytes });
@@ -97,7 +104,12 @@ export class FileWorkerPool {
     if (reply.ok) asked.resolve(reply.value);
     else asked.reject(deserializeError(reply.error));
     if (asked.thread.asked === 0) asked.thread.worker.unref();
-    if (this.#pending.size === 0) this.#idleTimer = setTimeout(() => this.#stopAll(), idleMs).unref();
+    if (this.#pending.size === 0) this.#stopWhenIdle();
+  }
+
+  #stopWhenIdle(): void {
+    if (this.#idleTimer !== null) clearTimeout(this.#idleTimer);
+    this.#idleTimer = setTimeout(() => this.#stopAll(), idleMs).unref();
   }
 
   #stopAll(): void {

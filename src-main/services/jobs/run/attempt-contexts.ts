@@ -120,6 +120,7 @@ export class AttemptContexts {
     const { sandboxPolicy, self, replica, runner, gpus, workspaces, environments, programs } = this.#options;
     const { work } = attempt;
     this.#options.prepareRunner();
+    common.store.prepare();
     // The runner for package installers, which work in the folder `root`.
     const runnerIn = (root: string): Pick<ProcessRunner, 'start'> => {
       if (work.submitter === self) return gpus.wrapRunner(runner);

@@ -1,6 +1,6 @@
 /** Detects that another process is still writing a file that Skein is about to read. */
-import { fstatSync, statSync } from 'node:fs';
-import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
+import { fstatSync, lstatSync, readlinkSync, statSync } from 'node:fs';
+import { readdir, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../../shared/domain/file-name-encoding.ts';
 import { hasSameSizeAndTime, stampOfStats, type SizeAndTime } from '../../shared/domain/file-stamp.ts';
@@ -91,18 +91,24 @@ export async function openForWriting(
 ): Promise<readonly string[]> {
   if (files.length === 0 || !detectsOpenFiles) return [];
   const wanted = new Map(files.map(({ absolute }) => [readableName(absolute), absolute]));
-  const found: string[] = [];
-  const check = async (descriptor: string): Promise<void> => {
-    const path = wanted.get(await readlink(descriptor));
-    // The permissions of the link show the mode in which the file was opened. Editors and databases that merely keep a file open
-    // can also read it, so only write-only counts.
-    if (path !== undefined && ((await lstat(descriptor)).mode & (access === 'any' ? 0o200 : 0o600)) === 0o200)
-      found.push(path);
+  const writtenThrough = (descriptor: string): string[] => {
+    try {
+      const path = wanted.get(readlinkSync(descriptor));
+      // The permissions of the link show the mode in which the file was opened. Editors and databases that merely keep a file open
+      // can also read it, so only write-only counts.
+      return path !== undefined && (lstatSync(descriptor).mode & (access === 'any' ? 0o200 : 0o600)) === 0o200
+        ? [path]
+        : [];
+    } catch {
+      // The descriptor has been closed.
+      return [];
+    }
+  };
+  // The links are read synchronously: that touches no disk, and waking a thread for each would take several times as long.
+  const writtenBy = async (pid: string): Promise<string[]> => {
+    const descriptors = await readdir(`/proc/${pid}/fd`).catch(() => []);
+    return descriptors.flatMap((fd) => writtenThrough(`/proc/${pid}/fd/${fd}`));
   };
   const processes = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
-  for (const pid of processes) {
-    const descriptors = await readdir(`/proc/${pid}/fd`).catch(() => []);
-    await Promise.allSettled(descriptors.map((fd) => check(`/proc/${pid}/fd/${fd}`)));
-  }
-  return found;
+  return (await Promise.all(processes.map(writtenBy))).flat();
 }

@@ -12,7 +12,8 @@ import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { namesInBraces } from '../../common/placeholders.ts';
 import { unreachableReason } from './unreachable-reason.ts';
-import { narrowToFirstWaitingTask, decisiveObstacle, placementOf, workersOf } from './jobs-view.ts';
+import { narrowToFirstWaitingTask, decisiveObstacle, workersOf } from './jobs-view.ts';
+import { SharedJobFacts } from './shared-job-facts.ts';
 import { probePlacementOutlook, type OutlookDependencies } from './executable-probe.ts';
 import { findUnmetRequirements, toSentence } from './unmet-requirements.ts';
 import { formatAttemptOutcome, stateName } from './attempt-outcome.ts';
@@ -41,7 +42,7 @@ export interface ExplainDependencies extends OutlookDependencies, StatusSources 
 export async function explain(peer: ExplainDependencies, logged: Job, index: number | null): Promise<Explanation> {
   const job = await withProbedExecutables(peer, logged);
   const { tasks } = peer.replica.state();
-  const view = placementOf(peer, job);
+  const view = new SharedJobFacts(peer).placementOf(job);
   const task = index !== null || job.taskCount === 1 ? tasks.task(job.id, index ?? 0) : null;
   const narrowed = task === null ? narrowToFirstWaitingTask(peer, job) : narrowJobToTask(job, task.index);
   const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;

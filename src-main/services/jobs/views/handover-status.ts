@@ -18,6 +18,7 @@ import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { TaskQuestions } from '../../files/view/task-questions.ts';
 import type { CopyDelays } from '../inputs/copy-delays.ts';
 import { inputReplicaCandidates } from '../inputs/input-copies.ts';
+import { SharedJobFacts } from './shared-job-facts.ts';
 import type { PhaseSources } from './task-phases.ts';
 
 export interface HandoverDependencies extends PhaseSources {
@@ -36,13 +37,17 @@ const needed = (why: Text): HandoverStatus => ({
 const done = (): HandoverStatus => ({ state: 'done', words: msg('status.mayCloseMachine') });
 
 /** Whether an unfinished local job would continue if this machine were shut down now. */
-export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverStatus {
+export function handoverStatus(
+  peer: HandoverDependencies,
+  job: Job,
+  shared = new SharedJobFacts(peer),
+): HandoverStatus {
   const status = statusOfSentFiles(peer, job, new Set());
   if (status === undefined) return status;
   const { view } = peer.delivery.inputRulesOf(job.id);
   if (job.spec.needsView !== true && view === undefined) return status;
   const isProject = fileModeOf(job.spec).sendsFolder && view?.isProjectAnswered !== true;
-  const offer = !isProject && status.state !== 'needed' && isReplaceable(peer, job) && { maySendFolder: true };
+  const offer = !isProject && status.state !== 'needed' && isReplaceable(peer, job, shared) && { maySendFolder: true };
   if (status.state !== 'done') return { ...status, ...offer };
 
   if (peer.taskQuestions.open(job.id).length > 0) return needed(msg('status.awaitsAnswerHere'));
@@ -54,7 +59,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job): HandoverSt
 }
 
 /** Whether the job can be cancelled, and its unfinished tasks be submitted as a new one, without harm to them or to another job. */
-function isReplaceable(peer: HandoverDependencies, job: Job): boolean {
+function isReplaceable(peer: HandoverDependencies, job: Job, shared: SharedJobFacts): boolean {
   const { id, spec, counts, arranged } = job;
   // A task that may race has no lock, state or message, and no promise to start only once.
   const isOrdinary = traitsOf(spec).whyNoRace === null;
@@ -65,9 +70,7 @@ function isReplaceable(peer: HandoverDependencies, job: Job): boolean {
   )
     return false;
   if (!isOrdinary || peer.delivery.inputRulesOf(id).workflowStartedAt !== undefined) return false;
-  const dependsOnIt = (other: Job): boolean =>
-    jobDependenciesOf(other.spec).some((dependency) => dependency.job === id);
-  return ![...peer.replica.state().tasks.unfinishedJobs()].some(dependsOnIt);
+  return !shared.hasDependents(id);
 }
 
 /** Leaves aside the files that tasks fetch on demand. */

@@ -3,6 +3,7 @@ import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { Unrendered } from '../../../../shared/language/message.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { isolated, jobRow, type JobListDependencies } from './job-list.ts';
+import { SharedJobFacts } from './shared-job-facts.ts';
 import { listedJobs } from '../../common/name-resolution.ts';
 
 /** How many cached views of ended jobs are rebuilt per refresh. */
@@ -36,13 +37,14 @@ export class JobListCache {
     const jobs = listedJobs(peer.replica.state());
     const from = this.#cursor >= jobs.length ? 0 : this.#cursor;
     this.#cursor = from + refreshBatchSize;
+    const shared = new SharedJobFacts(peer);
     const views = jobs.map((job, at) => {
       const cached = this.#views.get(job.id);
       const isInBatch = at >= from && at < this.#cursor;
       const source = isolated(peer, job, () => peer.jobInfo.sourceOf(job));
       const isDue = isInBatch || !isDeepStrictEqual(cached?.source, source);
       if (cached !== undefined && isSettled(cached, job) && !isDue) return cached;
-      const view = jobRow(peer, job);
+      const view = jobRow(peer, job, shared);
       if (cached !== undefined && isDeepStrictEqual(view, cached)) return cached;
       this.#views.set(job.id, view);
       return view;

@@ -2,6 +2,7 @@
  * Builds the rows of every list of jobs. A bug that concerns one job must not hide the others, nor keep the user from cancelling or
  * deleting that job. So whatever a view of several jobs computes for one of them goes through `isolated`.
  */
+import * as z from 'zod/mini';
 import { jobSchema, type Job as JobView } from '../../../../shared/contract/job-views.ts';
 import { kindOfState } from '../../../../shared/contract/task-status.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
@@ -13,6 +14,7 @@ import type { Logger } from '../../../ports/logger.ts';
 import { listedJobs } from '../../common/name-resolution.ts';
 import { countUnfinished } from './job-status.ts';
 import { jobView, loggedFields, type JobViewDependencies } from './jobs-view.ts';
+import { SharedJobFacts } from './shared-job-facts.ts';
 
 export interface JobListDependencies extends JobViewDependencies {
   readonly logger: Logger;
@@ -33,15 +35,19 @@ export function isolated<Value>({ logger }: JobListDependencies, job: Job, compu
   }
 }
 
-export const jobsView = (peer: JobListDependencies): { jobs: Unrendered<JobView>[] } => ({
-  jobs: listedJobs(peer.replica.state()).map((job) => jobRow(peer, job)),
-});
+export function jobsView(peer: JobListDependencies): { jobs: Unrendered<JobView>[] } {
+  const shared = new SharedJobFacts(peer);
+  return { jobs: listedJobs(peer.replica.state()).map((job) => jobRow(peer, job, shared)) };
+}
+
+let compiledJobSchema: typeof jobSchema | undefined;
 
 /** A job's view for a list. It is validated here, because the API would refuse the whole list for one invalid row. */
-export function jobRow(peer: JobListDependencies, job: Job): Unrendered<JobView> {
+export function jobRow(peer: JobListDependencies, job: Job, shared = new SharedJobFacts(peer)): Unrendered<JobView> {
   const validView = (): Unrendered<JobView> => {
-    const view = jobView(peer, job);
-    jobSchema.parse(english(view));
+    const view = jobView(peer, job, shared);
+    compiledJobSchema ??= z.compile(jobSchema);
+    compiledJobSchema.parse(english(view));
     return view;
   };
   return isolated(peer, job, validView) ?? rowFromLog(peer, job);

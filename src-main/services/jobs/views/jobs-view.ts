@@ -58,6 +58,7 @@ import { bottleneckOf } from './job-bottleneck.ts';
 import { adviceForSuspended, jobObstacle } from './job-obstacle.ts';
 import { unconfirmedAttempts } from './machine-work.ts';
 import { releaseRefusal } from './release-refusal.ts';
+import { SharedJobFacts } from './shared-job-facts.ts';
 import { readJobStatus, readTaskStatus, type StatusSources } from './status-facts.ts';
 import { findUnmetRequirements } from './unmet-requirements.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
@@ -83,10 +84,15 @@ export interface JobViewDependencies extends WaitReasonDependencies, StatusSourc
 }
 
 /** Lists use `jobRow` instead, which cannot fail. */
-export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer, job)): Unrendered<JobView> {
+export function jobView(
+  peer: JobViewDependencies,
+  job: Job,
+  shared = new SharedJobFacts(peer),
+  wait = waitOf(peer, job, shared),
+): Unrendered<JobView> {
   const unreachable = unreachableReason(peer, job);
   const unconfirmed = unconfirmedAttempts(peer, job);
-  const status = readJobStatus(peer, job, wait.reason);
+  const status = readJobStatus(peer, job, wait.reason, unreachable);
   const advice = status.kind === 'suspended' ? adviceForSuspended(peer, job, status.activeOn) : wait.obstacle?.advice;
   const isHeldAutomatically = job.arranged?.automatic === true && releaseRefusal(peer, job) !== null;
   return {
@@ -99,7 +105,7 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
     reason: status.text,
     hint: (unreachable?.hint ?? hintFor(peer, job, advice)) || undefined,
     advice,
-    handover: handoverStatus(peer, job),
+    handover: handoverStatus(peer, job, shared),
     transfer: peer.transferProgress.progressOf(job.id, null) ?? undefined,
     endsAt: peer.etaEstimator.endOf(job) ?? undefined,
     delivery: deliveryOf(peer, job),
@@ -196,10 +202,11 @@ export function jobDetail(
   manifest: JobManifest | null,
 ): Unrendered<JobDetail> {
   const found = tasksOnPage(peer, job, page);
-  const wait = waitOf(peer, job);
+  const shared = new SharedJobFacts(peer);
+  const wait = waitOf(peer, job, shared);
   // Unless each task has its own machine, all wait for the same reason.
   const waitReason = job.spec.eachMachine === true ? undefined : wait.reason;
-  const view = jobView(peer, job, wait);
+  const view = jobView(peer, job, shared, wait);
   return {
     job: view,
     ...(page.isBrief !== true && { ...bottleneckOf(peer, job, view.reason), ...solvedPackages(manifest) }),
@@ -248,12 +255,6 @@ function hintFor(peer: JobViewDependencies, job: Job, advice: UnschedulableReaso
     return msg('status.lastError', { name: nodeRef(peer.membership, last).name, reason: storedText(outcome.reason) });
   return steps;
 }
-
-/** The scheduler's placement view for this job. */
-export const placementOf = ({ jobs: { view } }: { readonly jobs: JobManager }, job: Job): PlacementView => ({
-  ...view.placement(),
-  workers: view.workers(job),
-});
 
 /** The workers that are considered for a job. */
 export const workersFor = (peer: { readonly jobs: JobManager }, job: Job): readonly Worker[] =>
@@ -309,17 +310,21 @@ function whyLocked(peer: WaitReasonDependencies, job: Job): Text | null {
 /** Explains in one sentence why a job's waiting tasks are unassigned; empty if none is waiting. */
 export const whyWaiting = (peer: WaitReasonDependencies, job: Job): Text => waitOf(peer, job).reason;
 
-function waitOf(peer: WaitReasonDependencies, wholeJob: Job): { reason: Text; obstacle: UnschedulableReason | null } {
+function waitOf(
+  peer: WaitReasonDependencies,
+  wholeJob: Job,
+  shared = new SharedJobFacts(peer),
+): { reason: Text; obstacle: UnschedulableReason | null } {
   if (wholeJob.counts.waiting === 0) return { reason: '', obstacle: null };
   const notReady = whyNotReady(peer, wholeJob);
   if (notReady !== null) return { reason: notReady, obstacle: null };
   const job = narrowToFirstWaitingTask(peer, wholeJob);
-  const workers = workersFor(peer, job);
-  const obstacle = jobObstacle(peer, job, workers);
+  const placement = shared.placementOf(job);
+  const obstacle = jobObstacle(peer, job, placement.workers);
   const locked = whyLocked(peer, job);
-  if (locked === null) return { reason: whyUnplaced(peer, job, workers, obstacle), obstacle };
+  if (locked === null) return { reason: whyUnplaced(peer, job, placement, obstacle), obstacle };
   if (obstacle === null) return { reason: locked, obstacle };
-  const reason = msg('status.twoReasons', { first: whyUnplaced(peer, job, workers, obstacle), second: locked });
+  const reason = msg('status.twoReasons', { first: whyUnplaced(peer, job, placement, obstacle), second: locked });
   return { reason, obstacle: { ...obstacle, reason } };
 }
 
@@ -327,25 +332,26 @@ function waitOf(peer: WaitReasonDependencies, wholeJob: Job): { reason: Text; ob
 function whyUnplaced(
   peer: WaitReasonDependencies,
   job: Job,
-  workers: readonly Worker[],
+  placement: PlacementView,
   obstacle: UnschedulableReason | null,
 ): Text {
+  const { workers } = placement;
   const state = peer.replica.state();
   const unschedulable = findUnmetRequirements(peer, job);
   if (unschedulable !== null) return unschedulable.reason;
   const availability = describeExecutableAvailability(job, workers);
   if (availability !== '' && obstacle?.advice === undefined) return availability;
   if (obstacle !== null) return obstacle.reason;
-  const reservation = describeReservation(placementOf(peer, job), job);
+  const reservation = describeReservation(placement, job);
   if (reservation !== null) return reservation;
 
   const eligible = workers.filter((worker) => whyIneligible(job, worker) === null);
   const taken = (worker: Worker): TaskResources => state.tasks.takenOn(worker.node);
-  if (eligible.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(peer, job);
+  if (eligible.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(placement, job);
   const machines = msg('status.eligibleMachines', {
     machines: eligible.length === 1 ? 'machine' : msg('status.machineCount', { count: eligible.length }),
   });
-  if (waitsForMemory(placementOf(peer, job), job)) {
+  if (waitsForMemory(placement, job)) {
     const limits = liveCount(job.counts) === 0 ? null : describeMemoryLimits(job, eligible);
     return limits === null ? msg('status.memoryTaken', { machines }) : msg('status.memoryAllows', { limits });
   }
@@ -354,8 +360,8 @@ function whyUnplaced(
     : msg('status.resourcesTaken', { machines });
 }
 
-function formatFasterMachine(peer: WaitReasonDependencies, job: Job): Text {
-  const sooner = findAwaitedFasterWorker(placementOf(peer, job), job);
+function formatFasterMachine(placement: PlacementView, job: Job): Text {
+  const sooner = findAwaitedFasterWorker(placement, job);
   return sooner === null ? '' : msg('status.fasterMachineExpected', { machine: sooner });
 }
 

@@ -40,7 +40,7 @@ export function readTaskStatus(
   });
 }
 
-export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): Unrendered<JobStatus> {
+export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text, unreachable = unreachableReason(peer, job)): Unrendered<JobStatus> {
   const { tasks } = peer.replica.state();
   const phases = phasesOfJob(peer, job);
   const [first] = phases.values();
@@ -54,7 +54,7 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
     state: shownStateOf(tasks, job),
     phases: [...phases.values()],
     waitReason,
-    obstacle: unreachableReason(peer, job)?.reason ?? delivery?.error ?? '',
+    obstacle: unreachable?.reason ?? delivery?.error ?? '',
     memoryWait: memoryWait ?? '',
     timeLeft: peer.etaEstimator.format(job),
     outcome: onlyTask === null ? '' : readTaskStatus(peer, job, onlyTask).text,

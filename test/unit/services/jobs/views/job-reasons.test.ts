@@ -1,14 +1,16 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { SkeinClient } from '../../../../../shared/contract/client.ts';
 import { tasksLeft } from '../../../../../shared/contract/drain-machine.ts';
-import { lockName } from '../../../../../shared/domain/ids.ts';
+import { jobId, lockName } from '../../../../../shared/domain/ids.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { systemClock } from '../../../../../src-main/adapters/system/system-clock.ts';
 import { placementViewOf } from '../../../../../src-main/core/state-machine/state.ts';
 import { findBottleneck } from '../../../../../src-main/core/tasks/bottleneck.ts';
 import { explain, type ExplainDependencies } from '../../../../../src-main/services/jobs/views/explain-job.ts';
 import { bottleneckOf } from '../../../../../src-main/services/jobs/views/job-bottleneck.ts';
-import { jobView, type JobViewDependencies } from '../../../../../src-main/services/jobs/views/jobs-view.ts';
+import { jobsView, type JobListDependencies } from '../../../../../src-main/services/jobs/views/job-list.ts';
+import { jobView } from '../../../../../src-main/services/jobs/views/jobs-view.ts';
+import { SharedJobFacts } from '../../../../../src-main/services/jobs/views/shared-job-facts.ts';
 import { Log, machine, run } from '../../../core/state-machine/harness.ts';
 
 let log: Log;
@@ -38,15 +40,39 @@ const peerWith = (hints = {}) =>
     taskActivities: { activityOf: () => 'running', runningCountOf: () => 0 },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [], inputRulesOf: () => ({}) },
     clock: systemClock,
-    jobInfo: { sourceOf: none },
+    jobInfo: { sourceOf: () => undefined },
     etaEstimator: { format: () => '', endOf: none },
     transferProgress: { progressOf: none },
     progress: { progressOf: none },
     taskQuestions: { open: () => [], refusalOf: none },
     absentInputs: { reasonOf: none },
-  }) as unknown as ExplainDependencies & JobViewDependencies;
+  }) as unknown as ExplainDependencies & JobListDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));
 const explained = async (peer = peerWith()) => english((await explain(peer, log.job(1), null)).sentence);
+
+it('gives each job of a list its own reason, and the next list the reasons that hold then', () => {
+  const peer = peerWith();
+  const listed = () => english(jobsView(peer).jobs).toSorted((one, other) => one.id - other.id);
+  log.submit(1, { lock: lockName('scope') });
+  log.submit(1);
+  const before = listed();
+  expect(before).toEqual([shown(peer, 1), shown(peer, 2)]);
+
+  log.open('cleo');
+  log.lock('scope', 'cleo');
+  const after = listed();
+  expect(after).toEqual([shown(peer, 1), shown(peer, 2)]);
+  expect(after[0]?.reason).toContain('the lock scope is held by cleo');
+  expect(after[1]?.reason).not.toContain('scope');
+  expect(after[1]?.reason).not.toBe(before[1]?.reason);
+});
+
+it('knows which jobs an unfinished job depends on', () => {
+  log.submit(1);
+  log.submit(1, { after: ['1:succeeded'] });
+  const shared = new SharedJobFacts(peerWith());
+  expect([1, 2].map((id) => shared.hasDependents(jobId(id)))).toEqual([true, false]);
+});
 
 it('names a paused machine as well as a held lock', () => {
   log.open('cleo', 0);

@@ -66,7 +66,7 @@ household (Linux):
   --keep FOLDER         keep homes, logs and observations there
   --checkout FOLDER     (also load) run the node and CLI of another clone, for comparison
 speedup (Linux, root):
-  --checkout FOLDER     also run the built Skein of another clone, and compare the two
+  --checkout FOLDER     (also tasks) also run the built Skein of another clone, and compare the two
   --link LIST           rates of the links in Mbit/s (default 50,200,1000)
   --contenders LIST     of ${contenderNames.join(', ')} (default: all)
   --keep FOLDER         keep inputs, logs and attempt lists there; a run without xargs reuses its earlier results
@@ -282,6 +282,7 @@ function tasksOptions(values: Values, names: readonly TaskRow[]): TasksOptions {
     limitMs: 1_000 * count(values, 'limit'),
     sharePercent: values.share === undefined ? null : count(values, 'share'),
     profiles: values.profile === undefined ? null : resolve(values.profile),
+    checkout: lanFolders(values).checkout,
   };
 }
 

@@ -9,6 +9,11 @@ export const taskRowNames = [
   'three-machines',
   'environment',
   'small-files',
+  'in-order',
+  'in-order-by-itself',
+  'arrived',
+  'ps-ended',
+  'ps-waiting',
 ] as const;
 export const splitRowNames = ['film', 'pipe'] as const;
 const projectRowNames = ['edit-medium', 'edit-large', 'first-medium', 'first-large', 'items', 'items-memory'] as const;
@@ -27,4 +32,6 @@ export interface TasksOptions {
   readonly sharePercent: number | null;
   /** Folder for CPU profiles of the node processes, or null for no profiling. */
   readonly profiles: string | null;
+  /** Another clone, already built, whose Skein takes turns with this one. */
+  readonly checkout: string | undefined;
 }

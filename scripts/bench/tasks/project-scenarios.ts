@@ -52,7 +52,7 @@ const list = here(`--each-file 'items/*.in' -- sh -c 'cksum "$0" > "\${0%.in}.su
 const checkList = `cd project-*; test $(ls items/*.sum | wc -l) = ${itemCount} && rm items/*.sum`;
 
 export const projectScenarios: Readonly<Record<ProjectRow, TaskScenario>> = {
-  'edit-medium': edit('5,000 files', medium, 2),
+  'edit-medium': edit('5,000 files', medium, 1.5),
   'edit-large': edit('30,000 files and 13,000 folders', large, 1.5),
   'first-medium': firstRun('5,000 files', medium),
   'first-large': firstRun('30,000 files', large),
@@ -60,7 +60,7 @@ export const projectScenarios: Readonly<Record<ProjectRow, TaskScenario>> = {
     label: `${itemCount} items in 5,000 files, processor time`,
     isCommand: false,
     measure: 'processor',
-    warmsUp: true,
+    warmUps: 1,
     prepare: medium,
     skein: list,
     rivals: {

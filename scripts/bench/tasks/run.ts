@@ -2,7 +2,7 @@
  * Task benchmark: times CLI commands and jobs of many short tasks, compared with ssh (through a private sshd), GNU
  * Parallel and xargs.
  */
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSystemTool } from '../../tools/system-tools.ts';
@@ -21,9 +21,8 @@ import { builtNode, profilingEnvironment } from '../skein-under-test.ts';
 import { renderTable } from '../report-table.ts';
 import type { TaskRow, TasksOptions } from './options.ts';
 import { fileCount, taskScenarios, slots } from './scenarios.ts';
-import { own, rivalNames, type RivalName, singleMachineName, type TaskScenario } from './task-scenario.ts';
-import { peakRssMegabytes } from '../files/node-probes.ts';
-import { machineBusySeconds } from '../resource-usage.ts';
+import { checkoutName, own, rivalNames, type RivalName, singleMachineName } from './task-scenario.ts';
+import { measureTurn } from './measure-turn.ts';
 import { CpuQuotas } from '../cpu-quotas.ts';
 import { taskReportRows, type TaskResults } from './targets.ts';
 
@@ -32,6 +31,7 @@ const commandRounds = 20;
 /** The executables that each competitor needs, with their Debian packages. */
 const needs: Readonly<Record<RivalName, Readonly<Record<string, string>>>> = {
   [singleMachineName]: {},
+  [checkoutName]: {},
   ssh: { sshd: 'openssh-server', ssh: 'openssh-client' },
   'GNU Parallel': { parallel: 'parallel', rsync: 'rsync' },
   Dask: { 'dask-scheduler': 'python3-distributed' },
@@ -53,19 +53,25 @@ export async function runTasks(options: TasksOptions): Promise<number> {
       );
     await builtNode();
     const shares = options.sharePercent === null ? null : new CpuQuotas(options.sharePercent);
-    for (const [isSingle, names] of Map.groupBy(options.rows, (row) => taskScenarios[row].isSingle === true)) {
+    for (const [layout, names] of Map.groupBy(options.rows, swarmLayoutOf)) {
+      const machines = names.some((row) => taskScenarios[row].isSingle) ? ['one'] : ['one', 'two', 'three'];
+      const insideOf = (name: string) => shares?.inside(name) ?? [];
+      logProgress(`bench: a swarm for ${layout}`);
       cleanup.swarmTakesOver();
-      const swarm = await createSwarm(
-        isSingle ? ['one'] : ['one', 'two', 'three'],
-        (name) => shares?.inside(name) ?? [],
-        options.profiles,
-      );
-      const bench = { options, folder, swarm, sshd: servers[0], missing, results };
+      const swarm = await createSwarm(await builtNode(), machines, insideOf, options.profiles);
+      const versions: Version[] = [{ who: own, program, swarm }];
+      const bench = { options, folder, swarm, versions, sshd: servers[0], missing, results };
       try {
+        if (options.checkout !== undefined)
+          versions.push({
+            who: checkoutName,
+            program: join(options.checkout, 'scripts/skein.cjs'),
+            swarm: await createSwarm(join(options.checkout, 'out/node/main.js'), machines, insideOf, null),
+          });
         for (const row of names) await runRecordingFailure(results, row, () => measure(row, bench));
       } finally {
         cleanup.swarmIsGone();
-        await swarm.dispose();
+        for (const version of versions) await version.swarm.dispose();
         shares?.remove();
       }
     }
@@ -74,12 +80,19 @@ export async function runTasks(options: TasksOptions): Promise<number> {
   return results.failed.length === 0 ? 0 : 1;
 }
 
+/** Rows with the same layout share a swarm. */
+function swarmLayoutOf(row: TaskRow): string {
+  const { addJobs, isSingle } = taskScenarios[row];
+  if (addJobs !== undefined) return row;
+  return isSingle === true ? 'one machine' : 'three machines';
+}
+
 async function createSwarm(
+  program: string,
   machines: readonly string[],
   insideOf: (name: string) => readonly string[],
   profiles: string | null,
 ): Promise<LocalSwarm> {
-  const program = await builtNode();
   const flags = ['--log-level', 'warn', '--slots', String(slots)];
   const build = (name: string, home: string): NodeProcess =>
     new NodeProcess({
@@ -93,10 +106,18 @@ async function createSwarm(
   return LocalSwarm.found({ name: 'tasks', machines, build });
 }
 
+/** The command line and the swarm of one version of Skein. */
+interface Version {
+  readonly who: string;
+  readonly program: string;
+  readonly swarm: LocalSwarm;
+}
+
 interface Bench {
   readonly options: TasksOptions;
   readonly folder: string;
   readonly swarm: LocalSwarm;
+  readonly versions: readonly Version[];
   readonly sshd: Sshd | undefined;
   readonly missing: readonly MissingTool[];
   readonly results: TaskResults;
@@ -104,60 +125,50 @@ interface Bench {
 
 /** Alternates between the systems in each round, so that background noise affects all alike. */
 async function measure(name: TaskRow, bench: Bench): Promise<void> {
-  const { options, folder, results, swarm } = bench;
+  const { options, folder, results, swarm, versions } = bench;
   const row = taskScenarios[name];
   const rounds = row.isCommand ? commandRounds : options.rounds;
   logProgress(`bench: ${name}, ${rounds} turns`);
-  const home = ['env', `SKEIN_HOME=${swarm.nodes[0]?.home ?? ''}`];
-  const skein = (line: string) => (at: string) => timeShell(`cd "$2" && ${line}`, [program, at], options.limitMs, home);
+  const skein = (version: Version, line: string) => {
+    const home = ['env', `SKEIN_HOME=${version.swarm.nodes[0]?.home ?? ''}`];
+    const turn = (at: string) => timeShell(`cd "$2" && ${line}`, [version.program, at], options.limitMs, home);
+    return { ...version, turn };
+  };
   const contestants = [
-    { who: own, turn: skein(row.skein) },
-    ...(row.singleMachineName === undefined ? [] : [{ who: singleMachineName, turn: skein(row.singleMachineName) }]),
-    ...availableCompetitors(name, bench),
+    ...versions.map((version) => skein(version, row.skein)),
+    ...(row.singleMachineName === undefined
+      ? []
+      : [skein({ who: singleMachineName, program, swarm }, row.singleMachineName)]),
+    ...availableCompetitors(name, bench).map((competitor) => ({ ...competitor, swarm })),
   ];
   const seconds: Record<string, number[]> = (results.seconds[name] = {});
   const at = join(folder, name);
   const shell = (line = 'true'): Promise<number> =>
     timeShell(`mkdir -p "$1" && cd "$1" && ${line}`, [at], options.limitMs);
   await shell(row.prepare);
+  for (const { api } of versions.flatMap((version) => version.swarm.nodes.slice(0, 1))) await row.addJobs?.(api, at);
   results.busyPercent.push(await waitForIdleHost());
-  // Round 0 is an uncounted JIT warm-up. It runs where rounds are short, or where one Skein variant would otherwise
-  // warm up the next.
-  for (
-    let turn = row.isCommand || row.warmsUp === true || row.singleMachineName !== undefined ? 0 : 1;
-    turn <= rounds;
-    turn++
-  ) {
-    for (const { who, turn: take } of contestants) {
+  // The rounds before 1 are an uncounted JIT warm-up. One runs where rounds are short, or where one Skein variant would
+  // otherwise warm up the next.
+  const { warmUps = row.isCommand || row.singleMachineName !== undefined ? 1 : 0 } = row;
+  for (let turn = 1 - warmUps; turn <= rounds; turn++) {
+    for (const { who, swarm: measured, turn: take } of contestants) {
       await mkdir(at, { recursive: true });
       try {
         if (name === 'small-files') await writeRandomFolder(join(at, 'files'), fileCount);
         // Wait, so that work left over from the previous system is not charged to this one.
         if (!row.isCommand) await waitForIdleHost();
-        const elapsed = await measureTurn(row, swarm, () => take(at));
+        const elapsed = await measureTurn(row, measured, at, () => take(at));
         const took = await readFile(join(at, 'seconds'), 'utf8').then(Number, () => elapsed);
         await shell(row.check);
         if (name === 'small-files') await checkFiles(join(at, 'files'), who);
+        if (!row.isCommand) logProgress(`bench: ${who}, turn ${turn}: ${round(took, 2)}`);
         if (turn > 0) (seconds[who] ??= []).push(took);
       } finally {
         if (row.prepare === undefined) await rm(at, { recursive: true, force: true });
       }
     }
   }
-}
-
-async function measureTurn({ measure }: TaskScenario, swarm: LocalSwarm, turn: () => Promise<number>): Promise<number> {
-  const [, worker] = swarm.nodes;
-  if (measure === 'memory' && worker !== undefined) {
-    // This resets the peak; see proc(5).
-    await writeFile(`/proc/${worker.pid}/clear_refs`, '5');
-    await turn();
-    return peakRssMegabytes(worker);
-  }
-  if (measure !== 'processor') return turn();
-  const before = (await machineBusySeconds()) ?? NaN;
-  await turn();
-  return ((await machineBusySeconds()) ?? NaN) - before;
 }
 
 /** Returns the competitors that have a command for this row and are installed. */

@@ -1,7 +1,8 @@
 import type { TaskRow } from './options.ts';
 import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
+import { addJobs } from './add-jobs.ts';
 import { projectScenarios } from './project-scenarios.ts';
-import { singleMachineName, type TaskScenario } from './task-scenario.ts';
+import { checkoutName, singleMachineName, type TaskScenario } from './task-scenario.ts';
 
 export const taskCount = 1_000;
 export const fileCount = 400;
@@ -26,6 +27,33 @@ const folderOf = (count: number): string =>
   `for d in $(seq ${count / 50}); do mkdir -p ${count}/$d; seq $d 9000 | split -n r/50 - ${count}/$d/; done`;
 const inProject = (folder: number, tasks: number): string =>
   `cd ${folder} && "$1" submit -n --project --array 1-${tasks} --wait -- true`;
+
+const inOrder = (where: string): TaskScenario => ({
+  label: `submit -k, 500 x echo, ${where}`,
+  isCommand: false,
+  warmUps: 3,
+  skein: 'seq 500 | "$1" submit -n -k --each-line - -- echo {} > out',
+  rivals: { 'GNU Parallel': `seq 500 | parallel --will-cite -k -j${slots} echo {} > out` },
+  check: 'seq 500 | cmp out',
+  aim: { most: 0.8, than: 'GNU Parallel' },
+});
+
+/** As many jobs as are listed for one submitter. */
+const jobCount = 1_000;
+
+const listOf = (state: 'succeeded' | 'waiting'): TaskScenario => ({
+  label: `ps with ${jobCount} ${state} jobs, the node’s processor time`,
+  isCommand: true,
+  isSingle: true,
+  measure: 'node',
+  prepare: 'true',
+  addJobs: (api, cwd) => addJobs(api, cwd, jobCount, state),
+  skein: '"$1" ps > out',
+  rivals: {},
+  // A few of the waiting jobs have the slots, or are queued for them.
+  check: `test $(grep -c ${state} out) -ge ${0.9 * jobCount}`,
+  aim: { most: 0.1, than: checkoutName },
+});
 
 export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
   version: { label: 'skein version', isCommand: true, skein: '"$1" version', rivals: connection, aim: { most: 0.15 } },
@@ -139,4 +167,17 @@ export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
     },
     aim: { most: 1, than: 'GNU Parallel' },
   },
+  'in-order': inOrder('three machines'),
+  'in-order-by-itself': { ...inOrder('one machine by itself'), isSingle: true },
+  arrived: {
+    label: 'results that have arrived when 97 % of 3,000 short tasks are done',
+    isCommand: false,
+    measure: 'arrived',
+    skein: `"$1" submit -n --array 1-3000 --on two --output '{index}.out' --wait -- sh -c 'echo $0 > $0.out' {index}`,
+    rivals: {},
+    check: 'test $(cat *.out | sort -u | wc -l) = 3000',
+    aim: { least: 90 },
+  },
+  'ps-ended': listOf('succeeded'),
+  'ps-waiting': listOf('waiting'),
 };

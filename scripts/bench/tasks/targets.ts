@@ -13,24 +13,28 @@ export interface TaskResults {
   readonly failed: FailedStep[];
 }
 
+const units = { time: 's', processor: 's', node: 's', memory: 'MB', arrived: '%' };
+
 /** Returns one table row per measured scenario. */
 export function taskReportRows({ seconds }: Pick<TaskResults, 'seconds'>): readonly ReportRow[] {
   return (Object.keys(taskScenarios) as TaskRow[]).flatMap((name) => {
     const measured = seconds[name];
     if (measured === undefined) return [];
     const { label, aim, measure } = taskScenarios[name];
-    const unit = measure === 'memory' ? 'MB' : 's';
+    const unit = units[measure ?? 'time'];
     const mine = median(measured[own]);
     const [rival] = aim.than === undefined ? Object.keys(measured).filter((each) => each !== own) : [aim.than];
     const ratio = mine / median(measured[rival as RivalName]);
     const judged = aim.than === undefined ? mine : ratio;
+    const [bound, isReached] =
+      'most' in aim ? [`at most ${aim.most}`, judged <= aim.most] : [`at least ${aim.least}`, judged >= aim.least];
     return [
       {
         work: label,
         values: Object.fromEntries(Object.entries(measured).map(([who, all]) => [who, withSpread(all, unit)])),
         ratio: Number.isNaN(ratio) ? '-' : `${round(ratio, 2)} x ${rival}`,
-        aim: aim.than === undefined ? `at most ${aim.most} ${unit}` : `at most ${aim.most} x ${aim.than}`,
-        reached: Number.isNaN(judged) ? null : judged <= aim.most,
+        aim: aim.than === undefined ? `${bound} ${unit}` : `${bound} x ${aim.than}`,
+        reached: Number.isNaN(judged) ? null : isReached,
       },
     ];
   });
@@ -44,7 +48,7 @@ const median = (seconds: readonly number[] = []): number =>
   ) / 1_000;
 
 function withSpread(all: readonly number[], baseUnit: string): string {
-  const [factor, unit] = quantile(all, 0.5) < 0.01 ? [1_000, 'ms'] : [1, baseUnit];
+  const [factor, unit] = baseUnit === 's' && quantile(all, 0.5) < 0.1 ? [1_000, 'ms'] : [1, baseUnit];
   const [middle, least, most] = [median(all), Math.min(...all), Math.max(...all)].map((value) =>
     (factor * value).toFixed(2),
   );

@@ -1,7 +1,11 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+
 export const own = 'Skein';
 /** Column name for Skein running the whole job on one machine. */
 export const singleMachineName = 'one machine';
-export const rivalNames = [singleMachineName, 'ssh', 'GNU Parallel', 'xargs', 'Dask'] as const;
+/** Column name for the Skein of another clone. */
+export const checkoutName = 'checkout';
+export const rivalNames = [singleMachineName, checkoutName, 'ssh', 'GNU Parallel', 'xargs', 'Dask'] as const;
 export type RivalName = (typeof rivalNames)[number];
 
 /**
@@ -24,9 +28,11 @@ export interface TaskScenario {
   readonly prepare?: string;
   /** Run after each command, to verify its result and to get ready for the next. */
   readonly check?: string;
-  /** What is measured instead of the time: the processor seconds of the whole computer, or the megabytes of the second machine. */
-  readonly measure?: 'processor' | 'memory';
-  /** Whether an uncounted round comes first. */
-  readonly warmsUp?: boolean;
-  readonly aim: { readonly most: number; readonly than?: RivalName };
+  /** Submits the jobs that all rounds then find. The row gets a swarm of its own. */
+  readonly addJobs?: (api: SkeinClient, cwd: string) => Promise<void>;
+  /** What is measured instead of the time; see `measure-turn.ts`. */
+  readonly measure?: 'processor' | 'node' | 'memory' | 'arrived';
+  /** How many uncounted rounds come first. */
+  readonly warmUps?: number;
+  readonly aim: ({ readonly most: number } | { readonly least: number }) & { readonly than?: RivalName };
 }

@@ -1,4 +1,5 @@
 /** The store for small state: each record is one file, which is replaced atomically. `formats/records.ts` declares them. */
+import { statSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join, dirname } from 'node:path';
 import * as z from 'zod/mini';
@@ -86,6 +87,16 @@ export class StoredRecord<Value> {
       throw failureError('corrupt', msg('node.damagedFile', { path: this.path }), msg('node.moveHomeAside'));
     this.#options.logger?.warn('ignoring the contents of a damaged file', { path: this.path });
     return ifDamaged === 'ignore' ? null : ifDamaged.use;
+  }
+
+  /** Like `read`, for a record that seldom exists and is asked for with every task. Learning of its absence takes no thread and no exception. */
+  async readIfPresent(): Promise<Value | null> {
+    try {
+      if (statSync(this.path, { throwIfNoEntry: false }) === undefined) return null;
+    } catch {
+      // The read reports what is wrong.
+    }
+    return this.read();
   }
 
   /** The value, or a later one, is on disk when this resolves. Values that arrive during a write share the next write. */

@@ -1,4 +1,5 @@
-import { open, readdir, stat } from 'node:fs/promises';
+import { readdirSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
@@ -32,11 +33,11 @@ export async function readOutput(
 ): Promise<Result<OutputPiece>> {
   try {
     const until = performance.now() + Math.min(waitMs, waitMsMax);
-    let found = await listParts(path);
+    let found = listParts(path);
     while ((found?.totalBytes ?? 0) <= offset && performance.now() < until && stopWaiting?.aborted !== true) {
       // The signal aborts only after the last byte is written, so one more poll finds that byte.
       await pause(pollMs, null, stopWaiting === undefined ? {} : { signal: stopWaiting }).catch(() => null);
-      found = await listParts(path);
+      found = listParts(path);
     }
     if (found === null) return fail('not-found', msg('disk.pathMissing', { path }));
     const { parts, totalBytes } = found;
@@ -68,14 +69,15 @@ export async function readTail(path: string, bytesMax: number): Promise<Result<O
   return ok({ bytes: Buffer.concat(found), offset, nextOffset: totalBytes, totalBytes });
 }
 
-/** Returns the output's files in order and the total bytes written; null if there is no output yet. */
-async function listParts(
-  path: string,
-): Promise<{ readonly parts: readonly Part[]; readonly totalBytes: number } | null> {
+/**
+ * Returns the output's files in order and the total bytes written; null if there is no output yet. Synchronous, because the
+ * folder has few entries, and waking a thread for each call would slow short tasks down.
+ */
+function listParts(path: string): { readonly parts: readonly Part[]; readonly totalBytes: number } | null {
   const prefix = `${basename(path)}.`;
   const folder = dirname(path);
   try {
-    const starts = (await readdir(folder))
+    const starts = readdirSync(folder)
       .filter((name) => name.startsWith(prefix))
       .map((name) => Number(name.slice(prefix.length)))
       .filter((start) => Number.isSafeInteger(start))
@@ -83,7 +85,8 @@ async function listParts(
     const first = { path, start: 0 };
     const parts = [first, ...starts.map((start) => ({ path: join(folder, `${prefix}${start}`), start }))];
     const last = parts.at(-1) ?? first;
-    return { parts, totalBytes: last.start + (await stat(last.path)).size };
+    const stats = statSync(last.path, { throwIfNoEntry: false });
+    return stats === undefined ? null : { parts, totalBytes: last.start + stats.size };
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return null;
     throw error;
@@ -98,8 +101,7 @@ async function readPart({ path, start }: Part, from: number, bytesMax: number): 
     throw error;
   });
   if (file === null) return new Uint8Array(0);
-  const { size } = await file.stat();
-  const buffer = Buffer.allocUnsafeSlow(Math.max(0, Math.min(bytesMax, start + size - from)));
+  const buffer = Buffer.allocUnsafeSlow(bytesMax);
   const { bytesRead } = await file.read(buffer, 0, buffer.byteLength, from - start);
   return buffer.subarray(0, bytesRead);
 }

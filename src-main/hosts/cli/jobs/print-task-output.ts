@@ -1,10 +1,9 @@
 /** Prints the output of tasks that have ended, so that nothing of a lost attempt appears. */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Task } from '../../../../shared/contract/job-views.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from '../cli-context.ts';
-import { reconnectorOf } from '../connection/reconnect.ts';
+import { reconnectorOf, resumingClient } from '../connection/reconnect.ts';
 import { LinePrefixer } from '../task-streams/line-prefixer.ts';
 import { readAhead, withFirstRequested } from '../task-streams/read-ahead.ts';
 import { describeMissingOutput, followLog, noteRemarks, type LogPart } from '../task-streams/task-output-reader.ts';
@@ -13,7 +12,7 @@ import { idWithItem, nameOfTask } from './task-names.ts';
 import { waitForJob } from './wait-for-job.ts';
 
 const tasksPerRound = 256;
-/** While tasks end in quick succession, their output is printed at this interval. By then, most of it has arrived here. */
+/** While tasks end in quick succession, their output is printed this much later. By then, the workers have sent it here in batches. */
 const gatherMs = 300;
 
 type Stream = 'stdout' | 'stderr';
@@ -34,16 +33,26 @@ export async function printInOrder(context: CliContext, job: string): Promise<bo
     total = view.tasksTotal;
 
     const ended = await nextEnded(context, job, view.tasks);
+    const hasCaughtUp = ended.length < view.tasks.length;
+    if (hasCaughtUp && ended.length > 1) await pauseWhileRunning(context, job);
     // Any other job prints the bytes that it would print on one machine.
     const prefixOf = (task: Task): string => (view.eachMachine === true ? `${nameOfTask(task)}: ` : '');
     isWhole = (await printTaskOutput(context, ended, ['stdout', 'stderr'], prefixOf)) && isWhole;
     offset += ended.length;
-
-    const hasCaughtUp = ended.length < view.tasks.length;
-    const unfinished = view.job.counts.waiting + view.job.counts.active;
-    if (hasCaughtUp && ended.length > 1 && unfinished > 2 * ended.length) await pause(gatherMs);
   }
   return isWhole;
+}
+
+/** Waits for `gatherMs`, or until the job has ended. */
+async function pauseWhileRunning(context: CliContext, job: string): Promise<void> {
+  const signal = AbortSignal.timeout(gatherMs);
+  const request = { selector: job, limit: 1, awaited: true, brief: true };
+  try {
+    for await (const { view } of await resumingClient(context).tasks.watchOne(request, { signal }))
+      if (isOver(view, false)) return;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
 }
 
 /** The tasks before the first that has not ended. If there are none, waits for that one. */

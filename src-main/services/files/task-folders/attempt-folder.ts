@@ -87,7 +87,7 @@ export async function recordDroppedOutput(
 
 /** Returns the bytes dropped from each stream; zero if nothing was recorded. */
 export async function readDroppedOutput(folder: AttemptFolder): Promise<DroppedOutput> {
-  return (await new StoredRecord(records.droppedOutput, folder.root).read()) ?? { stdout: 0, stderr: 0 };
+  return (await new StoredRecord(records.droppedOutput, folder.root).readIfPresent()) ?? { stdout: 0, stderr: 0 };
 }
 
 /** Records Skein's remarks on an attempt beside its output, which stays as the program wrote it. */
@@ -96,5 +96,5 @@ export async function recordRemarks(folder: AttemptFolder, remarks: readonly Tex
 }
 
 export async function readRemarks(folder: AttemptFolder): Promise<readonly string[] | undefined> {
-  return (await new StoredRecord(records.attemptRemarks, folder.root).read()) ?? undefined;
+  return (await new StoredRecord(records.attemptRemarks, folder.root).readIfPresent()) ?? undefined;
 }

@@ -28,7 +28,7 @@ export const isDeletionRecord = (name: string): boolean => name.includes('.delet
 /** Zero unless the attempt wrote to the stream and its folder was chosen for deletion. */
 export async function deletedBytes(attemptsHome: string, name: string, stream: 'stdout' | 'stderr'): Promise<number> {
   const record = new StoredRecord(records.deletedOutput, attemptsHome, { key: recordKey(name) });
-  const sizesByFolder = await record.read().catch(() => null);
+  const sizesByFolder = await record.readIfPresent().catch(() => null);
   return sizesByFolder?.[name]?.[positionOf(stream)] ?? 0;
 }
 

@@ -50,8 +50,8 @@ const firstNames = (paths: readonly string[]): string[] =>
 /** Returns empty lists if nothing was recorded. */
 export async function readLeftoverFiles(folder: AttemptFolder): Promise<DiscardedChanges> {
   const [left, deleted] = await Promise.all([
-    new StoredRecord(records.leftoverFiles, folder.root).read(),
-    new StoredRecord(records.deletedInputs, folder.root).read(),
+    new StoredRecord(records.leftoverFiles, folder.root).readIfPresent(),
+    new StoredRecord(records.deletedInputs, folder.root).readIfPresent(),
   ]);
   return { left: left ?? [], deleted: deleted ?? [] };
 }

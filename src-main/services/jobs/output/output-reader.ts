@@ -103,8 +103,9 @@ export class OutputReader {
     const bounded = withinLimits(request);
     try {
       const piece = await this.readPiece(key, node, bounded, signal);
-      const mayBeDeleted = piece.ended && piece.bytes.length === 0;
-      const tail = mayBeDeleted ? ((await this.#tailOf(key))?.[bounded.stream] ?? null) : null;
+      // Attempts that ran on this machine have no retained tail.
+      const mayBeInTail = piece.ended && piece.bytes.length === 0 && node !== this.#options.self;
+      const tail = mayBeInTail ? ((await this.#tailOf(key))?.[bounded.stream] ?? null) : null;
       const lacksRemarks = tail?.remarks !== undefined && piece.remarks === undefined;
       return tail !== null && (tail.totalBytes > piece.totalBytes || lacksRemarks)
         ? { piece: tailPiece(tail, bounded), source: 'tail' }

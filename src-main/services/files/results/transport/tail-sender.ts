@@ -22,7 +22,7 @@ import {
 import { consoleCodePage } from '../../../../windows/code-page.ts';
 
 /** How long a batch waits for the tails of further tasks; `emptyBatchDelayMs` applies if its first tail has no text. */
-const batchDelayMs = 500;
+const batchDelayMs = 200;
 const emptyBatchDelayMs = 2_000;
 /** Batch limits, which bound memory: `textsMax` tails with text, and `batchMax` tails in total. */
 const textsMax = 64;

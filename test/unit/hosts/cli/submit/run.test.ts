@@ -400,6 +400,31 @@ describe('one command on every machine', () => {
   });
 });
 
+it('--keep-order prints the tasks that have ended while a later one still runs', async () => {
+  let isFinished = false;
+  const current = (offset = 0): JobDetail => {
+    const state = isFinished ? 'succeeded' : 'running';
+    const states = ['succeeded', 'succeeded', state] as const;
+    const tasks = states.map((each, index) => ({ ...task, index, state: each, attempts: [attempt({ state: each })] }));
+    return { ...jobWith({ state, taskCount: 3 }, []), tasks: tasks.slice(offset), tasksTotal: 3 };
+  };
+  cli = await cliHarness({
+    tasks: {
+      submit: async () => ({ job: 81, taskCount: 3, inputBytes: 0, warnings: [] }),
+      show: async ({ offset }) => framed(current(offset)),
+      watchOne: (_input, call) => stayOpen([framed(current())], call),
+      readLog: async ({ selector, stream }) => {
+        // The last task ends only once the output of the others is read.
+        isFinished = true;
+        const text = stream === 'stdout' ? `${selector}\n` : '';
+        const range = { offset: 0, nextOffset: text.length, totalBytes: text.length };
+        return { ...range, text, ended: true, missingBytes: 0, droppedBytes: 0, source: 'tail' };
+      },
+    },
+  });
+  expect(await cli.skein(['submit', '-k', '--', 'x'])).toMatchObject({ code: 0, out: '81.0\n81.1\n81.2\n' });
+});
+
 describe('skein logs', () => {
   it('prints one stream from its first byte, page by page', async () => {
     const all = 'a'.repeat(10);

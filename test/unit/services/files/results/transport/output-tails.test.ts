@@ -64,7 +64,7 @@ describe('output tails being sent', () => {
     await end(1, true);
     await settled();
     expect(indices()).toEqual([]);
-    await clock.advance(500);
+    await clock.advance(200);
     await expect.poll(indices).toEqual([[0, 1]]);
     expect(messages[0]).toMatchObject([{ stdout: textOf('first') }, tailOf('')]);
     await end(2, true);

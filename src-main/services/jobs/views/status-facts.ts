@@ -40,7 +40,12 @@ export function readTaskStatus(
   });
 }
 
-export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text, unreachable = unreachableReason(peer, job)): Unrendered<JobStatus> {
+export function readJobStatus(
+  peer: StatusSources,
+  job: Job,
+  waitReason: Text,
+  unreachable = unreachableReason(peer, job),
+): Unrendered<JobStatus> {
   const { tasks } = peer.replica.state();
   const phases = phasesOfJob(peer, job);
   const [first] = phases.values();

@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { AgedOptions } from './aged/run.ts';
 import { breadthRowNames, selectRows, type BreadthOptions } from './breadth/options.ts';
 import type { CoordinationOptions } from './coordination.ts';
 import { fileRowNames, type FilesOptions } from './files/options.ts';
@@ -15,7 +14,6 @@ import { taskRowNames, hereRowNames, splitRowNames, type TasksOptions, type Task
 import { windowRowNames, type WindowOptions } from './window/options.ts';
 
 export const usage = `usage: npm run bench -- [--quick]
-       npm run bench -- aged [OPTIONS]
        npm run bench -- breadth [OPTIONS]
        npm run bench -- coordination [OPTIONS]
        npm run bench -- files [OPTIONS]
@@ -41,10 +39,6 @@ export const usage = `usage: npm run bench -- [--quick]
                         window: of ${windowRowNames.join(', ')} (default: all)
   --no-rivals           Skein alone
   --rounds N            turns of each system (default 3)
-aged (Linux):
-  --quick               3,000 jobs instead of 10,000, and one idle minute
-  --idle-for SECONDS    how long the idle nodes are measured after their sweep (default 180)
-  --keep FOLDER         keep the homes there
 breadth (Linux):
   --seed N              of the generated inputs (default 1)
   --rounds N            turns at the usual size; ten times that size gets a third of them
@@ -148,7 +142,6 @@ function count(
 export type BenchRequest =
   | { readonly bench: 'help' | 'placement' | 'reconnect' | 'desktop' }
   | { readonly bench: 'swarm'; readonly quick: boolean }
-  | { readonly bench: 'aged'; readonly options: AgedOptions }
   | { readonly bench: 'breadth'; readonly options: BreadthOptions }
   | { readonly bench: 'sizes'; readonly options: SizesOptions }
   | { readonly bench: 'coordination'; readonly options: CoordinationOptions }
@@ -167,7 +160,6 @@ export function parseBenchArguments(args: readonly string[]): BenchRequest {
   const [what] = positionals;
   if (values.help) return { bench: 'help' };
   if (what === undefined) return { bench: 'swarm', quick: values.quick };
-  if (what === 'aged') return { bench: 'aged', options: agedOptions(values) };
   if (what === 'breadth') return { bench: 'breadth', options: breadthOptions(values) };
   if (what === 'swarm') return { bench: 'sizes', options: sizesOptions(values) };
   if (what === 'coordination') return { bench: 'coordination', options: coordinationOptions(values) };
@@ -189,15 +181,6 @@ export function parseBenchArguments(args: readonly string[]): BenchRequest {
   if (what === 'view' || what === 'on-demand') return { bench: what, rounds: count(values, 'rounds') };
   if (what === 'window') return { bench: 'window', options: windowOptions(values) };
   throw new UsageError(`there is no bench “${what}”`);
-}
-
-function agedOptions(values: Values): AgedOptions {
-  return {
-    jobs: values.quick ? 3_000 : 10_000,
-    rounds: count(values, 'rounds'),
-    idleMs: values.quick ? 60_000 : 1_000 * count(values, 'idle-for'),
-    keep: values.keep === undefined ? null : resolve(values.keep),
-  };
 }
 
 function breadthOptions(values: Values): BreadthOptions {

@@ -11,7 +11,6 @@
  * - `talk`: service calls and messaging between clients.
  * - `breadth`: every feature through every interface, beside a baseline, with the worst ratios first.
  * - `swarm`: the cost of large swarms.
- * - `aged`: nodes that have run 10,000 jobs, compared with new ones.
  * - `household`: jobs on laptops that sleep and lose their network.
  * - `reconnect`: how soon members reconnect after network faults.
  * - `placement`: placement strategies, compared in simulated time.
@@ -20,7 +19,6 @@
  * - `window`: UI responsiveness with a lot of data.
  * - `desktop`: the app in the tray, compared with an empty Electron app.
  */
-import { runAged } from './aged/run.ts';
 import { usage, UsageError, parseBenchArguments } from './arguments.ts';
 import { runBreadth } from './breadth/run.ts';
 import { runCoordination } from './coordination.ts';
@@ -47,8 +45,6 @@ async function main(): Promise<number> {
       return 0;
     case 'swarm':
       return runSwarmBench(request.quick ? quickBenchPlan : fullBenchPlan);
-    case 'aged':
-      return runAged(request.options);
     case 'breadth':
       return runBreadth(request.options);
     case 'coordination':

@@ -124,7 +124,8 @@ export class FileSwarm {
     const whole = await sizeOrEntryCount(path);
     const timestamps = await this.#createTimestampFolder();
     const where = { on: this.worker.name, outputs: [result] };
-    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, path], where);
+    // Spelled this way, the path is not translated to the task's view, in which the move would be a mere rename.
+    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, `/.${path}`], where);
     const ended = await this.#waitForLastTimestamp(timestamps, 1, job);
     const arrived = await until(
       'the result',

@@ -137,6 +137,13 @@ describe.skipIf(!hasFuse())('the changes of a task in a view', () => {
     expect(await sh(`cd work; ${job}; cat old.log ../out/old.log`)).toBe('0\n0\n1');
   });
 
+  it.each(['new', 'new/', './new'])('include a renamed, unfetched folder with --output %s', slow, async (output) => {
+    const { sh } = await folder({ 'old/a': 'a\n' });
+    const run = (flags: string) => `skein run --on bob --output ${output} ${flags} -- sh -c 'mv $(echo dlo | rev) new'`;
+    expect(await sh(`! ${run('--output other')} 2>&1`)).toContain('Nothing matches other.');
+    expect(await sh(`${run('')}; ls; cat new/a`)).toBe('new\na');
+  });
+
   it('fail a step that only hands its results on, if they lie outside or lack their content', slow, async () => {
     const steps = `steps:
       first: { command: sh task.sh ../out, on: bob }

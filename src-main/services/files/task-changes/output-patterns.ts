@@ -14,6 +14,8 @@ export interface OutputRequest {
   readonly patterns: readonly string[];
   /** What follows if a pattern matches nothing. */
   readonly ifUnmatched: 'fail' | 'remark' | 'ignore';
+  /** Whether a pattern selects a result that is not in the folder, and so need not match there. */
+  readonly isMatchedElsewhere?: (pattern: string) => boolean;
   /** Whether a link may stand for a file outside the task's folder. */
   readonly followsLinksOutside: boolean;
   /** The other paths at which the task saw its folder, and which its links may have. */
@@ -33,7 +35,7 @@ const skippedLinkCodes: readonly unknown[] = ['files.outsideFolder', 'files.link
 /** Throws a FailureError. */
 export async function matchOutputs(
   root: string,
-  { patterns, ifUnmatched, followsLinksOutside, aliases }: OutputRequest,
+  { patterns, ifUnmatched, isMatchedElsewhere, followsLinksOutside, aliases }: OutputRequest,
   statReader: FileStatReader,
 ): Promise<OutputMatches> {
   const namedPaths = new Set(patterns.map((pattern) => posix.normalize(pattern)));
@@ -62,11 +64,14 @@ export async function matchOutputs(
   const unmatched: Text[] = [];
   let selection = await select(patterns, ifUnmatched === 'ignore');
   if (!selection.ok) {
-    const { code, message } = selection.failure;
-    if (code !== 'not-found') throw new FailureError(selection.failure);
-    if (ifUnmatched === 'fail') throw failureError('not-found', msg('files.outputMissing', { message }));
-    for (const pattern of patterns)
-      if (!(await select([pattern], false)).ok) unmatched.push(msg('results.outputNotMade', { pattern }));
+    if (selection.failure.code !== 'not-found') throw new FailureError(selection.failure);
+    for (const pattern of patterns) {
+      const alone = await select([pattern], false);
+      if (alone.ok || isMatchedElsewhere?.(pattern) === true) continue;
+      if (ifUnmatched === 'fail')
+        throw failureError('not-found', msg('files.outputMissing', { message: alone.failure.message }));
+      unmatched.push(msg('results.outputNotMade', { pattern }));
+    }
     selection = await select(patterns, true);
   }
   const { entries, remarks } = unwrapResult(selection);

@@ -61,7 +61,7 @@ export function partitionRequestedOutputs(
   return { requested, unrequested };
 }
 
-const normalizePattern = (pattern: string): string => lossyName(posix.normalize(pattern).replace(/\/$/, ''));
+export const normalizePattern = (pattern: string): string => lossyName(posix.normalize(pattern).replace(/\/$/, ''));
 
 /** Matches a pattern as a literal path, since an existing name takes precedence over glob syntax. */
 function isUnder(folder: string): GlobMatcher {

@@ -52,6 +52,7 @@ export async function collectResults(
   const scanned = await folder.diff({
     patterns: elementsOf(item).flatMap((element) => spec.outputs.map((pattern) => expandPattern(pattern, element))),
     ifUnmatched: hasSucceeded ? ifUnmatched : 'ignore',
+    isMatchedElsewhere: (pattern) => view?.hasUnfetchedOutput(pattern) === true,
     followsLinksOutside: mode.followsOutputLinks && !isConfined,
     aliases: folder.submitterPaths,
   });

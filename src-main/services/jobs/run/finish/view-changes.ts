@@ -21,7 +21,9 @@ import { toFsPath } from '../../../../os/fs-path.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import { toEntries, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { isBytecode, topAmong } from '../../../files/paths/relative-paths.ts';
+import { normalizePattern } from '../../../files/results/transport/requested-outputs.ts';
 import type { ChangeSet } from '../../../files/task-changes/change-set.ts';
 import { JournalChanges } from '../../../files/task-changes/journal-changes.ts';
 import type { ResultRules } from '../../../files/task-changes/store-results.ts';
@@ -82,6 +84,13 @@ export class ViewChanges {
       await pipeline(createReadStream(toFsPath(content), { start }), createWriteStream(toFsPath(path)));
     }
     return written.move();
+  }
+
+  /** Whether an output pattern selects a file or folder that the task has renamed or linked without fetching it. No scan finds those. */
+  hasUnfetchedOutput(pattern: string): boolean {
+    const matches = compileGlobMatcher(normalizePattern(pattern));
+    const isOutput = (name: string): boolean => !isOutsideName(name) && matches(name) && this.#options.isSelected(name);
+    return this.#journal.originals.some((it) => it.content === 'kept' && namesWithoutContent(it).some(isOutput));
   }
 
   /** Waits for the submitter if it must judge any change. Throws a `ChangesRefusedError`, or the reason of `signal`. */

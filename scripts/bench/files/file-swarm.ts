@@ -5,7 +5,7 @@ import type { Submission } from '../../../shared/contract/submission.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../swarm/node-process.ts';
 import { within } from '../measure.ts';
-import { builtNode } from '../skein-under-test.ts';
+import { builtNode, profilingEnvironment } from '../skein-under-test.ts';
 import type { BenchHost } from './throttled-links.ts';
 import type { FilesOptions } from './options.ts';
 
@@ -34,7 +34,8 @@ export class FileSwarm {
   ): Promise<FileSwarm> {
     const program = await builtNode();
     const machines = ['submitter', ...Array.from({ length: workers }, (_, at) => `worker-${at + 1}`)];
-    const environment = profiles === null ? {} : { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` };
+    // The tasks take their results from this computer's disk and leave timestamps on it, which a view would intercept.
+    const environment = { ...profilingEnvironment(profiles), SKEIN_VIEW: 'off' };
     const build = (name: string, home: string): NodeProcess => {
       const { address, inside } = hosts[machines.indexOf(name)] ?? { address: '127.0.0.1', inside: [] };
       const flags = ['--listen', address, '--log-level', 'warn', '--slots', '1'];
@@ -124,8 +125,7 @@ export class FileSwarm {
     const whole = await sizeOrEntryCount(path);
     const timestamps = await this.#createTimestampFolder();
     const where = { on: this.worker.name, outputs: [result] };
-    // Spelled this way, the path is not translated to the task's view, in which the move would be a mere rename.
-    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, `/.${path}`], where);
+    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, path], where);
     const ended = await this.#waitForLastTimestamp(timestamps, 1, job);
     const arrived = await until(
       'the result',

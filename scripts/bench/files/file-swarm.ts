@@ -125,7 +125,9 @@ export class FileSwarm {
     const whole = await sizeOrEntryCount(path);
     const timestamps = await this.#createTimestampFolder();
     const where = { on: this.worker.name, outputs: [result] };
-    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, path], where);
+    // An argument that names the file would make it an input, and the submitter would have the result's bytes already.
+    const move = `mv "\${1%.moved}" ${result}`;
+    const job = await this.#submit([`${move} && ${writeTimestamp}`, timestamps, `${path}.moved`], where);
     const ended = await this.#waitForLastTimestamp(timestamps, 1, job);
     const arrived = await until(
       'the result',

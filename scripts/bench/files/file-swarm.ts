@@ -124,10 +124,9 @@ export class FileSwarm {
     const path = join(this.folder, name);
     const whole = await sizeOrEntryCount(path);
     const timestamps = await this.#createTimestampFolder();
-    const where = { on: this.worker.name, outputs: [result] };
-    // An argument that names the file would make it an input, and the submitter would have the result's bytes already.
-    const move = `mv "\${1%.moved}" ${result}`;
-    const job = await this.#submit([`${move} && ${writeTimestamp}`, timestamps, `${path}.moved`], where);
+    // If the file were sent as an input, the submitter would have the result's bytes already.
+    const where = { on: this.worker.name, outputs: [result], namedFiles: false };
+    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, path], where);
     const ended = await this.#waitForLastTimestamp(timestamps, 1, job);
     const arrived = await until(
       'the result',

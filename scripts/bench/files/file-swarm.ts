@@ -1,4 +1,4 @@
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Job } from '../../../shared/contract/job-views.ts';
 import type { Submission } from '../../../shared/contract/submission.ts';
@@ -124,9 +124,11 @@ export class FileSwarm {
     const path = join(this.folder, name);
     const whole = await sizeOrEntryCount(path);
     const timestamps = await this.#createTimestampFolder();
-    // If the file were sent as an input, the submitter would have the result's bytes already.
-    const where = { on: this.worker.name, outputs: [result], namedFiles: false };
-    const job = await this.#submit([`mv "$1" ${result} && ${writeTimestamp}`, timestamps, path], where);
+    // In `folder`, it would be sent as an input, and the submitter would have the result's bytes already.
+    const aside = await mkdtemp(join(this.#swarm.folder, 'aside-'));
+    await rename(path, join(aside, result));
+    const where = { on: this.worker.name, outputs: [result] };
+    const job = await this.#submit([`mv "$1"/* . && ${writeTimestamp}`, timestamps, aside], where);
     const ended = await this.#waitForLastTimestamp(timestamps, 1, job);
     const arrived = await until(
       'the result',

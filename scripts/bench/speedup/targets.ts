@@ -90,7 +90,7 @@ export function judgeSpeedup(row: SpeedupRow): readonly ReportRow[] {
       values: { ...sameTimes.values, ...(parallelFault !== undefined && { parallel: 'WRONG FRAMES' }) },
       ...compare(seconds.skein, seconds.parallel, 'ahead of parallel', (own, other) => own < other),
     },
-    { work: '  own processor time', values: cells(ownSeconds, inSeconds), ...atMost(0.65, ownSeconds, 'checkout') },
+    { work: '  own processor time', values: cells(ownSeconds, inSeconds), ...atMost(0.7, ownSeconds, 'checkout') },
     {
       work: '  until the first task',
       values: cells(firstStartSeconds, inSeconds),

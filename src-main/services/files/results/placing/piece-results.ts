@@ -151,6 +151,11 @@ export class PieceResults {
           : await readOutputList(store, listsBeforeJoin.get(name) ?? []);
       results.push(...entries);
     }
+    // The join itself verifies the length of each piece, but only for a file that all pieces have returned.
+    const isPartial = Map.groupBy(results, ({ path }) => path)
+      .values()
+      .some(({ length }) => length !== tasks.length);
+    if (!isJoined && isPartial && !(await this.#checks.run(job, split, signal, tasks))) return false;
     const joinsOutsideHome =
       isJoined || names.some((name) => record.spilled.has(name)) || !(await hasSpaceFor(2 * totalFileBytes(results)));
 

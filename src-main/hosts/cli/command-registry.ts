@@ -13,10 +13,14 @@ interface CommandGroup {
 /** All commands, by the module that defines them. Their order in the help is set in `help-groups.ts`. */
 const groups: readonly CommandGroup[] = [
   { names: ['run'], load: async () => (await import('./submit/run-command.ts')).addRunCommand },
-  {
-    names: ['submit', 'show', 'cancel', 'retry', 'again', 'explain', 'wait', 'logs'],
-    load: async () => (await import('./jobs/task-commands.ts')).addTaskCommands,
-  },
+  { names: ['submit'], load: async () => (await import('./submit/submit-command.ts')).addSubmitCommand },
+  { names: ['show'], load: async () => (await import('./jobs/show-command.ts')).addShowCommand },
+  { names: ['logs'], load: async () => (await import('./jobs/logs-command.ts')).addLogsCommand },
+  { names: ['cancel'], load: async () => (await import('./jobs/cancel-command.ts')).addCancelCommand },
+  { names: ['again'], load: async () => (await import('./submit/again-command.ts')).addAgainCommand },
+  { names: ['retry'], load: async () => (await import('./jobs/retry-command.ts')).addRetryCommand },
+  { names: ['explain'], load: async () => (await import('./jobs/explain-command.ts')).addExplainCommand },
+  { names: ['wait'], load: async () => (await import('./jobs/wait-command.ts')).addWaitCommand },
   { names: ['ps', 'ls'], load: async () => (await import('./jobs/ps-command.ts')).addPsCommand },
   { names: ['here'], load: async () => (await import('./submit/here-command.ts')).addHereCommand },
   { names: ['answers'], load: async () => (await import('./submit/answers-command.ts')).addAnswersCommand },

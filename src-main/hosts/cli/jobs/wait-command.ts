@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import type { Job } from '../../../../shared/contract/job-views.ts';
 import type { Plan } from '../../../../shared/contract/plans.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
@@ -5,6 +6,7 @@ import { failureError } from '../../../../shared/domain/failure.ts';
 import { isPlanNumber } from '../../../../shared/domain/plan-number.ts';
 import { Cancellation, unlessAborted } from '../../operations/cancellation.ts';
 import type { CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { finitePlans, followPlans } from '../plans/wait-for-plans.ts';
 import { formatTimeSpan } from '../terminal/format.ts';
@@ -12,8 +14,18 @@ import { outcomeExitCode, selectsOneTask } from './job-outcome.ts';
 import { showTasks } from './job-tasks.ts';
 import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
 
+export function addWaitCommand(program: Command, run: ActionFactory): void {
+  program
+    .command('wait')
+    .argument('<id...>', 'job or task id, or the ids that submit printed for workflow steps or with --at')
+    .description('wait for a job or task to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .summary('wait for a job or task to finish')
+    .option('--timeout <duration>', 'give up after this long (exit code 8)')
+    .action(run(wait));
+}
+
 /** `skein wait`: waits for all jobs, tasks and plans. The exit code is that of the first one that did not succeed. */
-export async function wait(context: CliContext, flags: { timeout?: string }, words: string[]): Promise<number> {
+async function wait(context: CliContext, flags: { timeout?: string }, words: string[]): Promise<number> {
   const timeoutMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
   // `submit` prints several ids for a workflow, which a script may pass on as one word.
   const given = words.flatMap((word) => word.trim().split(/\s+/));

@@ -57,3 +57,6 @@ export async function followJob(
   if (!context.outJson('Job', detail.job) && !keepOrder) context.out(job);
   return outcomeExitCode(detail, false) || (isWhole ? exitCodes.done : exitCodes.error);
 }
+
+/** The options of a job for which the command waits. */
+export const whileWaiting = { mayReadInPlace: true, isAwaited: true };

@@ -6,7 +6,7 @@
   import { withLiteralBraces } from '../../format/shell-line.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
-  import { nameOfLine } from '../../state/submit-draft.svelte.ts';
+  import { nameOfLine } from '../../state/draft-text.ts';
   import CommandField from './CommandField.svelte';
   import FolderField from './FolderField.svelte';
   import { submitJobs, withoutShellLess } from './submit-jobs.ts';

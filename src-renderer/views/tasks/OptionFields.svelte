@@ -3,7 +3,8 @@
   import X from '@lucide/svelte/icons/x';
   import { tick, type Snippet } from 'svelte';
   import { t } from '../../../shared/language/i18n.ts';
-  import type { DraftProblem, SubmitDraft } from '../../state/submit-draft.svelte.ts';
+  import type { DraftProblem } from '../../state/draft-problems.ts';
+  import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { jobOptions, type JobOption } from './job-options.ts';
   import OptionField from './OptionField.svelte';
   import OptionPicker from './OptionPicker.svelte';

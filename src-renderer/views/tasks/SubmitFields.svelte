@@ -2,7 +2,8 @@
   import type { Snippet } from 'svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import type { DraftProblem, SubmitDraft } from '../../state/submit-draft.svelte.ts';
+  import type { DraftProblem } from '../../state/draft-problems.ts';
+  import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import SavedJobSuggestions from '../recipes/SavedJobSuggestions.svelte';
   import ChosenFiles from './ChosenFiles.svelte';
   import CommandField from './CommandField.svelte';

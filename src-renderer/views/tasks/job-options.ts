@@ -1,7 +1,8 @@
 import type { ScheduleTime } from '../../../shared/contract/plans.ts';
 import { jobFields, type CopiedFields } from '../../../shared/domain/job-fields.ts';
 import { t, wordsForOption } from '../../../shared/language/i18n.ts';
-import type { EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
+import type { EachKind } from '../../state/draft-fields.svelte.ts';
+import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 import { assignerChoices, policyLabels } from './strategy-labels.ts';
 
 export type ListKind = Exclude<EachKind, 'once' | 'files' | 'machines'>;

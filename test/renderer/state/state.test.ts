@@ -321,7 +321,7 @@ describe('the submit form', () => {
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(
       Object.keys(jobFields).filter((field) => !(field in said)),
-      'add a sample value above, and its form state to submit-draft.svelte.ts',
+      'add a sample value above, and its form state to draft-fields.svelte.ts',
     ).toEqual(['noOutput', 'assign']);
     const asked = submissionSchema.parse({ ...said, argv: ['true'], each: { type: 'files', globs: ['*.txt'] } });
     const draft = new SubmitDraft();

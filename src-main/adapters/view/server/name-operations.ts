@@ -1,10 +1,9 @@
-import { toFsPath } from '../../../os/fs-path.ts';
 import { RENAME_EXCHANGE, RENAME_NOREPLACE } from '../../../os/libc.ts';
 import type { BackingFolder } from './backing-folder.ts';
 import { isTooLong, type NameResolver } from './name-resolver.ts';
 import type { FolderNode, Name, ViewNode } from './nodes.ts';
 import { Refusal } from './outcomes.ts';
-import type { NewNode, Tree } from './tree.ts';
+import { linkBytes, type NewNode, type Tree } from './tree.ts';
 
 const S_ISGID = 0o2000;
 
@@ -38,7 +37,7 @@ export class NameOperations {
   create(place: Place, kind: NewNode, mode: number): ViewNode {
     this.#requireFree(place);
     const inherited = kind.type === 'folder' ? place.folder.stat.mode & S_ISGID : 0;
-    const bytes = kind.type === 'link' ? Buffer.byteLength(toFsPath(kind.target)) : 0;
+    const bytes = kind.type === 'link' ? linkBytes(kind.target) : 0;
     const node = this.#tree.create(kind, (mode & 0o7777) | inherited, kind.type === 'folder' ? 4_096 : bytes);
     this.#tree.link(place.folder, place.name, node);
     return node;

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { toFsPath } from '../../../os/fs-path.ts';
 import type { SourceEntry } from '../../../ports/view-source.ts';
 import type { Stat } from '../kernel/replies.ts';
 import type { BackingFolder } from './backing-folder.ts';
@@ -18,6 +19,12 @@ export interface Folders {
 
 /** Above what most disks use, and still exact as a JavaScript number. */
 const firstOwnInode = 2n ** 48n;
+
+/**
+ * The size of a link. That on the submitter's disk may differ, as for a junction whose target was resolved. Kernels from before
+ * March 2025 cut a cached target off at the link's size.
+ */
+export const linkBytes = (target: string): number => Buffer.byteLength(toFsPath(target));
 
 /** The nodes and names of one view. Changes stay in memory until the view closes; only contents go to the disk. */
 export class Tree {
@@ -42,7 +49,8 @@ export class Tree {
   }
 
   addGiven(entry: SourceEntry, origin: Origin): ViewNode {
-    const { mode, bytes, links, modifiedNs, changedNs } = entry;
+    const { mode, links, modifiedNs, changedNs } = entry;
+    const bytes = entry.type === 'link' ? linkBytes(entry.target) : entry.bytes;
     const inode = this.#claimInode(entry.inode);
     const stat = { mode, bytes, links: Math.max(links, 1), inode, accessedNs: modifiedNs, modifiedNs, changedNs };
     return this.#add(entry, stat, { mode, bytes, modifiedNs, origins: [origin] });

@@ -37,8 +37,10 @@ export const appArmorProfile = (name: string, executable: string): string =>
   `profile ${name} "${executable.replaceAll(/["\\*?[\]{}^]/g, '\\$&')}" flags=(unconfined) { userns, }`;
 
 /** How to let this node create user namespaces where AppArmor restricts them, as on Ubuntu 24.04; null elsewhere. */
-export function namespaceRemedy(): Text | null {
-  if (readKernelFile('/proc/sys/kernel/apparmor_restrict_unprivileged_userns').trim() !== '1') return null;
+export function namespaceRemedy(proc = '/proc'): Text | null {
+  if (readKernelFile(`${proc}/sys/kernel/apparmor_restrict_unprivileged_userns`).trim() !== '1') return null;
+  // The node has such a profile already. Of two profiles for one executable, AppArmor attaches neither.
+  if (readKernelFile(`${proc}/self/attr/current`).includes('(unconfined)')) return null;
   const name = 'skein-local';
   const file = `/etc/apparmor.d/${name}`;
   const profile = quoteShellArgument(`${appArmorPreamble} ${appArmorProfile(name, process.execPath)}`);

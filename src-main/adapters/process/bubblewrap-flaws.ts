@@ -39,7 +39,7 @@ export function describeNetworkProblem(problem: NetworkProblem): string {
     return `${effect}, because only root may use ${tunDevice}. Most systems allow that to every user: sudo chmod 666 ${tunDevice}`;
   if (tunError !== null)
     return `${effect}, because there is no ${tunDevice}. Run sudo modprobe tun, or start a container with --device ${tunDevice}`;
-  return withNamespaceRemedy(`${effect}, because it could not be set up: ${problem.detail}`);
+  return `${effect}, because it could not be set up: ${problem.detail}`;
 }
 
 function withNamespaceRemedy(reason: string): string {

@@ -1,9 +1,9 @@
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { installRemedy, mountRemedy } from '../../../src-main/os/linux-remedies.ts';
+import { installRemedy, mountRemedy, namespaceRemedy } from '../../../src-main/os/linux-remedies.ts';
 
 it.each([
   ['ID=linuxmint\nID_LIKE="ubuntu debian"', 'Install the package passt: sudo apt install passt'],
@@ -22,4 +22,16 @@ it('offers a rule for mounts only where AppArmor has a profile for fusermount3',
   expect(english(mountRemedy('/tmp/views', profiles.path) ?? '')).toContain(
     `echo 'mount fstype=fuse.skein -> /tmp/views/*/, umount /tmp/views/*/,' | sudo tee -a ${profiles.path}/local/fusermount3`,
   );
+});
+
+it.each([
+  ['1', 'unconfined', true],
+  ['1', 'skein (unconfined)', false],
+  ['0', 'unconfined', false],
+])('with the restriction of namespaces at %s and the label %j, offers a profile: %s', (setting, label, isOffered) => {
+  using proc = mkdtempDisposableSync(join(tmpdir(), 'skein-proc-'));
+  for (const folder of ['sys/kernel', 'self/attr']) mkdirSync(join(proc.path, folder), { recursive: true });
+  writeFileSync(join(proc.path, 'sys/kernel/apparmor_restrict_unprivileged_userns'), `${setting}\n`);
+  writeFileSync(join(proc.path, 'self/attr/current'), `${label}\n`);
+  expect(namespaceRemedy(proc.path) !== null).toBe(isOffered);
 });

@@ -22,6 +22,8 @@ function needOfSystem(): Promise<PastaNeed | null> {
   return new Promise((resolve) => {
     execFile('pasta', ['--version'], { cwd: '/', timeout: versionMsMax }, (error, stdout) => {
       if (error?.code === 'ENOENT') return resolve('missing');
+      // Those of February to May 2025, as in Debian 13, exit before they have flushed their output to a pipe.
+      if (error === null && stdout === '') return resolve(null);
       resolve(Number(/^pasta .*?(20\d\d)/m.exec(stdout)?.[1]) >= goodSinceYear ? null : 'outdated');
     });
   });

@@ -10,7 +10,8 @@ export function sandboxFindings(sandbox: SandboxState | null): Unrendered<Findin
   const { flaw = null, networkFlaw, pastaNeed } = sandbox ?? {};
   if (flaw !== null) return [{ about: 'files', state: 'notice', text: msg('machine.sandboxBroken'), next: flaw }];
   if (networkFlaw === undefined) return [];
-  const next = pastaNeed === 'missing' ? msg('machine.downloadPasta') : '';
+  const downloads = { missing: msg('machine.downloadPasta'), outdated: msg('machine.downloadNewerPasta') };
+  const next = pastaNeed === undefined ? '' : downloads[pastaNeed];
   return [{ about: 'files', state: 'notice', text: networkFlaw, next }];
 }
 

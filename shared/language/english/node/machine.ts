@@ -25,6 +25,7 @@ export const machine = {
     'The sandbox cannot hide that many private files in {folder}. Its owner can move them into a folder that other users cannot enter.',
   'machine.sandboxBroken': 'The sandbox does not work, so other members’ tasks do not run here.',
   'machine.programHidden': 'Other members’ tasks cannot use {program}, because the sandbox hides {file}.',
+  'machine.downloadNewerPasta': 'This system’s pasta is old. Skein can get a newer one, in the sandbox settings.',
   'machine.downloadPasta': 'Or let Skein get it from conda-forge, in the sandbox settings.',
   'machine.programHiddenNext': 'Let other users read it and its folder, and keep that folder on the PATH.',
   'machine.programPackaged':

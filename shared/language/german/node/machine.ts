@@ -28,6 +28,8 @@ export const machine: Record<keyof typeof english, string> = {
   'machine.sandboxBroken': 'Sie hält nicht, darum läuft hier nichts von anderen.',
   'machine.programHidden':
     'Aufgaben anderer Mitglieder können {program} nicht verwenden, weil die Sandbox {file} verbirgt.',
+  'machine.downloadNewerPasta':
+    'Das pasta dieses Systems ist alt. Skein kann in den Sandbox-Einstellungen ein neueres holen.',
   'machine.downloadPasta': 'Oder lass Skein es in den Sandbox-Einstellungen von conda-forge holen.',
   'machine.programHiddenNext':
     'Erlaube anderen Benutzern, die Datei und ihren Ordner zu lesen, und lass den Ordner im PATH.',

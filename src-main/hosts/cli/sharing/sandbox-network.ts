@@ -21,6 +21,8 @@ export function networkAdvice({ networkFlaw, pastaNeed }: SandboxState): string[
   return [
     networkFlaw,
     ...(pastaNeed === 'missing' ? [`Or get it ${downloadAdvice}`] : []),
+    // The AppArmor profiles of old versions can keep them out of the task's namespace.
+    ...(pastaNeed === 'outdated' ? [`This system’s pasta is old. To get a newer one ${downloadAdvice}`] : []),
     'Or let them use this machine’s network, with the servers on its localhost: skein sandbox --share-network',
   ];
 }

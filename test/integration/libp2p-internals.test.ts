@@ -18,7 +18,7 @@ import { createNode, type NodeOptions } from '../../src-main/adapters/libp2p/cre
 import { signDhtRecord } from '../../src-main/adapters/libp2p/dht-record-format.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { Libp2pDht } from '../../src-main/adapters/libp2p/kademlia.ts';
-import { streamWindowBytesMax, writeStallMs } from '../../src-main/adapters/libp2p/limits.ts';
+import { byteStreamsPerPeerMax, streamWindowBytesMax, writeStallMs } from '../../src-main/adapters/libp2p/limits.ts';
 import { NoiseMessageDecoder } from '../../src-main/adapters/libp2p/optimised-noise.ts';
 import { until } from './libp2p-swarm.ts';
 
@@ -61,6 +61,18 @@ test('a direct connection exposes its socket and incoming bytes, which our decod
   expect(remoteHostOf(connection)).toBe('127.0.0.1');
   expect(received).toHaveBeenCalled();
   expect(decode).toHaveBeenCalled();
+});
+
+test('a connection survives the most byte streams, opened before the other side has set it up', async () => {
+  const anna = await start();
+  const boris = await start();
+  const limits = { maxInboundStreams: byteStreamsPerPeerMax, maxOutboundStreams: byteStreamsPerPeerMax };
+  const accept = vi.fn();
+  await boris.node.handle('/early', accept, limits);
+  const connection = await anna.node.dial(boris.node.getMultiaddrs());
+  await Promise.all(Array.from({ length: byteStreamsPerPeerMax }, () => connection.newStream('/early', limits)));
+  await until(() => accept.mock.calls.length === byteStreamsPerPeerMax, 'all streams have arrived');
+  expect(connection.status).toBe('open');
 });
 
 test('a relayed connection exposes its stream, and needs no reservation', async () => {

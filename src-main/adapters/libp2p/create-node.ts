@@ -29,6 +29,7 @@ import {
   addressDialTimeoutMs,
   dialsAtOnceMax,
   dialTimeoutMs,
+  earlyStreamsMax,
   handshakeAllowanceMs,
   gossipFrameBytesMax,
   gossipIdsMax,
@@ -231,6 +232,7 @@ export function baseLibp2pConfig({
     streamMuxers: [
       yamux({
         enableKeepAlive: false,
+        maxEarlyStreams: earlyStreamsMax,
         // Windows start at their maximum size, because growing takes round trips, which are slow on a busy machine.
         streamOptions: { initialStreamWindowSize: streamWindowBytesMax, maxStreamWindowSize: streamWindowBytesMax },
       }),

@@ -15,6 +15,11 @@ export const readBufferBytesLow = 128 * 1_024;
 export const streamWindowBytesMax = 1_024 * 1_024;
 /** Concurrent byte streams per connection. libp2p's default of 32 would silently reset a busy submitter's streams. */
 export const byteStreamsPerPeerMax = 256;
+/**
+ * Streams that may arrive before this side has finished setting up a connection: all byte streams, and those of the other protocols.
+ * One more closes the connection, and libp2p's default is 10.
+ */
+export const earlyStreamsMax = byteStreamsPerPeerMax + 32;
 export const serviceNameBytesMax = 64;
 export const openTimeoutMs = 10_000;
 /** If a write makes no progress for this long, the reader is assumed dead or stuck. */

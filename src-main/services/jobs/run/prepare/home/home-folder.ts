@@ -6,7 +6,7 @@
  * A task controls everything below the top level of both folders, so only their own entries are moved, and no link is followed.
  */
 import { chmodSync, constants, lstatSync, mkdirSync, readdirSync, readlinkSync, type Dirent } from 'node:fs';
-import { chmod, copyFile, mkdir, symlink } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, stat, symlink } from 'node:fs/promises';
 import { join, resolve, win32 } from 'node:path';
 import { changeTimeOf } from '../../../../../../shared/domain/file-stamp.ts';
 import { nameFromBytes } from '../../../../../../shared/domain/file-name-encoding.ts';
@@ -80,6 +80,7 @@ export class HomeFolder {
     }
     for (const name of missing) await this.#link(name);
     for (const entry of caches) if (this.#needsCopy(entry)) await succeeds(this.#copy(entry.name));
+    if (this.#platform === 'win32') for (const { name } of caches) await this.#unlinkIfRefused(name);
     this.#linked = caches.map(({ name }) => name).filter((name) => this.#isLinked(name));
     // On a disk without links, each home has caches of its own.
     for (const cache of initialCaches(this.#platform)) {
@@ -141,6 +142,12 @@ export class HomeFolder {
 
   #link(name: string): Promise<boolean> {
     return succeeds(symlink(toFsPath(join(this.#caches, name)), toFsPath(join(this.path, name)), 'junction'));
+  }
+
+  /** Under Redirection Guard, as when OpenSSH has started the node, a junction can be created and read, but not followed. */
+  async #unlinkIfRefused(name: string): Promise<void> {
+    const link = join(this.path, name);
+    if (this.#isLinked(name) && !(await succeeds(stat(toFsPath(link))))) await removeTree(link);
   }
 
   #isLinked(name: string): boolean {

@@ -13,7 +13,7 @@ import { makeTemporaryFolder } from '../../../../../../src-main/os/own-folders.t
 import type { ProcessExit, ProcessRequest } from '../../../../../../src-main/ports/process-runner.ts';
 import { Workspaces } from '../../../../../../src-main/services/files/workspaces/workspaces.ts';
 import { baseEnvironment } from '../../../../../../src-main/services/jobs/run/attempt/task-environment.ts';
-import { homeVariables } from '../../../../../../src-main/services/jobs/run/prepare/home/home-folder.ts';
+import { HomeFolder, homeVariables } from '../../../../../../src-main/services/jobs/run/prepare/home/home-folder.ts';
 import { strayInLastingPlaces } from '../../../../../../src-main/services/jobs/run/attempt/stray-files.ts';
 import { TaskHome } from '../../../../../../src-main/services/jobs/run/prepare/home/task-home.ts';
 import { silentLogger } from '../../../fakes.ts';
@@ -254,6 +254,22 @@ it('shares hidden files between the homes of Windows, which cannot link to them'
     expect(existsSync(join(path, '.deleted'))).toBe(false);
     await end();
   }
+});
+
+it('gives a home of Windows its own AppData if the junction cannot be followed', async () => {
+  const shared = { caches: join(root, 'caches'), trash: join(root, 'trash') };
+  await put(shared.caches, '.cache/kept');
+  // Like a junction under Redirection Guard, a link to this loop can be read but not followed.
+  await symlink(join(shared.caches, 'AppData'), join(shared.caches, 'AppData'), 'junction');
+  const home = new HomeFolder(join(root, 'home'), shared, 'win32');
+  for (const task of ['first', 'second']) {
+    await home.open();
+    await writeFile(join(home.path, 'AppData', 'Local', task), '');
+    expect(await readdir(join(home.path, '.cache'))).toEqual(['kept']);
+    expect(await home.close()).toEqual([]);
+  }
+  expect(await readdir(join(home.path, 'AppData', 'Local'))).toEqual(['first', 'second']);
+  expect(await readdir(shared.caches)).toContain('AppData');
 });
 
 it.skipIf(findSystemTool('gpg-connect-agent') === null)(

@@ -155,6 +155,12 @@ database.close()`,
     expect(output).toContain('Local Network');
   });
 
+  it('names the setting for the local network when it turns on the launch agent', async () => {
+    const output = await evaluate(`const { createAutostart } = await load('hosts/cli/daemon/autostart.ts');
+      console.log(createAutostart(process.cwd(), process.env).describeLimitation());`);
+    expect(output).toContain('Local Network');
+  });
+
   it('cancels a child in another session whose environment is hidden', async () => {
     await sh(
       'job=$(skein submit --only-named --real-home -- sh detach.sh hidden env -i); eventually test -s ~/hidden; skein cancel $job',

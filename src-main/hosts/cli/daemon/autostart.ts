@@ -134,7 +134,9 @@ function launchd(home: string, env: Environment, flags: readonly string[]): Auto
       while (runTool('print', service) === null && performance.now() < deadline) await sleep(100);
       throwIfFailed(runTool('enable', service) ?? runTool('bootstrap', domain, file));
     },
-    describeLimitation: () => 'It stops when you log out.',
+    // A launch agent does not have the terminal's access to the local network, and macOS may deny it without asking.
+    describeLimitation: () =>
+      'It stops when you log out. If it finds no other machines, allow Skein or “node” in System Settings, Privacy & Security, Local Network.',
   };
 }
 

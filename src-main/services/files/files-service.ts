@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { access, readdir, stat } from 'node:fs/promises';
+import { access, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
@@ -20,7 +20,9 @@ import { machineFoldersOf } from './view/job-scope.ts';
 import { markReadOnly } from './view/read-only-answers.ts';
 import type { TaskQuestions } from './view/task-questions.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
+import { lossyName } from '../../os/fs-path.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
+import { listEntries } from '../../os/list-entries.ts';
 
 const entriesMax = 500;
 
@@ -94,11 +96,11 @@ async function listFolder(input: string): Promise<Folder> {
   try {
     if (!(await stat(path)).isDirectory())
       throw usageError(msg('files.notAFolder', { path }), msg('files.giveParentFolder'));
-    const found = await readdir(path, { withFileTypes: true });
+    const found = await listEntries(path);
     // Hidden entries are rarely wanted, and home folders are full of them.
     const visible = found
       .filter((entry) => !entry.name.startsWith('.'))
-      .map((entry) => ({ name: entry.name, folder: entry.isDirectory() }))
+      .map((entry) => ({ name: lossyName(entry.name), folder: entry.isFolder }))
       .sort((left, right) => Number(right.folder) - Number(left.folder) || compareText(left.name, right.name));
     const entries = await Promise.all(
       visible.slice(0, entriesMax).map(async (entry) => ({

@@ -2,11 +2,11 @@
  * Finds the paths that a glob has skipped silently, so that the user can be warned that some files are not among the
  * inputs.
  */
-import { readdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import { systemFolders } from '../../../../shared/domain/system-folders.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { listEntries } from '../../../os/list-entries.ts';
 import { compileGlobMatcher } from '../paths/glob-matcher.ts';
 import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder } from '../paths/real-path.ts';
@@ -54,20 +54,20 @@ export async function findUnsearchedPaths(
 
   /** Null if the folder cannot be read. */
   async function list(folder: readonly string[]): Promise<readonly Entry[] | null> {
-    const options = { withFileTypes: true, encoding: 'buffer' } as const;
-    const listed = await readdir(toFsPath(join(root, ...folder)), options).catch(() => null);
+    const listed = await listEntries(join(root, ...folder)).catch(() => null);
     if (listed === null) return null;
 
     const entries: Entry[] = [];
     for (const entry of listed) {
-      const name = nameFromBytes(entry.name);
+      const { name } = entry;
       const names = [...folder, name];
       const path = join(root, ...folder, name);
-      const target = entry.isSymbolicLink() ? await stat(toFsPath(path)).catch(() => entry) : entry;
-      const isFolder = target.isDirectory();
-      const isCandidate = isFolder ? names.length < depthMax : target.isFile() && !isSystemFile(name);
+      const target = entry.isLink ? await stat(toFsPath(path)).catch(() => null) : null;
+      const isFolder = target?.isDirectory() ?? entry.isFolder;
+      const isFile = target?.isFile() ?? entry.isFile;
+      const isCandidate = isFolder ? names.length < depthMax : isFile && !isSystemFile(name);
       if (!isCandidate || exclusions.excludedBy(path, isFolder) !== null) continue;
-      const isLinkedFolder = isFolder && target !== entry;
+      const isLinkedFolder = isFolder && entry.isLink;
       entries.push({ names, isFolder, isHiddenOrLinked: name.startsWith('.') || isLinkedFolder });
     }
     return entries;

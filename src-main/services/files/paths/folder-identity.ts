@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import type { FolderIdentity } from '../../../formats/job-records.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { listEntries } from '../../../os/list-entries.ts';
 import { readdir, stat } from './read-only-fs.ts';
 
 /** Undefined if the folder cannot be read. */
@@ -21,7 +22,7 @@ export async function findReplaced(folder: string, { inode, createdMs }: FolderI
   const entries = await readdir(toFsPath(folder)).catch(() => null);
   if (entries?.length !== 0) return undefined;
   const parent = dirname(folder);
-  for (const entry of await readdir(toFsPath(parent), { withFileTypes: true }).catch(() => []))
-    if (entry.isDirectory() && (await isOriginal(join(parent, entry.name)))) return join(parent, entry.name);
+  for (const entry of await listEntries(parent).catch(() => []))
+    if (entry.isFolder && (await isOriginal(join(parent, entry.name)))) return join(parent, entry.name);
   return undefined;
 }

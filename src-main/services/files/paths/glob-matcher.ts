@@ -43,7 +43,7 @@ export function compileGlobMatcher(pattern: string): GlobMatcher {
 }
 
 /** Expands `{a,b}c` to `ac` and `bc`. */
-function expandBraces(pattern: string): readonly string[] {
+export function expandBraces(pattern: string): readonly string[] {
   const group = /\{([^{}]*,[^{}]*)\}/.exec(pattern);
   if (group === null) return [pattern];
   const before = pattern.slice(0, group.index);

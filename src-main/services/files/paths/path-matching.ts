@@ -6,6 +6,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import { lossyName, toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { composed, decomposed } from '../../../os/composed-names.ts';
+import { windowsGlob } from './windows-glob.ts';
 
 /** U+FFFD, which a decoder substitutes for bytes that are not valid UTF-8. */
 const replacementChar = '\uFFFD';
@@ -47,7 +48,8 @@ export async function globMatches(
   const exclude = (path: string): boolean => path.includes(sep) && filter?.skipsFolder(resolve(cwd, path)) === true;
   const spellings = [...new Set([pattern, composed(pattern), decomposed(pattern)])].map(lossyName);
   const matched = new Set<string>();
-  for await (const match of glob(spellings, { cwd: from, exclude })) {
+  const expand = process.platform === 'win32' ? windowsGlob : glob;
+  for await (const match of expand(spellings, { cwd: from, exclude })) {
     if (matched.has(composed(match))) continue;
     matched.add(composed(match));
     const path = resolve(cwd, match);

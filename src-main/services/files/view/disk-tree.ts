@@ -11,6 +11,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { listedEntriesMax } from '../../../formats/view-requests.ts';
 import { composed, decomposed } from '../../../os/composed-names.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { describeListed } from '../../../os/list-entries.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import { nullIfOutOfReach, withReadFailure } from '../../common/file-failure.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
@@ -116,7 +117,8 @@ async function readNames(folder: string, countMax: number): Promise<Names | null
   for await (const entry of await opendir(toFsPath(folder), options)) {
     if (names.size === countMax) return null;
     const onDisk = nameFromBytes(Buffer.from(entry.name));
-    names.set(composed(onDisk), { onDisk, isFolder: entry.isDirectory() });
+    const { isFolder } = await describeListed(folder, onDisk, entry);
+    names.set(composed(onDisk), { onDisk, isFolder });
   }
   return names;
 }

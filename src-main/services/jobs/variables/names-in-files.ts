@@ -1,7 +1,8 @@
 /** Searches the small text files around a command, such as modules and Makefiles, for the names of variables. */
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { extname, join, parse } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { listEntries } from '../../../os/list-entries.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import { nullIfOutOfReach } from '../../common/file-failure.ts';
 import { machineFileKindOf } from '../../files/inputs/machine-files.ts';
@@ -53,8 +54,7 @@ export async function namesInFiles(pattern: RegExp, { whole, mixed, words }: Sea
   return names;
 }
 
-const entriesOf = async (folder: string) =>
-  (await readdir(toFsPath(folder), { withFileTypes: true }).catch(nullIfOutOfReach(folder))) ?? [];
+const entriesOf = async (folder: string) => (await listEntries(folder).catch(nullIfOutOfReach(folder))) ?? [];
 
 /** The nearest files, without those of hidden folders and installed dependencies. */
 async function filesBelow(tops: readonly string[]): Promise<string[]> {
@@ -67,7 +67,7 @@ async function filesBelow(tops: readonly string[]): Promise<string[]> {
       if (listed.has(folder) || (folder !== top && machineFileKindOf(folder, true) !== null)) continue;
       listed.add(folder);
       const { folders = [], others = [] } = Object.groupBy(await entriesOf(folder), (entry) =>
-        entry.isDirectory() ? 'folders' : 'others',
+        entry.isFolder ? 'folders' : 'others',
       );
       for (const { name } of folders) if (!name.startsWith('.')) queue.push(join(folder, name));
       for (const similar of Map.groupBy(others, ({ name }) => extname(name)).values())

@@ -1,7 +1,6 @@
-import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { StagedFolder } from '../../../../../shared/domain/task.ts';
-import { toFsPath } from '../../../../os/fs-path.ts';
+import { listEntries } from '../../../../os/list-entries.ts';
 import { toStagedFolder } from '../../../files/inputs/folder-walk.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
 import type { CommandPaths } from './read-command.ts';
@@ -66,8 +65,8 @@ export class OutputFolders {
   #namesIn(folder: string): Promise<ReadonlySet<string>> {
     const names =
       this.#listings.get(folder) ??
-      readdir(toFsPath(join(this.#options.cwd, folder)), { withFileTypes: true }).then(
-        (entries) => new Set(entries.flatMap((entry) => (entry.isFile() ? [] : entry.name.toLowerCase()))),
+      listEntries(join(this.#options.cwd, folder)).then(
+        (entries) => new Set(entries.flatMap((entry) => (entry.isFile ? [] : entry.name.toLowerCase()))),
       );
     this.#listings.set(folder, names);
     return names;

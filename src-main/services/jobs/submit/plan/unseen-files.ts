@@ -1,9 +1,7 @@
 /** Finds the files that a job's tasks do not get, to name them if its command fails. */
-import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { nameFromBytes } from '../../../../../shared/domain/file-name-encoding.ts';
 import { composed } from '../../../../os/composed-names.ts';
-import { toFsPath } from '../../../../os/fs-path.ts';
+import { listEntries } from '../../../../os/list-entries.ts';
 import { machineFileKindOf } from '../../../files/inputs/machine-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { isInGitFolder, parentsOf } from '../../../files/paths/relative-paths.ts';
@@ -41,12 +39,11 @@ async function findUnseen({ job, shared, items, destinations }: Tasks): Promise<
   for (const folder of folders) {
     const absolute = join(job.folder.root, folder);
     // A folder that cannot be listed here, or that holds inputs from elsewhere, shows the local command no more.
-    const listing = await readdir(toFsPath(absolute), { withFileTypes: true, encoding: 'buffer' }).catch(() => []);
-    for (const entry of listing) {
-      const name = nameFromBytes(entry.name);
+    const listing = await listEntries(absolute).catch(() => []);
+    for (const { name, isFolder } of listing) {
       const path = posix.join(folder, name);
       if (sent.has(composed(path)) || definitions.has(path) || isInGitFolder(path)) continue;
-      if (machineFileKindOf(join(absolute, name), entry.isDirectory()) === null) unseen.push(path);
+      if (machineFileKindOf(join(absolute, name), isFolder) === null) unseen.push(path);
     }
   }
   return unseen;

@@ -57,13 +57,18 @@ function commandSections(command: Command): string[] {
       'Arguments:',
       help.visibleArguments(command).map((argument) => [argument.name(), help.argumentDescription(argument)]),
     ),
-    table(
-      'Options:',
-      flags.map((flag) => [flag.flags, flagSummaryOf(command, flag) ?? help.optionDescription(flag)]),
-    ),
+    commonFlagTable('Options:', command),
     table('Commands:', command.commands.map(subcommandRow)),
     omitted === null ? '' : `Run “skein ${commandPath(command)} --help” for ${omitted}.`,
   ];
+}
+
+/** The command's common flags, each with its short description. */
+export function commonFlagTable(heading: string, command: Command): string {
+  return table(
+    heading,
+    commonFlagsOf(command).map((flag) => [flag.flags, flagSummaryOf(command, flag) ?? help.optionDescription(flag)]),
+  );
 }
 
 const introduction = (command: Command): string[] => [

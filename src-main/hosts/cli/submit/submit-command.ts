@@ -21,7 +21,7 @@ export function addSubmitCommand(program: Command, run: ActionFactory): void {
   const submitCommand = program
     .command('submit')
     .description(
-      'start a job in the background and print its id. A job runs a command once, or as many tasks that are spread over the machines. Files that the tasks create are copied back',
+      'start a job in the background and print its id. A job runs a command once, or as many tasks that are spread over the machines. What the tasks create, edit or delete is changed here; skein undo takes it back',
     )
     .summary('start a job, such as one task per file, on all machines')
     .option('--stdin', 'read piped input to the end, and give it to every task as its standard input');

@@ -65,6 +65,17 @@ it.each(['run', 'submit'])('shows examples and then grouped flags in the help of
   expect(out).toMatch(/\nExamples:\n {2}skein [^]*\nGeneral:\n {2}--name [^]*\nWhere to run:\n {2}--on /);
 });
 
+it.each(['run', 'here', 'submit', 'split'])('begins the complete help of %s with the flags of -h', async (name) => {
+  const [, shortFlags = ''] = /\nOptions:\n(.+?)\n\n/s.exec((await cli.skein([name, '-h'])).out) ?? [];
+  const firstScreen = (await cli.skein([name, '--help'])).out.split('\n').slice(0, 32).join('\n');
+  expect(shortFlags).toContain('--dry-run');
+  expect(firstScreen).toContain(`\nCommon options:\n${shortFlags}\n\nThese are enough for most jobs.`);
+});
+
+it('does not repeat the flags of a command that has only a few', async () => {
+  expect((await cli.skein(['ps', '--help'])).out).not.toContain('Common options:');
+});
+
 it('accepts “schedules” as an alias of “plans”', async () => {
   expect((await cli.skein(['schedules', '--help'])).out).toContain('Usage: skein plans|schedules');
 });

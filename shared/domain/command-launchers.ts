@@ -1,3 +1,4 @@
+/** The state machine's results depend on this list, so a change to it needs a new feature level. */
 const launchers = new Set(
   [
     'sh ash bash csh dash fish ksh tcsh zsh busybox cmd powershell pwsh wscript cscript osascript',

@@ -13,7 +13,7 @@ import { tokenizeCommand } from '../common/command-words/command-tokenizer.ts';
 import { isSecretVariable } from '../common/secret-text.ts';
 import type { RememberedAnswers } from '../files/projects/remembered-answers.ts';
 import { needsOnlyNamedFiles } from './submit/questions/folder-question.ts';
-import { possiblePrograms } from './submit/guess/wrapper-programs.ts';
+import { possiblePrograms } from './submit/guess/possible-programs.ts';
 import type { Answers, OpenQuestionError } from './submit/questions/answers.ts';
 import { questionAboutProfile, questionAboutVariables } from './submit/questions/variable-question.ts';
 import {

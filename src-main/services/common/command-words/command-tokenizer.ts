@@ -4,6 +4,7 @@
 import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../placeholders.ts';
 import { shellScriptsIn } from '../shell-scripts.ts';
+import { prefixWrappers } from './wrapper-programs.ts';
 
 /** A word of a command that may name a file. It may still hold placeholders. */
 export interface CommandWord {
@@ -30,7 +31,8 @@ const tokens = {
 const quoted = { posix: /'([^']*)'|"((?:\\[^]|[^"\\])*)"|\\([^])/g, windows: /'([^']*)'|"([^"]*)"/g };
 const hereDocument = /<<-?[ \t]*(['"]?)(\w+)\1(.*)\n[^]*?^\t*\2$/gm;
 /** Words that are followed by the name of the program to run. */
-const beforeProgram = /^(if|then|elif|else|while|until|do|time|exec|env|nohup|[!{])$|^\w+=/;
+const isBeforeProgram = (word: string): boolean =>
+  /^(if|then|elif|else|while|until|do|[!{])$|^\w+=/.test(word) || prefixWrappers.has(word);
 
 /**
  * The words of a command, including those inside the script of `sh -c`, `cmd /c` or `powershell -Command`. Scripts are only split
@@ -91,7 +93,7 @@ export function tokenizeScript(script: string, shell: Shell): readonly CommandWo
       // The slash tells the home folder from a quoted tilde.
       const text = word === '~' ? '~/' : unquoted(word, shell);
       const hasProgram = command.some(({ role }) => role === 'program');
-      const isProgram = !hasProgram && previous['input'] === undefined && !beforeProgram.test(word);
+      const isProgram = !hasProgram && previous['input'] === undefined && !isBeforeProgram(word);
       const isGlob = /[*?]/.test(word.replace(quoted[shell], ''));
       const argumentRole = isGlob ? 'glob' : 'argument';
       command.push({ text, role: isProgram ? 'program' : argumentRole });

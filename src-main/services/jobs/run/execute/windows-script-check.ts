@@ -9,6 +9,7 @@ import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { simpleWrappers } from '../../../common/command-words/wrapper-programs.ts';
 import { isPosixShell, shellOperand, shellScriptsIn } from '../../../common/shell-scripts.ts';
 
 interface Script {
@@ -19,8 +20,6 @@ interface Script {
 
 const headBytes = 4_096;
 const scriptsMax = 8;
-/** Commands that only start the command that follows them. */
-const wrapper = /^(?:env|exec|nice|nohup|time|timeout|stdbuf|setsid)$/;
 
 /**
  * Returns why a script that the command runs from the task's inputs cannot work on this system; null if no problem is
@@ -60,7 +59,7 @@ const simpleCommands = (script: string): readonly (readonly string[])[] =>
 /** The script file that a simple command runs; null if it runs none. */
 function scriptOf(argv: readonly string[]): Script | null {
   // Skip wrappers with their options, numbers and variable assignments.
-  const at = argv.findIndex((word, index) => !wrapper.test(word) && (index === 0 || !/^[-\d]|^\w+=/.test(word)));
+  const at = argv.findIndex((word, index) => !simpleWrappers.has(word) && (index === 0 || !/^[-\d]|^\w+=/.test(word)));
   const program = argv[at] ?? '';
   if (program === '.' || program === 'source') return { path: argv[at + 1] ?? '', isForShell: true };
   if (!isPosixShell(program)) return program.includes('/') ? { path: program, isForShell: false } : null;

@@ -10,7 +10,7 @@ import { isPosixShell, programName } from '../../../common/shell-scripts.ts';
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { candidatePaths, type CommandWord } from '../../../common/command-words/command-tokenizer.ts';
-import { wrapperPrograms } from './wrapper-programs.ts';
+import { allWrappers } from '../../../common/command-words/wrapper-programs.ts';
 
 const setOf = (...lines: string[]): ReadonlySet<string> => new Set(lines.flatMap((line) => line.split(' ')));
 
@@ -26,8 +26,6 @@ const scriptOptions = new Map([
   ...['awk', 'gawk', 'mawk', 'make'].map((name) => [name, /^(-f|--file)$/] as const),
   ['blender', /^(-P|--python)$/],
 ]);
-/** Programs that start the command in their arguments, some of them in an environment of their own. */
-const wrappers = new Set([...wrapperPrograms, ...setOf('wine uv poetry pipenv conda pixi npx bundle')]);
 /** An interpreter's option that is followed by the code itself, such as `-c` or `-pe`. The files after it are data. */
 const inlineCode = /^(-[a-z]{0,4}[ceE]|-p|-r|--eval|--print)$/;
 /** Interpreters to which those options mean something else. The tokenizer has already taken out the script of `sh -c`. */
@@ -109,7 +107,7 @@ export class FolderReaders {
     if ((await this.#typeOf({ ...program, role: 'program' })) === 'file') return program.text;
 
     const name = nameOf(program);
-    const wrapped = wrappers.has(name) ? args.findIndex(isProgramLike) : -1;
+    const wrapped = allWrappers.has(name) ? args.findIndex(isProgramLike) : -1;
     if (wrapped >= 0) return this.#scriptOf(args.slice(wrapped));
 
     const option = scriptOptions.get(name);
@@ -199,7 +197,7 @@ function installedProgramOf([program, ...args]: readonly CommandWord[]): string 
   const at = args.findIndex(({ text }) => !beforeOperand.test(text));
   const operand = args[at];
   if (operand === undefined) return isPosixShell(name) ? null : programName(program.text);
-  if (wrappers.has(name)) return installedProgramOf([{ ...operand, role: 'program' }, ...args.slice(at + 1)]);
+  if (allWrappers.has(name)) return installedProgramOf([{ ...operand, role: 'program' }, ...args.slice(at + 1)]);
   return interpreters.has(name) ? `${name} ${operand.text}` : programName(program.text);
 }
 
@@ -209,6 +207,6 @@ const folded = (name: string): string => name.normalize().toLowerCase();
 const nameOf = (word: CommandWord | undefined): string => programName(word?.text ?? '').replace(/(?<=\w)[\d.]+$/, '');
 
 const isProgramLike = (word: CommandWord, at: number, words: readonly CommandWord[]): boolean =>
-  [interpreters, wrappers, scriptOptions].some((names) => names.has(nameOf(word))) ||
+  [interpreters, allWrappers, scriptOptions].some((names) => names.has(nameOf(word))) ||
   // A path is the program only if no other program comes before it.
   (/[\\/]/.test(word.text) && words.slice(0, at).every(({ text }) => beforeOperand.test(text)));
